@@ -4,18 +4,16 @@ import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.cluster.FreePorts;
 import io.varve.node.cluster.MemberConfig;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -46,7 +44,7 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
     Path directory = Files.createTempDirectory("varve-real-node");
-    toClose.push(() -> deleteTree(directory));
+    toClose.push(() -> FileTrees.delete(directory));
     VarveNode node = start(directory);
     toClose.push(node);
     Eventually.holds("a ready node", node::ready);
@@ -96,15 +94,6 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
   public synchronized void afterAll(ExtensionContext context) throws Exception {
     while (!toClose.isEmpty()) {
       toClose.pop().close();
-    }
-  }
-
-  /** Deletes a directory with all that is in it. */
-  public static void deleteTree(Path directory) throws IOException {
-    try (Stream<Path> paths = Files.walk(directory)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(path);
-      }
     }
   }
 }

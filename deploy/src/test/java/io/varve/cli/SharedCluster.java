@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.demo.DemoCluster;
 import io.varve.cli.demo.DemoPorts;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,13 +58,9 @@ final class SharedCluster implements ParameterResolver {
     }
 
     @Override
-    public void close() throws java.io.IOException {
+    public void close() {
       cluster.close();
-      try (var tree = Files.walk(directory)) {
-        for (Path path : tree.sorted(java.util.Comparator.reverseOrder()).toList()) {
-          Files.delete(path);
-        }
-      }
+      FileTrees.delete(directory);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.faults;
 
+import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
                 context.getRequiredTestMethod().getName()
                     + "-"
                     + Integer.toHexString(context.getUniqueId().hashCode()));
-    NodeProcess.deleteTree(root);
+    FileTrees.delete(root);
   }
 
   /** A new cluster, not started. */
@@ -56,7 +57,7 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
     }
     clusters.clear();
     if (!failed && !Boolean.getBoolean("varve.faults.keep")) {
-      NodeProcess.deleteTree(root);
+      FileTrees.delete(root);
     }
   }
 }

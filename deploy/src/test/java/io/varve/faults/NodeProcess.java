@@ -1,5 +1,6 @@
 package io.varve.faults;
 
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -229,7 +229,7 @@ final class NodeProcess {
     if (alive()) {
       throw new IllegalStateException(id + " is alive");
     }
-    deleteTree(dataDirectory());
+    FileTrees.delete(dataDirectory());
     if (Files.exists(dataDirectory())) {
       throw new AssertionError(dataDirectory() + " is still there");
     }
@@ -286,19 +286,6 @@ final class NodeProcess {
   @Override
   public String toString() {
     return id;
-  }
-
-  static void deleteTree(Path root) {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(root)) {
-      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private void signal(String name) {

@@ -1,7 +1,7 @@
 package io.varve.client.projections;
 
-import io.varve.client.RealNode;
 import io.varve.node.cluster.FreePorts;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +88,7 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
                   "immediate",
                   "-w",
                   "stop")));
-      RealNode.deleteTree(directory);
+      FileTrees.delete(directory);
     }
   }
 

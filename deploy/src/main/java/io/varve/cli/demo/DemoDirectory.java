@@ -1,5 +1,6 @@
 package io.varve.cli.demo;
 
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,11 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * The directory a demonstration keeps its nodes' data in, held by one process at a time. Beside the
@@ -95,11 +93,11 @@ final class DemoDirectory implements AutoCloseable {
   /** Deletes what a demonstration has put here, and nothing else. */
   void clear() {
     for (int node = 0; node < DemoPorts.NODES; node++) {
-      deleteTree(node(node));
+      FileTrees.delete(node(node));
     }
-    deleteTree(path.resolve(PORT_BASE));
-    deleteTree(signingKeys());
-    deleteTree(device());
+    FileTrees.delete(path.resolve(PORT_BASE));
+    FileTrees.delete(signingKeys());
+    FileTrees.delete(device());
   }
 
   /**
@@ -135,21 +133,6 @@ final class DemoDirectory implements AutoCloseable {
   public void close() {
     try {
       lock.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /** Deletes a file or a directory with all it holds, if it is there. */
-  static void deleteTree(Path root) {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (Stream<Path> tree = Files.walk(root)) {
-      List<Path> deepestFirst = tree.sorted(Comparator.reverseOrder()).toList();
-      for (Path path : deepestFirst) {
-        Files.deleteIfExists(path);
-      }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

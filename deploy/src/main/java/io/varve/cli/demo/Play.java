@@ -22,6 +22,7 @@ import io.varve.client.VarveException;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -123,7 +124,7 @@ public final class Play {
       held = run(setting, directory, new Stage(out, json), onStop);
     } finally {
       if (temporary && held) {
-        DemoDirectory.deleteTree(directory);
+        FileTrees.delete(directory);
       } else if (temporary && Files.exists(directory) && !json) {
         out.println("The nodes' data is still in " + directory + ".");
       }
@@ -147,7 +148,7 @@ public final class Play {
           () -> {
             close.run();
             if (setting.data().isEmpty()) {
-              DemoDirectory.deleteTree(directory);
+              FileTrees.delete(directory);
             }
           });
       cluster.awaitReady(READY_LIMIT);

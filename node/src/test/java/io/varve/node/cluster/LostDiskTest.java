@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.node.cluster.NodeIdentity.Stage;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ class LostDiskTest {
     cluster.append("s", 10);
     String lost = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.stop(lost);
-    TestCluster.delete(cluster.config(lost).raftDirectory());
+    FileTrees.delete(cluster.config(lost).raftDirectory());
     cluster.append("s", 10);
 
     cluster.start(lost);
@@ -193,7 +194,7 @@ class LostDiskTest {
     long head = cluster.appendBytes(1_000 * KIB, 4 * KIB);
     cluster.ids().forEach(id -> cluster.awaitHead(id, head));
     cluster.ids().forEach(cluster::stop);
-    TestCluster.delete(cluster.config("n2").storeDirectory());
+    FileTrees.delete(cluster.config("n2").storeDirectory());
 
     cluster.start().awaitReady();
 

@@ -11,15 +11,13 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.Outcome;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Real nodes in one JVM, over loopback TCP, each with its own directory. What a node serves at its
@@ -212,28 +209,7 @@ public final class TestCluster implements AutoCloseable {
   /** Deletes everything a stopped node has on disk. */
   public void wipe(String id) {
     assertThat(slots.get(id).node).as("%s must be stopped before it is wiped", id).isEmpty();
-    delete(config(id).dataDirectory());
-  }
-
-  /** Deletes a file or a tree. */
-  public static void delete(Path root) {
-    if (!Files.exists(root)) {
-      return;
-    }
-    try (Stream<Path> paths = Files.walk(root)) {
-      paths
-          .sorted(Comparator.reverseOrder())
-          .forEach(
-              path -> {
-                try {
-                  Files.delete(path);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    FileTrees.delete(config(id).dataDirectory());
   }
 
   /** A running node. */

@@ -15,16 +15,15 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Stream;
 
 /**
  * What one append costs in apply, and one event in a scan; run by hand. Appends have one event of
@@ -61,9 +60,7 @@ public final class ApplyBenchmark {
       new ApplyBenchmark(argument(arguments, 1, 10_000), argument(arguments, 2, 10_000))
           .run(core, appends);
     } finally {
-      try (Stream<Path> files = Files.walk(directory)) {
-        files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
-      }
+      FileTrees.delete(directory);
     }
   }
 

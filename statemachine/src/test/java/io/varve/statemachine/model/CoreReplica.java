@@ -8,6 +8,7 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,7 @@ final class CoreReplica implements Replica {
   public void takeSnapshot() {
     Path taken = scratch.fresh("snapshot");
     core.checkpoint(taken);
-    snapshot.ifPresent(Scratch::delete);
+    snapshot.ifPresent(FileTrees::delete);
     snapshot = Optional.of(taken);
   }
 
@@ -88,7 +89,7 @@ final class CoreReplica implements Replica {
   public void install(Replica other) {
     Path given = ((CoreReplica) other).snapshot.orElseThrow();
     if (other != this) {
-      snapshot.ifPresent(Scratch::delete);
+      snapshot.ifPresent(FileTrees::delete);
       snapshot = Optional.of(scratch.copy(given));
     }
     reopen(Optional.of(given));
@@ -97,7 +98,7 @@ final class CoreReplica implements Replica {
   /** Leaves the store for a copy of another, or for an empty one. */
   private void reopen(Optional<Path> from) {
     core.close();
-    Scratch.delete(store);
+    FileTrees.delete(store);
     store = from.map(scratch::copy).orElseGet(() -> scratch.fresh("store"));
     core = LogCore.open(store, options);
   }
@@ -121,7 +122,7 @@ final class CoreReplica implements Replica {
       }
       return List.of(report.head(), report.chainHash(), dump);
     } finally {
-      Scratch.delete(copy);
+      FileTrees.delete(copy);
     }
   }
 

@@ -17,6 +17,7 @@ import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.audit.StoreAudit.Report;
 import io.varve.statemachine.core.LogCore;
 import io.varve.statemachine.model.RawStore.Row;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -482,7 +483,7 @@ class StoreAuditTest {
     try {
       return StoreAudit.run(copy);
     } finally {
-      Scratch.delete(copy);
+      FileTrees.delete(copy);
     }
   }
 

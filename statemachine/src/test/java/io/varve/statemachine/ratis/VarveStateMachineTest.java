@@ -12,6 +12,7 @@ import io.varve.statemachine.core.BitFlip;
 import io.varve.statemachine.core.LogCore;
 import io.varve.statemachine.snapshot.CorruptSnapshotException;
 import io.varve.statemachine.snapshot.Entries;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import io.varve.statemachine.snapshot.Snapshot;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
@@ -21,7 +22,6 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -336,7 +336,7 @@ class VarveStateMachineTest {
     takeSnapshot();
     machine.close();
     store.close();
-    delete(root.resolve("store"));
+    FileTrees.delete(root.resolve("store"));
     store = LiveStore.open(root.resolve("store"), StoreOptions.defaults());
 
     start();
@@ -355,7 +355,7 @@ class VarveStateMachineTest {
     Path file = machine.snapshots().newest().orElseThrow().directory().resolve("CURRENT");
     machine.close();
     store.close();
-    delete(root.resolve("store"));
+    FileTrees.delete(root.resolve("store"));
     store = LiveStore.open(root.resolve("store"), StoreOptions.defaults());
     Files.delete(file);
     Files.createSymbolicLink(file, file);
@@ -607,14 +607,6 @@ class VarveStateMachineTest {
   private void publishReceived() throws IOException {
     Files.move(root.resolve("raft/sm"), root.resolve("raft/sm.tmp1"));
     Files.move(root.resolve("raft/tmp/snapshot-4711"), root.resolve("raft/sm"));
-    delete(root.resolve("raft/sm.tmp1"));
-  }
-
-  private static void delete(Path path) throws IOException {
-    try (var paths = Files.walk(path)) {
-      for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(each);
-      }
-    }
+    FileTrees.delete(root.resolve("raft/sm.tmp1"));
   }
 }
