@@ -1,15 +1,12 @@
 package io.varve.backup;
 
+import io.varve.client.files.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,24 +70,9 @@ final class DirectoryTarget implements BackupTarget {
     Files.createDirectories(folder);
     Files.createDirectories(root.resolve(PARTIAL));
     try {
-      writeDurably(partial, content);
-      Files.move(partial, target, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(target, partial, content);
     } finally {
       Files.deleteIfExists(partial);
-    }
-    try (FileChannel directory = FileChannel.open(folder, StandardOpenOption.READ)) {
-      directory.force(true);
-    }
-  }
-
-  private static void writeDurably(Path file, byte[] content) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(content);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
-      channel.force(true);
     }
   }
 

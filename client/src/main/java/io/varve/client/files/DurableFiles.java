@@ -28,7 +28,17 @@ public final class DurableFiles {
    */
   public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
-    Path next = file.resolveSibling(file.getFileName() + SUCCESSOR);
+    replace(file, file.resolveSibling(file.getFileName() + SUCCESSOR), content, attributes);
+  }
+
+  /**
+   * The same, for a file that several may write at once.
+   *
+   * @param next where the content is until it is whole: on the same file system, and this writer's
+   *     own
+   */
+  public static void replace(Path file, Path next, byte[] content, FileAttribute<?>... attributes)
+      throws IOException {
     if (attributes.length > 0) {
       // One that a crash has left may have others, and would keep them.
       Files.deleteIfExists(next);

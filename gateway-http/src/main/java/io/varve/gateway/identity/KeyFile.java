@@ -1,13 +1,12 @@
 package io.varve.gateway.identity;
 
+import io.varve.client.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -32,7 +31,7 @@ final class KeyFile {
       return;
     }
     try {
-      if (FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+      if (DurableFiles.hasPosixModes(directory)) {
         Files.createDirectories(
             directory,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -51,14 +50,16 @@ final class KeyFile {
    */
   static void create(Path file, String text) {
     try {
-      Path draft = draft(file, text);
+      Path draft = draft(file);
       try {
+        Files.writeString(draft, text, StandardOpenOption.SYNC);
         Files.createLink(file, draft); // Fails if the file exists, and never shows half of one.
       } catch (UnsupportedOperationException e) {
         Files.move(draft, file);
       } finally {
         Files.deleteIfExists(draft);
       }
+      DurableFiles.syncName(file);
     } catch (FileAlreadyExistsException e) {
       throw new IdentityFormatException("", file + " exists: it is left as it is");
     } catch (IOException e) {
@@ -73,11 +74,7 @@ final class KeyFile {
    */
   static void replace(Path file, String text) {
     try {
-      Files.move(
-          draft(file, text),
-          file,
-          StandardCopyOption.ATOMIC_MOVE,
-          StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.replace(file, draft(file), text.getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
       throw new IdentityFormatException("", "cannot write " + file + ": " + reason(e));
     }
@@ -116,15 +113,13 @@ final class KeyFile {
     return Optional.empty();
   }
 
-  private static Path draft(Path file, String text) throws IOException {
+  private static Path draft(Path file) throws IOException {
     Path directory = file.toAbsolutePath().normalize().getParent();
     if (directory == null) {
       throw new NoSuchFileException(file.toString());
     }
     // Made with mode 0600 where there are modes.
-    Path draft = Files.createTempFile(directory, ".keys-", ".new");
-    Files.writeString(draft, text, StandardOpenOption.SYNC);
-    return draft;
+    return Files.createTempFile(directory, ".keys-", ".new");
   }
 
   private static String reason(IOException e) {
