@@ -10,6 +10,7 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.OverloadedException;
 import io.varve.client.VarveException;
 import io.varve.client.internal.TaskThread.Timer;
+import io.varve.client.retry.Backoff;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;

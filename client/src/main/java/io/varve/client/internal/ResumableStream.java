@@ -11,6 +11,7 @@ import io.varve.client.OutOfRangeException;
 import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveException;
+import io.varve.client.retry.Backoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -7,6 +7,7 @@ import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
+import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

@@ -4,6 +4,7 @@ import io.varve.client.Event;
 import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;
+import io.varve.client.retry.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -191,7 +192,7 @@ final class BatchApplier<T> {
                 tries,
                 String.valueOf(failure.getCause()));
       }
-      stop.pause(RetryDelay.jittered(RetryDelay.longestMillis(projection.retry(), tries - 1)));
+      stop.pause(Backoff.spacedMillis(projection.retry(), tries - 1));
       if (stop.isGiven()) {
         return false;
       }

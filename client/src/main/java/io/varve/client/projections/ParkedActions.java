@@ -4,6 +4,7 @@ import io.varve.client.Event;
 import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.projections.CheckpointCommit.Release;
+import io.varve.client.retry.Backoff;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -158,7 +159,7 @@ final class ParkedActions<T> {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);
         }
-        stop.pause(RetryDelay.jittered(RetryDelay.longestMillis(projection.retry(), tries - 1)));
+        stop.pause(Backoff.spacedMillis(projection.retry(), tries - 1));
         if (stop.isGiven()) {
           return Optional.empty();
         }

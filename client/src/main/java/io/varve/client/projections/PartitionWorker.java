@@ -3,6 +3,7 @@ package io.varve.client.projections;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -153,11 +154,11 @@ final class PartitionWorker<T> implements Runnable {
       return;
     }
     counters.storeFailures.increment();
-    long millis = RetryDelay.longestMillis(RESTARTS, failures);
+    long millis = Backoff.spacedMillis(RESTARTS, failures);
     failures++;
     LOG.warn("{} starts again from its checkpoint in {} ms: {}", partition, millis, e.toString());
     LOG.debug("why {} starts again", partition, e);
-    stop.pause(RetryDelay.jittered(millis));
+    stop.pause(millis);
   }
 
   /** One claim and one subscription. */

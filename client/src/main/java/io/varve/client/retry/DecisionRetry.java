@@ -2,7 +2,6 @@ package io.varve.client.retry;
 
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
-import io.varve.client.internal.Backoff;
 import java.util.concurrent.TimeUnit;
 
 /**

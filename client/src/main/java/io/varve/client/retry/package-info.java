@@ -1,6 +1,6 @@
 /**
- * How decisions are made again after a conflict. For the client's own packages: no part of the
- * interface, and changes without notice.
+ * When something is tried again. For Varve's own packages: no part of the interface, and changes
+ * without notice.
  */
 @NullMarked
 package io.varve.client.retry;

@@ -3,6 +3,7 @@ package io.varve.gateway.sse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import io.netty.channel.EventLoop;
+import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +48,7 @@ final class ClientStream {
   // Touched by the streams' thread only.
   @Nullable Feed feed;
   @Nullable Session session;
-  final Backoff backoff = new Backoff();
+  final Backoff backoff = new Backoff(Retries.POLICY);
   private boolean toldOfExpiry;
 
   // Guarded by this.

@@ -5,6 +5,7 @@ import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionItem;
+import io.varve.client.retry.Backoff;
 import io.varve.gateway.web.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class Feed {
   private final int sweepPositions;
   private final Members members;
   private final List<ClientStream> waiting = new ArrayList<>();
-  private final Backoff backoff = new Backoff();
+  private final Backoff backoff = new Backoff(Retries.POLICY);
 
   private @Nullable Ring ring;
   private @Nullable Upstream upstream;
@@ -222,7 +223,7 @@ final class Feed {
       close();
     } else if (Retries.isWorthwhile(failure)) {
       LOG.info("an upstream subscription is tried again: {}", Problems.unwrap(failure).toString());
-      streams.thread().later(again, backoff.next());
+      streams.thread().later(again, backoff.nextSpaced());
     } else {
       List<ClientStream> followers = new ArrayList<>(members.dismiss());
       followers.addAll(waiting);

@@ -88,7 +88,7 @@ final class Fetcher {
               () -> {
                 if (Retries.isWorthwhile(failure)) {
                   stream.history().noticed(failure);
-                  streams.thread().later(() -> fetch(stream), stream.backoff.next());
+                  streams.thread().later(() -> fetch(stream), stream.backoff.nextSpaced());
                 } else {
                   fail(stream, failure);
                 }

@@ -1,15 +1,20 @@
 package io.varve.gateway.sse;
 
 import io.varve.client.ErrorCode;
+import io.varve.client.RetryPolicy;
 import io.varve.client.VarveException;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.Problems;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Which failures pass by themselves. */
+/** Which failures pass by themselves, and how soon the gateway tries again. */
 final class Retries {
+
+  static final RetryPolicy POLICY =
+      new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(5), 2.0, Integer.MAX_VALUE);
   private static final Set<ErrorCode> PASSING =
       EnumSet.of(ErrorCode.UNAVAILABLE, ErrorCode.OVERLOADED, ErrorCode.DEADLINE_EXCEEDED);
 

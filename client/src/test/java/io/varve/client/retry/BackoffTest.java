@@ -1,4 +1,4 @@
-package io.varve.client.projections;
+package io.varve.client.retry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RetryDelayTest {
+class BackoffTest {
 
   private static final RetryPolicy POLICY =
       new RetryPolicy(Duration.ofMillis(50), Duration.ofSeconds(2), 2.0, Integer.MAX_VALUE);
@@ -16,19 +16,19 @@ class RetryDelayTest {
   @ParameterizedTest
   @CsvSource({"0, 50", "1, 100", "5, 1600", "6, 2000", "7, 2000", "2147483647, 2000"})
   void growsUpToTheLongest(int earlier, long millis) {
-    assertThat(RetryDelay.longestMillis(POLICY, earlier)).isEqualTo(millis);
+    assertThat(Backoff.longestNanos(POLICY, earlier)).isEqualTo(millis * 1_000_000);
   }
 
   @Test
   void isNeverNothing() {
     RetryPolicy none = new RetryPolicy(Duration.ofNanos(1), Duration.ofNanos(1), 1.0, 1);
-    assertThat(RetryDelay.longestMillis(none, 0)).isEqualTo(1);
+    assertThat(Backoff.spacedMillis(none, 0)).isEqualTo(1);
   }
 
   @Test
   void leavesHalfToChance() {
     for (int i = 0; i < 1_000; i++) {
-      assertThat(RetryDelay.jittered(100)).isBetween(50L, 100L);
+      assertThat(Backoff.spacedMillis(POLICY, 1)).isBetween(50L, 100L);
     }
   }
 }
