@@ -15,6 +15,7 @@ import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.UUID;
 
 /** The store of a running node. The node deletes its copy when this is closed. */
 public final class NodeStore implements CopiedStore {
@@ -72,6 +73,11 @@ public final class NodeStore implements CopiedStore {
   private static VarveException interrupted(InterruptedException e) {
     Thread.currentThread().interrupt();
     return new UnavailableException("interrupted", e);
+  }
+
+  /** The identity of the log that was copied. */
+  public UUID logIdentity() {
+    return Ids.of(description.getLogIdentity());
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.varve.backup.BackupWriter;
 import io.varve.backup.Backups;
 import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
+import io.varve.backup.Revocations;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
@@ -156,6 +157,8 @@ final class BackupCommand extends ClientCommand {
 
   private void back(Source source, BackupTarget target, Instant taken, Output output)
       throws IOException, InterruptedException {
+    // First, so that no backup is newer than the revocations beside it.
+    new Revocations(target, source.store().logIdentity()).copyFrom(source.node());
     long bytes =
         source.store().description().getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
     Progress progress = new Progress(output, "MiB");

@@ -3,9 +3,11 @@ package io.varve.cli;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
+import io.varve.backup.Revocations;
 import io.varve.client.json.Json;
 import io.varve.node.cluster.ClusterConfig;
 import io.varve.node.cluster.Restoration;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.RestoreException;
 import io.varve.statemachine.store.RestorePoint;
@@ -84,7 +86,8 @@ final class RestoreCommand implements Callable<Integer> {
       Backup backup = chosen.find(backups, output);
       requireTime(backup, until);
       Progress progress = new Progress(output, "MiB");
-      Restoration.Result result = restore(backups, backup, config, until, progress);
+      List<RecordedEvent> revocations = new Revocations(target, backup.logIdentity()).read();
+      Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       report(backup, result, config, progress.seconds(), output);
       output.flush();
       return ExitCode.DONE.code();
@@ -124,7 +127,12 @@ final class RestoreCommand implements Callable<Integer> {
   }
 
   private static Restoration.Result restore(
-      Backups backups, Backup backup, ClusterConfig config, RestorePoint until, Progress progress)
+      Backups backups,
+      Backup backup,
+      ClusterConfig config,
+      RestorePoint until,
+      List<RecordedEvent> revocations,
+      Progress progress)
       throws IOException {
     AtomicLong done = new AtomicLong();
     try {
@@ -140,7 +148,8 @@ final class RestoreCommand implements Callable<Integer> {
                   progress.show(now / MIB, (double) now / backup.bytes());
                 });
           },
-          until);
+          until,
+          revocations);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (RestoreException | StoreException e) {
@@ -182,12 +191,13 @@ final class RestoreCommand implements Callable<Integer> {
             out.writeStringField("recorded", Json.time(instant(taken.recordedMicros())));
           }
           out.writeNumberField("leftOut", taken.head() - taken.position());
+          out.writeNumberField("revokedAgain", result.revokedAgain());
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
         },
         String.format(
             Locale.ROOT,
-            "%s is restored up to position %d%s, in %.1f s%nThe log's identity is now %s.%nStart %s"
+            "%s is restored up to position %d%s, in %.1f s%nThe log's identity is now %s.%s%nStart %s"
                 + " now%s.",
             backup.name(),
             taken.position(),
@@ -196,6 +206,9 @@ final class RestoreCommand implements Callable<Integer> {
                 : "",
             seconds,
             result.logIdentity(),
+            result.revokedAgain() > 0
+                ? " Later revocations that still hold: " + result.revokedAgain() + "."
+                : "",
             config.nodeId(),
             others.isEmpty()
                 ? ""

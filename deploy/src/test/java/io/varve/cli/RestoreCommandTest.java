@@ -3,9 +3,12 @@ package io.varve.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.gateway.identity.ClientKeyPair;
+import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +89,37 @@ class RestoreCommandTest {
     JsonNode next = done(append(restored, source, UUID.randomUUID().toString()));
     assertThat(next.get("versions").get(source).asLong()).isEqualTo(2);
     assertThat(restored.run("verify").exit()).isZero();
+  }
+
+  @Test
+  void whoWasRevokedAfterTheRestoredStateStaysRevoked(Cli cli) throws Exception {
+    String client = ClientKeyPair.generate().publicKey().clientId();
+    String before = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    done(cli.run("token", "revoke", "--client=" + client, "--json"));
+    done(cli.run("backup", target(), "--json"));
+
+    assertThat(done(restore("--json")).get("revokedAgain").asInt()).isZero();
+    nodes.loseDisk(0);
+    assertThat(done(restore("--backup", before, "--json")).get("revokedAgain").asInt()).isOne();
+    nodes.start(0);
+    nodes.awaitReads(0);
+    JsonNode record =
+        done(
+            new Cli()
+                .run(
+                    "read",
+                    "--source=_varve/identity",
+                    "--backward",
+                    "--limit=1",
+                    "--target",
+                    nodes.address(0),
+                    "--json"));
+    assertThat(record.get("key").asText()).isEqualTo("client/" + client);
+    assertThat(record.at("/data/status").asText()).isEqualTo("revoked");
+
+    Path file = FileTrees.children(root.resolve("target/revocations")).get(0);
+    Files.writeString(file, "rot", StandardOpenOption.APPEND);
+    assertThat(refusal()).startsWith("revocations/" + file.getFileName() + " is damaged");
   }
 
   private static Cli.Result append(Cli cli, String source, String id) {

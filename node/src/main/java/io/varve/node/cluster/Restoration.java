@@ -6,6 +6,8 @@ import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
 import io.varve.proto.peer.v1.RosterEntry;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.core.LogCore;
 import io.varve.statemachine.dedup.AppendMemory;
@@ -71,6 +73,7 @@ public final class Restoration {
    * @param taken what was taken over
    * @param appendIdsAfter the append ids of events at or below this position are not known any more
    * @param head the newest position now: the restore itself stands in the log
+   * @param revokedAgain how many revocations from after the restored state were repeated
    * @param members ids of the nodes that belong to the cluster
    */
   public record Result(
@@ -79,6 +82,7 @@ public final class Restoration {
       TakenOver taken,
       long appendIdsAfter,
       long head,
+      int revokedAgain,
       List<String> members) {}
 
   /**
@@ -86,10 +90,13 @@ public final class Restoration {
    * it can be run again.
    *
    * @param config the node's, which must not run
+   * @param revocations events of the old log; those that the restored state lacks are appended to
+   *     it
    * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
    *     for
    */
-  public static Result run(ClusterConfig config, Copy copy, RestorePoint until) {
+  public static Result run(
+      ClusterConfig config, Copy copy, RestorePoint until, List<RecordedEvent> revocations) {
     if (!config.founds()) {
       throw new RestoreException(
           config.nodeId()
@@ -98,7 +105,7 @@ public final class Restoration {
     requireEmpty(config);
     Restoration restoration = new Restoration(config);
     try {
-      return restoration.run(copy, until);
+      return restoration.run(copy, until, revocations);
     } catch (IOException e) {
       removeUnfinished(config);
       throw new UncheckedIOException(e);
@@ -135,7 +142,8 @@ public final class Restoration {
     FileTrees.delete(config.restoringFile());
   }
 
-  private Result run(Copy copy, RestorePoint until) throws IOException {
+  private Result run(Copy copy, RestorePoint until, List<RecordedEvent> revocations)
+      throws IOException {
     Path store = config.storeDirectory().resolve("1");
     Files.createDirectories(config.dataDirectory());
     Files.createFile(config.restoringFile());
@@ -148,10 +156,16 @@ public final class Restoration {
         Math.min(taken.position(), AppendMemory.forgottenUpTo(taken.head(), taken.dedupWindow()));
     RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
     files.formatFor(config.self(), TERM, INDEX);
+    List<NewEvent> later =
+        revocations.stream()
+            .filter(event -> event.getPosition() > taken.position())
+            .map(Restoration::repeated)
+            .toList();
     long head =
         note(
             store,
             new Restored(NodeIdentity.uuid(taken.logIdentity()), taken.position(), appendIdsAfter),
+            later,
             files.snapshots());
     FileTrees.sync(config.storeDirectory());
     FileTrees.syncDirectory(config.dataDirectory());
@@ -159,15 +173,31 @@ public final class Restoration {
             config.nodeId(), clusterId, Stage.VOTER, List.of(config.nodeId()), Optional.empty())
         .store(config.identityFile());
     FileTrees.delete(config.restoringFile());
-    return new Result(clusterId, logIdentity, taken, appendIdsAfter, head, config.memberIds());
+    return new Result(
+        clusterId, logIdentity, taken, appendIdsAfter, head, later.size(), config.memberIds());
+  }
+
+  private static NewEvent repeated(RecordedEvent event) {
+    return NewEvent.newBuilder()
+        .setSource(event.getSource())
+        .setType(event.getType())
+        .setKey(event.getKey())
+        .setTombstone(event.getTombstone())
+        .addAllTags(event.getTagsList())
+        .setContentType(event.getContentType())
+        .setData(event.getData())
+        .setOccurred(event.getRecorded())
+        .build();
   }
 
   /** The new log's first entry. Returns its head. */
-  private long note(Path store, Restored restored, SnapshotDirectory snapshots) {
+  private long note(
+      Path store, Restored restored, List<NewEvent> revocations, SnapshotDirectory snapshots) {
     Path snapshot = snapshots.prepare(TERM, INDEX);
     long head;
     try (LogCore core = LogCore.open(store, config.tuning().store())) {
-      Append.Builder append = Append.newBuilder().addEvents(RestoreLog.event(restored));
+      Append.Builder append =
+          Append.newBuilder().addEvents(RestoreLog.event(restored)).addAllEvents(revocations);
       membership(RosterLog.read(core.reader()), append);
       Outcome outcome = core.apply(TERM, INDEX, RosterLog.command(append).toByteString()).get(0);
       if (!(outcome instanceof Outcome.Appended)) {

@@ -14,6 +14,7 @@ import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,7 +62,8 @@ class RestorationTest {
     Path backup = backup(20);
     cluster = new TestCluster(directory.resolve("new"), 3);
 
-    Result result = Restoration.run(cluster.config("n2"), copyOf(backup), RestorePoint.at(15));
+    Result result =
+        Restoration.run(cluster.config("n2"), copyOf(backup), RestorePoint.at(15), List.of());
 
     assertThat(result.head()).isEqualTo(16);
     ClusterNode first = cluster.start("n2");
@@ -101,7 +103,7 @@ class RestorationTest {
   void aRestartedFirstNodeGoesOnWaiting() throws Exception {
     Path backup = backup(3);
     cluster = new TestCluster(directory.resolve("new"), 3);
-    Restoration.run(cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST);
+    Restoration.run(cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, List.of());
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
 
@@ -119,13 +121,14 @@ class RestorationTest {
     cluster = new TestCluster(directory.resolve("new"), 1);
     ClusterConfig config = cluster.config("n1");
 
-    assertThatThrownBy(() -> Restoration.run(config, copyOf(backup), RestorePoint.at(4)))
+    assertThatThrownBy(() -> Restoration.run(config, copyOf(backup), RestorePoint.at(4), List.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
 
     Files.createFile(config.dataDirectory().resolve("notes"));
-    assertThatThrownBy(() -> Restoration.run(config, copyOf(backup), RestorePoint.NEWEST))
+    assertThatThrownBy(
+            () -> Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -136,7 +139,7 @@ class RestorationTest {
     Path backup = backup(3);
     cluster = new TestCluster(directory.resolve("new"), 1);
     ClusterConfig config = cluster.config("n1");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST);
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of());
     // As if it had been killed just before it said whose this is.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
@@ -145,7 +148,7 @@ class RestorationTest {
         .hasMessage(
             config.dataDirectory()
                 + " has a restore that was not finished: run it again, or empty the directory");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST);
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
