@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -37,8 +38,13 @@ final class Caller implements AutoCloseable {
    * @param nodes one connection to each node, which are closed with this
    */
   Caller(List<NodeConnection> nodes, History history) {
-    this.nodes = List.copyOf(nodes);
+    this.nodes = new CopyOnWriteArrayList<>(nodes);
     this.history = history;
+  }
+
+  /** Calls one more node from now on. */
+  void add(NodeConnection node) {
+    nodes.add(node);
   }
 
   History history() {

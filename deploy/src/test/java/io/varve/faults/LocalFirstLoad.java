@@ -62,7 +62,7 @@ final class LocalFirstLoad implements AutoCloseable {
               read: '*'
               append: canvas/
             """
-                .formatted(port, String.join(",", targets(cluster)), home.resolve("keys.json")));
+                .formatted(port, cluster.target(), home.resolve("keys.json")));
     this.gateway =
         new NodeProcess(
             "gateway",
@@ -95,10 +95,6 @@ final class LocalFirstLoad implements AutoCloseable {
     }
   }
 
-  private static List<String> targets(ProcessCluster cluster) {
-    return cluster.clientPorts().stream().map(port -> "127.0.0.1:" + port).toList();
-  }
-
   /** Lets everything land, and fails unless it did once, in order, and is shown by all. */
   void finish() throws Exception {
     over.set(true);
@@ -121,7 +117,7 @@ final class LocalFirstLoad implements AutoCloseable {
 
   private List<Landed> log() {
     try (VarveClient client =
-            VarveClient.builder().targets(targets(cluster)).deadline(LIMIT).build();
+            VarveClient.builder().target(cluster.target()).deadline(LIMIT).build();
         EventStream events = client.read(ReadOptions.ofSource(SOURCE))) {
       return events.stream().map(LocalFirstLoad::landed).collect(Collectors.toList());
     }

@@ -171,6 +171,11 @@ final class NodeProcess {
     }
   }
 
+  /** Waits until the process ends by itself; returns its exit code. */
+  int exitCode() {
+    return awaitExit(running());
+  }
+
   /** How a process ended that was asked to. */
   record Termination(int exitCode, Duration took) {}
 

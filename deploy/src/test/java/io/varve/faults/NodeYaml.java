@@ -72,6 +72,21 @@ final class NodeYaml {
       text.append("    peerAddress: %s:%d%n".formatted(member.host(), member.peerPort()));
       text.append("    clientAddress: %s:%d%n".formatted(member.host(), member.clientPort()));
     }
+    return withTuning(text);
+  }
+
+  /** The text of the file of a node that joins others, whose client addresses are given. */
+  String joining(Member self, String others, Path dataDirectory) {
+    StringBuilder text = new StringBuilder();
+    text.append(
+        "nodeId: %s%ndataDirectory: %s%njoin: %s%n".formatted(self.id(), dataDirectory, others));
+    text.append("adminListen: %s:%d%n".formatted(self.host(), self.adminPort()));
+    text.append("peerAddress: %s:%d%n".formatted(self.host(), self.peerPort()));
+    text.append("clientAddress: %s:%d%n".formatted(self.host(), self.clientPort()));
+    return withTuning(text);
+  }
+
+  private String withTuning(StringBuilder text) {
     if (!tuning.isEmpty()) {
       text.append("tuning:\n");
     }

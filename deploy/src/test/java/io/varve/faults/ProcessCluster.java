@@ -19,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -115,8 +117,9 @@ final class ProcessCluster implements AutoCloseable {
   record Leader(NodeProcess node, long term) {}
 
   private final Path directory;
+  private final Options options;
   private final Optional<Machines> machines;
-  private final List<NodeProcess> nodes = new ArrayList<>();
+  private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
   private final Map<NodeProcess, FaultyDisk> disks = new LinkedHashMap<>();
   private final Map<NodeProcess, SmallDisk> smallDisks = new LinkedHashMap<>();
   private final Map<NodeProcess, CuttingProxy> proxies = new LinkedHashMap<>();
@@ -131,6 +134,7 @@ final class ProcessCluster implements AutoCloseable {
    */
   ProcessCluster(Path directory, Options options) {
     this.directory = directory;
+    this.options = options;
     this.machines =
         options.extras().contains(Extra.MACHINES)
             ? Optional.of(new Machines(3, directory.resolve("hosts")))
@@ -148,38 +152,66 @@ final class ProcessCluster implements AutoCloseable {
           new NodeYaml.Member("n" + i, host(i), peer, listen, FreePorts.next(), FreePorts.next()));
     }
     for (NodeYaml.Member member : yaml.members()) {
-      Path home = directory.resolve(member.id());
-      Optional<FaultyDisk> disk =
-          options
-              .disks()
-              .map(kind -> new FaultyDisk(home.resolve("data"), home.resolve("disk"), kind));
-      NodeProcess node =
-          new NodeProcess(
-              member.id(),
-              home,
-              command(nodes.size() + 1, home.resolve("node.yaml"), options),
-              member.clientPort(),
-              member.peerPort(),
-              member.adminPort(),
-              disk.map(FaultyDisk::environment).orElse(Map.of()));
-      disk.ifPresent(present -> disks.put(node, present));
-      if (options.extras().contains(Extra.SMALL_DISKS)) {
-        smallDisks.put(node, new SmallDisk(node.dataDirectory()));
-      }
-      try {
-        Files.createDirectories(home);
-        Files.writeString(home.resolve("node.yaml"), yaml.text(member.id(), node.dataDirectory()));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      NodeProcess node = prepare(member, data -> yaml.text(member.id(), data));
       if (!beforePeers.isEmpty()) {
-        peerProxies.put(node, beforePeers.get(nodes.size()));
+        peerProxies.put(node, beforePeers.get(number(node) - 1));
       }
-      nodes.add(node);
-      // Straight to the node: what a test learns must not depend on the faults it makes.
-      connections.put(node, connect(node));
     }
     Runtime.getRuntime().addShutdownHook(shutdownHook);
+  }
+
+  private NodeProcess prepare(NodeYaml.Member member, Function<Path, String> config) {
+    Path home = directory.resolve(member.id());
+    Optional<FaultyDisk> disk =
+        options
+            .disks()
+            .map(kind -> new FaultyDisk(home.resolve("data"), home.resolve("disk"), kind));
+    NodeProcess node =
+        new NodeProcess(
+            member.id(),
+            home,
+            command(nodes.size() + 1, home.resolve("node.yaml"), options),
+            member.clientPort(),
+            member.peerPort(),
+            member.adminPort(),
+            disk.map(FaultyDisk::environment).orElse(Map.of()));
+    disk.ifPresent(present -> disks.put(node, present));
+    if (options.extras().contains(Extra.SMALL_DISKS)) {
+      smallDisks.put(node, new SmallDisk(node.dataDirectory()));
+    }
+    try {
+      Files.createDirectories(home);
+      Files.writeString(home.resolve("node.yaml"), config.apply(node.dataDirectory()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    nodes.add(node);
+    // Straight to the node: what a test learns must not depend on the faults it makes.
+    connections.put(node, connect(node));
+    return node;
+  }
+
+  /** Prepares one more node on this machine, which joins the others when it is started. */
+  NodeProcess add(String id) {
+    int peer = FreePorts.next();
+    var member =
+        new NodeYaml.Member(id, "127.0.0.1", peer, peer, FreePorts.next(), FreePorts.next());
+    String others = target();
+    return prepare(member, data -> new NodeYaml(options.tuning()).joining(member, others, data));
+  }
+
+  /** Ends a node that is no member any more. */
+  void drop(NodeProcess node) {
+    node.destroy();
+    nodes.remove(node);
+    connections.remove(node).close();
+  }
+
+  /** The nodes as {@code --target} names them. */
+  String target() {
+    return nodes.stream()
+        .map(node -> host(number(node)) + ":" + node.clientPort())
+        .collect(Collectors.joining(","));
   }
 
   private String host(int number) {
