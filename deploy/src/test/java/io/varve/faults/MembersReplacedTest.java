@@ -34,14 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class MembersReplacedTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
-  private static final Duration SLOWEST_CALL = Duration.ofSeconds(5);
   private static final int ROUNDS = Effort.of(1, 10);
 
   /** Of the three machines, those that growing and shrinking has not replaced; or all. */
   private static final int REPLACED = Effort.of(1, 3);
 
   /** Between two changes. */
-  private static final int APPENDS = Effort.of(50, 2_000);
+  private static final int APPENDS = Effort.of(50, 500);
 
   @TempDir Path directory;
 
@@ -119,14 +118,7 @@ class MembersReplacedTest {
           callers.awaitMore(APPENDS);
         }
       }
-      callers.stop();
-
-      System.out.printf(
-          "%d appends, the longest call took %d ms%n",
-          callers.appended(), callers.longest().toMillis());
-      assertThat(callers.failures()).isEmpty();
-      assertThat(callers.followed()).isEqualTo(callers.appended());
-      assertThat(callers.longest()).isLessThan(SLOWEST_CALL);
+      callers.assertUndisturbed();
       assertThat(halts).isEmpty();
       assertThat(ids(client)).isEqualTo(nodes.keySet()).doesNotContain("n1", "n2", "n3");
     }

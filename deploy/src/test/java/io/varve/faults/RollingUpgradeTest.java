@@ -62,13 +62,15 @@ class RollingUpgradeTest {
   @MethodSource("released")
   void nodesAreReplacedUnderLoadAndBackUntilTheActivation(String commit) throws Exception {
     Release old = release(commit);
-    ProcessCluster cluster = clusters.create(OPTIONS);
-    cluster.others(cluster.node(1)).forEach(old::install);
+    ProcessCluster cluster = clusters.create(Options.plain());
+    cluster.nodes().forEach(old::install);
     cluster.start();
     try (Caller caller = cluster.caller(history);
         Load load = new Load(caller, 2, 500, random.split());
-        LocalFirstLoad http = new LocalFirstLoad(cluster, 2, random.split())) {
-      replace(cluster, load, List.of(cluster.node(1)), old);
+        LocalFirstLoad http = new LocalFirstLoad(cluster, 2, random.split());
+        ReleasedCallers older = new ReleasedCallers(old, cluster);
+        VarveClient client = VarveClient.builder().target(cluster.target()).build();
+        SteadyCallers newer = new SteadyCallers(client)) {
       replace(cluster, load, cluster.nodes(), Release.THIS);
       if (Effort.isLong()) {
         replace(cluster, load, cluster.nodes(), old);
@@ -80,6 +82,8 @@ class RollingUpgradeTest {
         refuses(cluster, cluster.node(2), old);
       }
       load.stop();
+      older.assertUndisturbed();
+      newer.assertUndisturbed();
       http.finish();
     }
     Aftermath.assertNothingLost(cluster, history);

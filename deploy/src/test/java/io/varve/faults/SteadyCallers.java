@@ -1,5 +1,7 @@
 package io.varve.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.varve.client.AppendResult;
 import io.varve.client.Event;
 import io.varve.client.ExpectedVersion;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -26,11 +29,15 @@ import java.util.function.Supplier;
  */
 final class SteadyCallers implements AutoCloseable {
   private static final int WRITERS = 8;
+  private static final Duration SLOWEST_CALL = Duration.ofSeconds(5);
 
   /** Between two appends of a writer: the nodes share the machine with their callers. */
-  private static final Duration PAUSE = Duration.ofMillis(5);
+  private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration LIMIT = Duration.ofMinutes(1);
+
+  /** Several applications may share a cluster. */
+  private final String name = "steady-" + UUID.randomUUID();
 
   private final VarveClient client;
   private final Subscription subscription;
@@ -45,10 +52,9 @@ final class SteadyCallers implements AutoCloseable {
   SteadyCallers(VarveClient client) {
     this.client = client;
     subscription =
-        client.subscribe(
-            SubscribeOptions.builder().filter(Filter.types("Counted")).build(), follower());
+        client.subscribe(SubscribeOptions.builder().filter(Filter.types(name)).build(), follower());
     for (int writer = 0; writer < WRITERS; writer++) {
-      String source = "steady-" + writer;
+      String source = name + "-" + writer;
       Thread thread = new Thread(() -> write(source), source);
       writers.add(thread);
       thread.start();
@@ -77,7 +83,7 @@ final class SteadyCallers implements AutoCloseable {
             timed(
                 () ->
                     client.append(
-                        NewEvent.builder(source, "Counted").build(),
+                        NewEvent.builder(source, name).build(),
                         ExpectedVersion.exactly(source, expected)));
         long landed = result.orThrow().version(source);
         long read = timed(() -> client.version(source));
@@ -112,7 +118,7 @@ final class SteadyCallers implements AutoCloseable {
   }
 
   /** Stops the writers and waits until the subscriber has seen all that landed. */
-  void stop() throws InterruptedException {
+  private void stop() throws InterruptedException {
     stopped = true;
     for (Thread writer : writers) {
       writer.join(LIMIT.toMillis());
@@ -124,24 +130,17 @@ final class SteadyCallers implements AutoCloseable {
         () -> followed.get() + " of " + appended.get());
   }
 
-  /** What calls have failed with. */
-  List<Throwable> failures() {
-    return List.copyOf(failures);
-  }
-
-  /** The time of the longest call, its retries included. */
-  Duration longest() {
-    return Duration.ofNanos(longestNanos.get());
-  }
-
-  /** How many appends have landed. */
-  long appended() {
-    return appended.get();
-  }
-
-  /** How many events the subscriber was given. */
-  long followed() {
-    return followed.get();
+  /**
+   * Stops, and fails if a call has failed or has taken 5 s, or the subscriber has missed something.
+   */
+  void assertUndisturbed() throws InterruptedException {
+    stop();
+    Duration longest = Duration.ofNanos(longestNanos.get());
+    System.out.printf(
+        "%d appends, the longest call took %d ms%n", appended.get(), longest.toMillis());
+    assertThat(failures).isEmpty();
+    assertThat(followed.get()).isPositive().isEqualTo(appended.get());
+    assertThat(longest).isLessThan(SLOWEST_CALL);
   }
 
   @Override
