@@ -19,6 +19,11 @@
       <groupId>io.varve</groupId>
       <artifactId>varve-client</artifactId>
     </dependency>
+    <!-- io.varve.tls. -->
+    <dependency>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-proto</artifactId>
+    </dependency>
     <!-- HTTP/1.1 and HTTP/2, streaming with back-pressure. -->
     <dependency>
       <groupId>com.linecorp.armeria</groupId>

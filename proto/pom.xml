@@ -12,7 +12,7 @@
 
   <artifactId>varve-proto</artifactId>
   <name>Varve: wire formats</name>
-  <description>The public API (varve.v1), the replicated commands and the peers' own protocol.</description>
+  <description>The public API (varve.v1), the replicated commands, the peers' own protocol, and TLS for both ends.</description>
 
   <dependencies>
     <dependency>
@@ -26,6 +26,10 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
     </dependency>
   </dependencies>
 

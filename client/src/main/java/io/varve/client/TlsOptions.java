@@ -5,11 +5,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How connections are encrypted and who is trusted. Files are PEM, read when the client is built.
+ * How connections are encrypted and who is trusted. Files are PEM, read when the client is built,
+ * and again for a new connection if they have changed.
  *
  * @param trustedCertificates the authorities that are trusted; empty = the JVM's own
  * @param certificateChain this client's certificate, for servers that ask for one
- * @param privateKey this client's private key (PKCS #8); given exactly when the certificate is
+ * @param privateKey this client's private key (PKCS #8, PKCS #1 or SEC 1, without a password);
+ *     given exactly when the certificate is
  */
 public record TlsOptions(
     Optional<Path> trustedCertificates,

@@ -1,15 +1,13 @@
 package io.varve.cli;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.varve.client.TlsOptions;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
+import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 
 /** Makes what speaks HTTP to gateways. */
 final class GatewayHttp {
@@ -33,16 +31,13 @@ final class GatewayHttp {
     return builder.build();
   }
 
-  /** Netty reads PEM, which the JDK does in pieces only. */
   private static SSLContext context(TlsOptions tls) {
-    SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     try {
-      tls.trustedCertificates().map(Path::toFile).ifPresent(builder::trustManager);
-      if (tls.certificateChain().isPresent() && tls.privateKey().isPresent()) {
-        builder.keyManager(tls.certificateChain().get().toFile(), tls.privateKey().get().toFile());
-      }
-      return ((JdkSslContext) builder.build()).context();
-    } catch (IllegalArgumentException | SSLException e) {
+      return Trust.of(tls.trustedCertificates())
+          .context(
+              tls.certificateChain()
+                  .map(chain -> new OwnCertificate(chain, tls.privateKey().orElseThrow())));
+    } catch (UncheckedIOException e) {
       throw new UsageException("--tls-ca, --tls-cert, --tls-key: " + e.getMessage());
     }
   }

@@ -27,6 +27,7 @@ import io.varve.client.UnimplementedException;
 import io.varve.client.VarveException;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.tls.TlsFailures;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +84,7 @@ record Failure(
     if (detail.isPresent()) {
       return of(detail.get());
     }
-    String message = describe(status);
+    String message = TlsFailures.explain(status.getCause()).orElseGet(() -> describe(status));
     Throwable cause = status.getCause();
     return switch (status.getCode()) {
       case INVALID_ARGUMENT -> refused(new InvalidArgumentException(message, ""));
@@ -108,6 +109,10 @@ record Failure(
   }
 
   private static String describe(Status status) {
+    if (String.valueOf(status.getDescription()).startsWith("Network closed for unknown reason")) {
+      return "UNAVAILABLE: the node closed the connection; it has stopped, or it speaks TLS and this"
+          + " client does not";
+    }
     return status.getDescription() == null
         ? status.getCode().toString()
         : status.getCode() + ": " + status.getDescription();

@@ -19,9 +19,8 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutorGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.stub.MetadataUtils;
 import io.varve.client.TlsOptions;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +30,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,40 +84,12 @@ final class Transport implements Network {
   }
 
   private static ChannelCredentials credentials(TlsOptions tls) {
-    TlsChannelCredentials.Builder builder = TlsChannelCredentials.newBuilder();
-    try {
-      if (tls.trustedCertificates().isPresent()) {
-        builder.trustManager(PemFile.open(tls.trustedCertificates().get()));
-      }
-      if (tls.certificateChain().isPresent()) {
-        Path key = tls.privateKey().orElseThrow();
-        builder.keyManager(PemFile.open(tls.certificateChain().get()), PemFile.open(key));
-      }
-      return checked(tls, builder.build());
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
-  }
-
-  /** What is wrong with the files would show only with the first connection. */
-  private static ChannelCredentials checked(TlsOptions tls, ChannelCredentials credentials)
-      throws IOException {
-    try {
-      NettyChannelBuilder unused = NettyChannelBuilder.forAddress("localhost", 1, credentials);
-      return credentials;
-    } catch (IllegalArgumentException e) {
-      String files =
-          Stream.of(tls.trustedCertificates(), tls.certificateChain(), tls.privateKey())
-              .flatMap(Optional::stream)
-              .map(Path::toString)
-              .collect(Collectors.joining(", "));
-      throw new IOException(
-          "cannot encrypt with "
-              + files
-              + ", which must be PEM, and a private key PKCS #8 without a password: "
-              + e.getMessage(),
-          e);
-    }
+    TlsChannelCredentials.Builder builder =
+        TlsChannelCredentials.newBuilder().trustManager(Trust.of(tls.trustedCertificates()));
+    tls.certificateChain()
+        .ifPresent(
+            chain -> builder.keyManager(new OwnCertificate(chain, tls.privateKey().orElseThrow())));
+    return builder.build();
   }
 
   private static ClientInterceptor authorization(String token) {

@@ -1,0 +1,74 @@
+package io.varve.tls;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What was read from some files, and is read again when they have changed. Files that are of no
+ * use, as between writing a certificate and its key, leave the old value in place. Thread-safe.
+ */
+final class Reloaded<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  /** Reads the files. */
+  interface Loader<T> {
+    T load() throws IOException;
+  }
+
+  private final List<Path> files;
+  private final Loader<T> loader;
+  private List<String> contents;
+  private T value;
+  private long lookedNanos = System.nanoTime();
+
+  /** Throws {@link UncheckedIOException} if the files are of no use now. */
+  Reloaded(List<Path> files, Loader<T> loader) {
+    this.files = files;
+    this.loader = loader;
+    this.contents = contents();
+    try {
+      this.value = loader.load();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  synchronized T get() {
+    if (System.nanoTime() - lookedNanos > LOOK_NANOS) {
+      lookedNanos = System.nanoTime();
+      List<String> now = contents();
+      if (!now.equals(contents)) {
+        contents = now;
+        try {
+          value = loader.load();
+          LOG.info("Read {} again", files);
+        } catch (IOException e) {
+          LOG.warn("Going on with what was read before: {}", e.getMessage());
+        }
+      }
+    }
+    return value;
+  }
+
+  /** Times of modification would miss a swapped link, or a copy that keeps its time. */
+  private List<String> contents() {
+    List<String> all = new ArrayList<>();
+    for (Path file : files) {
+      try {
+        all.add(Files.readString(file, StandardCharsets.ISO_8859_1));
+      } catch (IOException e) {
+        all.add(e.toString());
+      }
+    }
+    return all;
+  }
+}

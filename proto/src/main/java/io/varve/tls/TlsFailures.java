@@ -1,0 +1,29 @@
+package io.varve.tls;
+
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/** Says what a connection's failure has to do with TLS. */
+public final class TlsFailures {
+  private TlsFailures() {}
+
+  /** The reason in plain words; empty if no handshake has failed. */
+  public static Optional<String> explain(@Nullable Throwable failure) {
+    Optional<String> why = Optional.empty();
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return Optional.ofNullable(cause.getMessage());
+      }
+      // By name: there are three copies of Netty.
+      if (cause.getClass().getSimpleName().equals("NotSslRecordException")) {
+        return Optional.of("the other end does not speak TLS");
+      }
+      if (cause instanceof SSLHandshakeException) {
+        why = Optional.of("the TLS handshake failed: " + cause.getMessage());
+      }
+    }
+    return why;
+  }
+}

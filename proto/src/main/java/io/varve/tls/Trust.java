@@ -1,0 +1,208 @@
+package io.varve.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Whose certificates this end takes, by a file of authorities as it is at each check. Refusals say
+ * in plain words what is wrong. Thread-safe.
+ */
+public final class Trust extends X509ExtendedTrustManager {
+
+  /** One of the JDK's checks. */
+  private interface Check {
+    void by(X509ExtendedTrustManager authorities) throws CertificateException;
+  }
+
+  private final Reloaded<X509ExtendedTrustManager> authorities;
+  private final Function<X509Certificate, Optional<String>> objection;
+  private final Consumer<String> onRefusal;
+
+  private Trust(
+      Reloaded<X509ExtendedTrustManager> authorities,
+      Function<X509Certificate, Optional<String>> objection,
+      Consumer<String> onRefusal) {
+    this.authorities = authorities;
+    this.objection = objection;
+    this.onRefusal = onRefusal;
+  }
+
+  /**
+   * Trusts the authorities of a PEM file.
+   *
+   * @param file empty = those that the JVM trusts
+   * @throws java.io.UncheckedIOException if the file has no certificates; names it
+   */
+  public static Trust of(Optional<Path> file) {
+    return new Trust(
+        new Reloaded<>(file.stream().toList(), () -> load(file)),
+        certificate -> Optional.empty(),
+        why -> {});
+  }
+
+  /**
+   * The same, but refusing a certificate for which a function has a reason, such as "is no node's".
+   */
+  public Trust except(Function<X509Certificate, Optional<String>> reason) {
+    return new Trust(authorities, reason, onRefusal);
+  }
+
+  /** The same, telling each refusal's message. */
+  public Trust telling(Consumer<String> listener) {
+    return new Trust(authorities, objection, listener);
+  }
+
+  /** For the JDK's own clients. */
+  public SSLContext context(Optional<OwnCertificate> own) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(own.stream().toArray(KeyManager[]::new), new TrustManager[] {this}, null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JVM has no TLS", e);
+    }
+  }
+
+  /** Why a caller with this chain is refused, if it is. */
+  public Optional<String> refusal(List<X509Certificate> chain) {
+    try {
+      checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+      return Optional.empty();
+    } catch (CertificateException e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /** The host names and addresses that a certificate is for. */
+  public static List<String> names(X509Certificate certificate) {
+    try {
+      Set<Integer> dnsAndIp = Set.of(2, 7);
+      return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+          .flatMap(Collection::stream)
+          .filter(name -> dnsAndIp.contains((Integer) name.get(0)))
+          .map(name -> name.get(1).toString())
+          .toList();
+    } catch (CertificateParsingException e) {
+      return List.of();
+    }
+  }
+
+  private static X509ExtendedTrustManager load(Optional<Path> file) throws IOException {
+    try {
+      KeyStore store = null;
+      if (file.isPresent()) {
+        store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate authority : Pem.certificates(file.get())) {
+          store.setCertificateEntry("authority-" + store.size(), authority);
+        }
+      }
+      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+      factory.init(store);
+      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    } catch (GeneralSecurityException e) {
+      throw new IOException("the authorities cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  private void check(X509Certificate[] chain, Check check) throws CertificateException {
+    Optional<String> why;
+    try {
+      check.by(authorities.get());
+      why = objection.apply(chain[0]);
+    } catch (CertificateException e) {
+      why = Optional.of(explain(chain, e));
+    }
+    if (why.isPresent()) {
+      // Strangers choose the names, and the message goes into logs.
+      String message =
+          ("the certificate '" + chain[0].getSubjectX500Principal() + "' " + why.get())
+              .replaceAll("\\p{Cntrl}", "?");
+      onRefusal.accept(message);
+      throw new CertificateException(message);
+    }
+  }
+
+  private static String explain(X509Certificate[] chain, CertificateException failure) {
+    for (int i = 0; i < chain.length; i++) {
+      String which = i == 0 ? "" : "has an authority that ";
+      Instant from = chain[i].getNotBefore().toInstant();
+      Instant until = chain[i].getNotAfter().toInstant();
+      if (Instant.now().isAfter(until)) {
+        return which + "expired at " + until;
+      }
+      if (Instant.now().isBefore(from)) {
+        return which + "is not valid before " + from;
+      }
+    }
+    if (failure.getCause() instanceof CertPathBuilderException
+        || failure.getCause() instanceof CertPathValidatorException) {
+      return "is signed by an authority that is not trusted: '"
+          + chain[chain.length - 1].getIssuerX500Principal()
+          + "'";
+    }
+    return "is for " + names(chain[0]) + " and does not fit: " + failure.getMessage();
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    // Servers would announce these for as long as they run, whatever becomes of the file.
+    return new X509Certificate[0];
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    check(chain, jdk -> jdk.checkClientTrusted(chain, type));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    check(chain, jdk -> jdk.checkClientTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    check(chain, jdk -> jdk.checkClientTrusted(chain, type, engine));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    check(chain, jdk -> jdk.checkServerTrusted(chain, type));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    check(chain, jdk -> jdk.checkServerTrusted(chain, type, socket));
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    check(chain, jdk -> jdk.checkServerTrusted(chain, type, engine));
+  }
+}
