@@ -5,6 +5,7 @@ import io.grpc.StatusException;
 import io.varve.client.internal.NodeCalls;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.ReservedSources;
+import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -39,6 +40,8 @@ public final class Revocations {
                   .setSource(ReservedSources.IDENTITY)
                   .addTypes(IdentityRecords.CLIENT_REVOKED)
                   .addTypes(IdentityRecords.TOKEN_REVOKED))
+          .addAnyOf(
+              FilterItem.newBuilder().setSource(AccessToken.SOURCE).addTypes(AccessToken.REVOKED))
           .build();
 
   private final BackupTarget target;

@@ -24,7 +24,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -70,7 +69,7 @@ final class GatewayConfigFile {
       HostAndPort listen = listen(file);
       List<String> targets = file.texts("targets");
       for (String target : targets) {
-        HostAndPort unused = taken(file, "targets", () -> HostAndPort.parse(target));
+        HostAndPort unused = file.taken("targets", () -> HostAndPort.parse(target));
       }
       IdentityOptions identity;
       try (ConfigSection section = file.section("identity")) {
@@ -186,24 +185,16 @@ final class GatewayConfigFile {
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());
-    Grants reading = taken(section, "read", () -> new Grants(read, List.of()));
-    Grants appending = taken(section, "append", () -> new Grants(List.of(), append));
-    IdentityOptions named = taken(section, "audience", () -> defaults.withAudience(audience));
-    IdentityOptions living = taken(section, "tokenLifetime", () -> named.withTokenLifetime(token));
-    return taken(section, "challengeLifetime", () -> living.withChallengeLifetime(challenge))
+    Grants reading = section.taken("read", () -> new Grants(read, List.of()));
+    Grants appending = section.taken("append", () -> new Grants(List.of(), append));
+    IdentityOptions named = section.taken("audience", () -> defaults.withAudience(audience));
+    IdentityOptions living = section.taken("tokenLifetime", () -> named.withTokenLifetime(token));
+    return section
+        .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
         .withSelfRegistration(register)
         .withCreateSigningKeys(create)
         .withDefaultGrants(new Grants(reading.read(), appending.append()))
         .withSecureCookie(secure);
-  }
-
-  /** What a value makes; a value that its taker does not want is refused by its key. */
-  private static <T> T taken(ConfigSection section, String key, Supplier<T> maker) {
-    try {
-      return maker.get();
-    } catch (IllegalArgumentException e) {
-      throw section.refused(key, e.getMessage());
-    }
   }
 
   private static StreamOptions streams(ConfigSection section, MemoryBudget memory) {

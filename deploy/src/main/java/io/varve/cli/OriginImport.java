@@ -13,6 +13,8 @@ import io.varve.client.SequenceGapException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.node.cluster.Administration;
+import io.varve.node.security.AccessToken;
+import io.varve.node.security.Permissions;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -207,7 +209,7 @@ final class OriginImport {
     try {
       // The copy of a log tells of the cluster it was copied from.
       Optional<NewEvent> event =
-          entry.content().event().filter(one -> !Administration.writesAlone(one.source()));
+          entry.content().event().filter(one -> !isOfItsCluster(one.source()));
       Optional<Instant> recorded =
           keepRecorded && event.isPresent() ? entry.content().recorded() : Optional.empty();
       if (event.isPresent() && event.get().data().size() > MAX_PAYLOAD_BYTES) {
@@ -386,5 +388,11 @@ final class OriginImport {
       return error;
     }
     throw e;
+  }
+
+  private static boolean isOfItsCluster(String source) {
+    return Administration.writesAlone(source)
+        || source.equals(AccessToken.SOURCE)
+        || source.equals(Permissions.ACTS_SOURCE);
   }
 }

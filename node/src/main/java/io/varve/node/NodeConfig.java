@@ -15,6 +15,7 @@ import io.varve.node.ops.AdminOptions;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadOptions;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.node.security.Security;
 import io.varve.statemachine.validation.AppendLimits;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.function.UnaryOperator;
  * @param raft timeouts, sizes and bounds of its part in the Raft group
  * @param scrubBytesPerSecond how fast everything on the disk is read again and compared with what
  *     was written, at most; 0 = it is not
+ * @param security its certificates, and whether it asks for tokens
  */
 public record NodeConfig(
     String nodeId,
@@ -58,7 +60,8 @@ public record NodeConfig(
     ApiOptions api,
     AdminOptions admin,
     RaftTuning raft,
-    long scrubBytesPerSecond) {
+    long scrubBytesPerSecond,
+    Security security) {
 
   /**
    * A terabyte in less than three days, and about a thirtieth of what the slowest of today's disks
@@ -110,7 +113,8 @@ public record NodeConfig(
         ApiOptions.defaults(),
         AdminOptions.defaults(),
         RaftTuning.defaults(),
-        DEFAULT_SCRUB_BYTES_PER_SECOND);
+        DEFAULT_SCRUB_BYTES_PER_SECOND,
+        Security.none());
   }
 
   /**
@@ -168,7 +172,8 @@ public record NodeConfig(
         api,
         admin,
         change.apply(raft),
-        scrubBytesPerSecond);
+        scrubBytesPerSecond,
+        security);
   }
 
   /** These, with another pace at which the disk is read again; 0 = not at all. */
@@ -188,7 +193,8 @@ public record NodeConfig(
         api,
         admin,
         raft,
-        bytes);
+        bytes,
+        security);
   }
 
   /** These, with another founding. */
@@ -208,7 +214,8 @@ public record NodeConfig(
         api,
         admin,
         raft,
-        scrubBytesPerSecond);
+        scrubBytesPerSecond,
+        security);
   }
 
   /** These, with another append pipeline. */
@@ -228,7 +235,8 @@ public record NodeConfig(
         api,
         admin,
         raft,
-        scrubBytesPerSecond);
+        scrubBytesPerSecond,
+        security);
   }
 
   /** These, with other bounds of the gRPC server. */
@@ -248,7 +256,8 @@ public record NodeConfig(
         change.apply(api),
         admin,
         raft,
-        scrubBytesPerSecond);
+        scrubBytesPerSecond,
+        security);
   }
 
   /** These, with another admin port. */
@@ -268,11 +277,13 @@ public record NodeConfig(
         api,
         change.apply(admin),
         raft,
-        scrubBytesPerSecond);
+        scrubBytesPerSecond,
+        security);
   }
 
   /** What the cluster's part of the node is told. */
   public ClusterConfig cluster() {
-    return new ClusterConfig(nodeId, dataDirectory, peerListen, members, joining, founding, raft);
+    return new ClusterConfig(
+        nodeId, dataDirectory, peerListen, members, joining, founding, raft, security.tls());
   }
 }

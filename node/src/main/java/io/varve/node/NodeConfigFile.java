@@ -169,6 +169,7 @@ final class NodeConfigFile {
       }
       try (ConfigSection overload = file.section("overload");
           ConfigSection server = file.section("server");
+          ConfigSection tls = file.section("tls");
           ConfigSection security = file.section("security");
           ConfigSection tuning = file.section("tuning")) {
         return new NodeConfig(
@@ -187,7 +188,8 @@ final class NodeConfigFile {
             admin,
             raft(tuning, memory),
             tuning.bytes(
-                "scrubBytesPerSecond", NodeConfig.DEFAULT_SCRUB_BYTES_PER_SECOND, 0, 1L << 40));
+                "scrubBytesPerSecond", NodeConfig.DEFAULT_SCRUB_BYTES_PER_SECOND, 0, 1L << 40),
+            SecuritySettings.read(tls, security));
       }
     }
   }

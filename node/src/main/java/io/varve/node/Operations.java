@@ -38,13 +38,17 @@ final class Operations implements AutoCloseable {
   static Operations start(NodeConfig config) {
     NodeHealth health = new NodeHealth();
     Metrics metrics = new Metrics();
-    NodeMetrics.register(metrics, config.nodeId(), health);
+    NodeMetrics.register(
+        metrics, config.nodeId(), OwnReport.version(), health, config.security().tls());
     JvmMetrics.register(metrics);
     Optional<AdminServer> admin =
         config
             .admin()
             .listen()
-            .map(listen -> AdminServer.start(listen, config.admin(), health, metrics::text));
+            .map(
+                listen ->
+                    AdminServer.start(
+                        listen, config.admin(), config.security().tls(), health, metrics::text));
     Optional<HostAndPort> address =
         admin.flatMap(
             server ->

@@ -37,7 +37,7 @@ final class OwnReport {
   }
 
   /** That of the jar; empty where there is none. */
-  private static String version() {
+  static String version() {
     return Optional.ofNullable(OwnReport.class.getPackage().getImplementationVersion()).orElse("");
   }
 

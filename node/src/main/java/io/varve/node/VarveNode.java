@@ -1,6 +1,7 @@
 package io.varve.node;
 
 import io.grpc.ManagedChannel;
+import io.varve.node.api.Admission;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.BackupService;
@@ -18,9 +19,12 @@ import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.scrub.Scrub;
+import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
+import io.varve.node.security.Security;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.validation.AppendValidator;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -126,7 +130,7 @@ public final class VarveNode implements AutoCloseable {
               pipeline::submit,
               cluster::clientAddress,
               gate::logIdentity,
-              address -> connect(address, config.api()),
+              address -> connect(address, config),
               config.routing(),
               RoutingClock.system());
       opened.push(router);
@@ -152,6 +156,8 @@ public final class VarveNode implements AutoCloseable {
       BackupLog.measure(operations.metrics(), cluster.reader());
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
       opened.push(health);
+      Optional<Admission> admission = admission(config, cluster, router);
+      admission.ifPresent(opened::push);
       ApiServer api =
           ApiServer.start(
               new InetSocketAddress(config.listen().host(), config.listen().port()),
@@ -164,6 +170,7 @@ public final class VarveNode implements AutoCloseable {
                   cluster.peerService(),
                   BackupService.of(gate, router, copies, config.api().gateways())),
               health.service(),
+              admission,
               config.api(),
               operations.metrics());
       LOG.info("Node {} serves its API at {}", config.nodeId(), config.listen().text());
@@ -181,6 +188,25 @@ public final class VarveNode implements AutoCloseable {
       opened.forEach(VarveNode::closeQuietly);
       throw e;
     }
+  }
+
+  private static Optional<Admission> admission(
+      NodeConfig config, ClusterNode cluster, AppendRouter router) {
+    Security security = config.security();
+    InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
+    if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
+      LOG.warn(
+          "THIS NODE ASKS FOR NO TOKENS: whoever may connect to {} may read, append and administer."
+              + " See security.administratorHashes",
+          config.listen().text());
+    }
+    Optional<AccessTokens> tokens =
+        security.checksTokens()
+            ? Optional.of(
+                new AccessTokens(
+                    security, config.api().gateways(), cluster.reader(), cluster::readBarrier))
+            : Optional.empty();
+    return security.tls().map(tls -> new Admission(tls, tokens, router));
   }
 
   /** What the node was told. */
@@ -247,12 +273,13 @@ public final class VarveNode implements AutoCloseable {
   }
 
   /** A connection over which appends are forwarded. */
-  private static ManagedChannel connect(String address, ApiOptions options) {
-    return NodeChannels.to(address)
-        .maxInboundMessageSize(options.maxMessageBytes())
-        // This node has found its callers entitled: the leader need not know them.
-        .intercept(options.gateways().own().map(BearerHeader::showing).stream().toList())
-        .build();
+  private static ManagedChannel connect(String address, NodeConfig config) {
+    ApiOptions options = config.api();
+    return NodeChannels.open(
+        NodeChannels.to(address, config.security().tls())
+            .maxInboundMessageSize(options.maxMessageBytes())
+            // This node has found its callers entitled: the leader need not know them.
+            .intercept(options.gateways().own().map(BearerHeader::showing).stream().toList()));
   }
 
   private static void closeQuietly(AutoCloseable opened) {

@@ -111,6 +111,7 @@ public final class LocalNode implements AutoCloseable {
             NodeReport::getDefaultInstance,
             List.of(),
             health.service(),
+            Optional.empty(),
             bounds.api(),
             metrics);
     others.put("n1", "127.0.0.1:" + server.port());

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,8 +34,11 @@ public final class ApiServer implements AutoCloseable {
   private final Server server;
   private final ExecutorService blocking;
   private final ApiOptions options;
+  private final Optional<Admission> admission;
 
-  private ApiServer(Server server, ExecutorService blocking, ApiOptions options) {
+  private ApiServer(
+      Server server, ExecutorService blocking, ApiOptions options, Optional<Admission> admission) {
+    this.admission = admission;
     this.server = server;
     this.blocking = blocking;
     this.options = options;
@@ -48,6 +52,7 @@ public final class ApiServer implements AutoCloseable {
    * @param self how this node is itself, for its operators; cheap
    * @param peerServices what peers call; may block a bounded time
    * @param health the health service
+   * @param admission closed with the server; empty = it speaks in the clear, with everybody
    * @param metrics where calls are counted
    * @throws UncheckedIOException if the address cannot be bound
    */
@@ -60,6 +65,7 @@ public final class ApiServer implements AutoCloseable {
       Supplier<NodeReport> self,
       List<BindableService> peerServices,
       BindableService health,
+      Optional<Admission> admission,
       ApiOptions options,
       Metrics metrics) {
     ExecutorService blocking = newBlockingThreads(options.blockingThreads());
@@ -68,45 +74,46 @@ public final class ApiServer implements AutoCloseable {
     ClusterHeaders headers = new ClusterHeaders(router, cluster);
     ConnectionOptions connections = options.connections();
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(listen)
-            .directExecutor()
-            // When all come back at once, the kernel would turn away what is past gRPC's 128, and
-            // they would try again after a second, three, seven.
-            .withOption(ChannelOption.SO_BACKLOG, connections.maxConnections())
-            .intercept(limit)
-            .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
-            .addTransportFilter(limit)
-            .maxInboundMessageSize(options.maxMessageBytes())
-            .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
-            .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(connections.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
-            .maxConnectionIdle(connections.connectionIdle().toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveTime(connections.minClientKeepAlive().toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveWithoutCalls(true)
-            .addService(
-                ServerInterceptors.intercept(
-                    WellFormed.of(new LogService(gate, router, reads).definition()),
-                    headers,
-                    new GatewayCallers(options.gateways())))
-            .addService(
-                ServerInterceptors.intercept(
-                    WellFormed.of(
-                        new ClusterService(cluster, self, new ToLeader(router, cluster))
-                            .bindService()),
-                    offload,
-                    headers,
-                    new GatewayCallers(options.gateways()),
-                    new ForwardedCalls()))
-            .addService(health)
-            .addService(ProtoReflectionServiceV1.newInstance());
+    NettyServerBuilder builder = NettyServerBuilder.forAddress(listen);
+    admission.ifPresent(present -> present.guard(builder));
+    builder
+        .directExecutor()
+        // When all come back at once, the kernel would turn away what is past gRPC's 128, and
+        // they would try again after a second, three, seven.
+        .withOption(ChannelOption.SO_BACKLOG, connections.maxConnections())
+        .intercept(limit)
+        .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
+        .addTransportFilter(limit)
+        .maxInboundMessageSize(options.maxMessageBytes())
+        .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())
+        .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTime(connections.keepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
+        .keepAliveTimeout(connections.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        .maxConnectionIdle(connections.connectionIdle().toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveTime(connections.minClientKeepAlive().toMillis(), TimeUnit.MILLISECONDS)
+        .permitKeepAliveWithoutCalls(true)
+        .addService(
+            ServerInterceptors.intercept(
+                WellFormed.of(new LogService(gate, router, reads).definition()),
+                headers,
+                new CallerNames(),
+                new GatewayCallers(options.gateways())))
+        .addService(
+            ServerInterceptors.intercept(
+                WellFormed.of(
+                    new ClusterService(cluster, self, new ToLeader(router, cluster)).bindService()),
+                offload,
+                headers,
+                new GatewayCallers(options.gateways()),
+                new ForwardedCalls()))
+        .addService(health)
+        .addService(ProtoReflectionServiceV1.newInstance());
     for (BindableService service : peerServices) {
       builder.addService(
           ServerInterceptors.intercept(WellFormed.of(service.bindService()), offload));
     }
     try {
-      return new ApiServer(builder.build().start(), blocking, options);
+      return new ApiServer(builder.build().start(), blocking, options, admission);
     } catch (IOException e) {
       blocking.shutdownNow();
       throw new UncheckedIOException("cannot listen on " + listen + ": " + e.getMessage(), e);
@@ -136,6 +143,7 @@ public final class ApiServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     blocking.shutdownNow();
+    admission.ifPresent(Admission::close);
   }
 
   private static ExecutorService newBlockingThreads(int threads) {

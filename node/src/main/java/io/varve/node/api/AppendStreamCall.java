@@ -7,6 +7,7 @@ import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
@@ -26,6 +27,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
   private final LogGate gate;
   private final boolean fromGateway = GatewayCallers.isGateway();
+  private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
   private final InboundWindow window;
   private final AppendSession session;
 
@@ -58,14 +60,23 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   @Override
   public void onMessage(AppendStreamRequest request) {
     Optional<Error> error =
-        gate.checkAppend(
-            request.getLog(), request.getLogIdentity(), request.getAppend(), fromGateway);
+        caller
+            .flatMap(known -> known.check(request))
+            .or(
+                () ->
+                    gate.checkAppend(
+                        request.getLog(),
+                        request.getLogIdentity(),
+                        request.getAppend(),
+                        fromGateway));
     if (error.isPresent()) {
       window.arrived(0);
       session.refuse(error.get());
     } else {
-      window.arrived(request.getAppend().getSerializedSize());
-      session.append(request.getAppend(), CallDeadline.ofStreamed(request.getTimeoutMillis()));
+      Append append =
+          caller.isPresent() ? caller.get().attributed(request.getAppend()) : request.getAppend();
+      window.arrived(append.getSerializedSize());
+      session.append(append, CallDeadline.ofStreamed(request.getTimeoutMillis()));
     }
   }
 

@@ -30,7 +30,10 @@ final class GatewayCallers implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!tokens.required() || BearerHeader.token(headers).filter(tokens::include).isPresent()) {
+    // Where access tokens are checked, their rights decide.
+    if (!tokens.required()
+        || AdmittedCall.current().isPresent()
+        || BearerHeader.token(headers).filter(tokens::include).isPresent()) {
       return next.startCall(call, headers);
     }
     return Contexts.interceptCall(

@@ -90,7 +90,9 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
       responses.onError(Statuses.of(error.get()));
     } else {
       UnaryAppend.start(
-          request.getAppend(),
+          AdmittedCall.current()
+              .map(caller -> caller.attributed(request.getAppend()))
+              .orElse(request.getAppend()),
           (ServerCallStreamObserver<AppendResponse>) responses,
           Function.identity(),
           router);

@@ -8,6 +8,7 @@ import io.varve.proto.v1.Error;
 final class ObserverSink<T> implements MessageSink<T> {
 
   private final ServerCallStreamObserver<T> observer;
+  private final String caller = CallerNames.ofSubscriber();
 
   ObserverSink(ServerCallStreamObserver<T> observer) {
     this.observer = observer;
@@ -41,5 +42,10 @@ final class ObserverSink<T> implements MessageSink<T> {
   @Override
   public void onCancel(Runnable action) {
     observer.setOnCancelHandler(action);
+  }
+
+  @Override
+  public String caller() {
+    return caller;
   }
 }

@@ -2,15 +2,10 @@ package io.varve.node.api;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.wire.Errors;
 import java.io.InputStream;
@@ -49,10 +44,11 @@ final class WellFormed {
     return ServerMethodDefinition.create(
         strict.toBuilder(requests, strict.getResponseMarshaller()).build(),
         (call, headers) -> {
-          GuardedCall<Q, A> guarded = new GuardedCall<>(call);
-          ServerCall.Listener<Q> listener =
-              method.getServerCallHandler().startCall(guarded, headers);
-          return new Guard<>(listener, guarded, requests.malformed);
+          RefusableCall<Q, A> refusable = new RefusableCall<>(call);
+          return refusable.listening(
+              method.getServerCallHandler().startCall(refusable, headers),
+              requests::requireWellFormed,
+              () -> {});
         });
   }
 
@@ -66,6 +62,15 @@ final class WellFormed {
       this.strict = strict;
       MessageLite prototype = (MessageLite) strict.getMessagePrototype();
       this.malformed = (Q) prototype.newBuilderForType().build();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // that is the point of the malformed one
+    Q requireWellFormed(Q message) {
+      if (message == malformed) {
+        throw Statuses.of(
+            Errors.invalid("", "the bytes sent are no message of this method's type"));
+      }
+      return message;
     }
 
     @Override
@@ -93,112 +98,6 @@ final class WellFormed {
     @Override
     public Class<Q> getMessageClass() {
       return strict.getMessageClass();
-    }
-  }
-
-  /** A call that looks cancelled, to whoever serves it, once it was refused. Thread-safe. */
-  private static final class GuardedCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
-    private volatile boolean refused;
-    private boolean closed;
-
-    GuardedCall(ServerCall<Q, A> call) {
-      super(call);
-    }
-
-    synchronized void refuse() {
-      if (!closed) {
-        closed = true;
-        refused = true;
-        StatusRuntimeException status =
-            Statuses.of(Errors.invalid("", "the bytes sent are no message of this method's type"));
-        Metadata trailers = status.getTrailers();
-        super.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
-      }
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!refused) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(A message) {
-      if (!refused) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!refused) {
-        closed = true;
-        super.close(status, trailers);
-      }
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return refused || super.isCancelled();
-    }
-  }
-
-  /** Ends a call at its first malformed message, as if its caller had gone away. */
-  private static final class Guard<Q> extends SimpleForwardingServerCallListener<Q> {
-    private final GuardedCall<Q, ?> call;
-    private final Q malformed;
-    private boolean over;
-
-    Guard(ServerCall.Listener<Q> listener, GuardedCall<Q, ?> call, Q malformed) {
-      super(listener);
-      this.call = call;
-      this.malformed = malformed;
-    }
-
-    @Override
-    @SuppressWarnings("ReferenceEquality") // that is the point of the malformed one
-    public void onMessage(Q message) {
-      if (over) {
-        return;
-      }
-      if (message == malformed) {
-        over = true;
-        call.refuse();
-        super.onCancel();
-      } else {
-        super.onMessage(message);
-      }
-    }
-
-    @Override
-    public void onHalfClose() {
-      if (!over) {
-        super.onHalfClose();
-      }
-    }
-
-    @Override
-    public void onReady() {
-      if (!over) {
-        super.onReady();
-      }
-    }
-
-    @Override
-    public void onCancel() {
-      if (!over) {
-        over = true;
-        super.onCancel();
-      }
-    }
-
-    @Override
-    public void onComplete() {
-      if (!over) {
-        over = true;
-        super.onComplete();
-      }
     }
   }
 }

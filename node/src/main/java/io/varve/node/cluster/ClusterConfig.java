@@ -1,5 +1,6 @@
 package io.varve.node.cluster;
 
+import io.varve.node.security.NodeTls;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param joining how this node finds a cluster that there is; needed if it is none of them
  * @param founding what to fix if this node's cluster has yet to be founded
  * @param tuning timeouts, sizes and bounds
+ * @param tls empty = nodes speak in the clear
  */
 public record ClusterConfig(
     String nodeId,
@@ -25,7 +27,8 @@ public record ClusterConfig(
     List<MemberConfig> members,
     Optional<Joining> joining,
     FoundingSettings founding,
-    RaftTuning tuning) {
+    RaftTuning tuning,
+    Optional<NodeTls> tls) {
 
   public ClusterConfig {
     members = List.copyOf(members);
@@ -53,6 +56,18 @@ public record ClusterConfig(
       throw new IllegalArgumentException(
           "nodeId: '" + nodeId + "' is not among the members " + ids);
     }
+  }
+
+  /** A node that speaks in the clear. */
+  public ClusterConfig(
+      String nodeId,
+      Path dataDirectory,
+      Optional<HostAndPort> peerListen,
+      List<MemberConfig> members,
+      Optional<Joining> joining,
+      FoundingSettings founding,
+      RaftTuning tuning) {
+    this(nodeId, dataDirectory, peerListen, members, joining, founding, tuning, Optional.empty());
   }
 
   /** A node whose Raft server listens where its peers reach it. */

@@ -18,6 +18,7 @@ import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PromoteRequest;
 import io.varve.proto.peer.v1.ReadIndexRequest;
 import io.varve.proto.peer.v1.ReadIndexResponse;
+import io.varve.tls.TlsFailures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +67,8 @@ final class Peers implements PeerCalls, AutoCloseable {
 
   private ManagedChannel channel(String address) {
     ManagedChannel channel =
-        channels.computeIfAbsent(address, to -> NodeChannels.to(address).build());
+        channels.computeIfAbsent(
+            address, to -> NodeChannels.open(NodeChannels.to(address, config.tls())));
     if (closed) {
       channel.shutdownNow();
     }
@@ -171,7 +173,7 @@ final class Peers implements PeerCalls, AutoCloseable {
       }
     } catch (PeerException e) {
       // Without what the network said: that changes with each attempt.
-      isAbsent(asked, e.unresolved() ? "has a name that cannot be resolved" : "does not answer");
+      isAbsent(asked, e.reason());
     }
   }
 
@@ -283,10 +285,16 @@ final class Peers implements PeerCalls, AutoCloseable {
       super(cause.toString(), cause);
     }
 
-    /** Whether the peer's name means no address here. */
-    boolean unresolved() {
+    /** What follows the peer's name in a sentence that says why. */
+    String reason() {
+      if (NodeChannels.isRefusal(Status.fromThrowable(this))) {
+        return "refuses this node: " + Status.fromThrowable(this).getDescription();
+      }
       // gRPC tells it by these words only.
-      return String.valueOf(getMessage()).contains("Unable to resolve host");
+      if (String.valueOf(getMessage()).contains("Unable to resolve host")) {
+        return "has a name that cannot be resolved";
+      }
+      return TlsFailures.explain(this).map(why -> "is refused: " + why).orElse("does not answer");
     }
   }
 }

@@ -120,7 +120,7 @@ final class RaftMember implements GroupMember {
               .setServerId(RaftPeerId.valueOf(config.nodeId()))
               .setGroup(RaftGroup.valueOf(groupId, peers))
               .setProperties(RaftProps.of(config))
-              .setParameters(TrackingRpcType.parameters(appenders, disk))
+              .setParameters(TrackingRpcType.parameters(appenders, disk, config.tls()))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setStateMachineRegistry(
                   id -> {

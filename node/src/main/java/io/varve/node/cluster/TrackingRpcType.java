@@ -1,9 +1,12 @@
 package io.varve.node.cluster;
 
+import io.varve.node.security.NodeTls;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -34,8 +37,12 @@ final class TrackingRpcType implements RpcType {
    * @param appenders shall know the server's
    * @param disk has this node's votes before they count
    */
-  static Parameters parameters(LogAppenders appenders, MemberDisk disk) {
+  static Parameters parameters(LogAppenders appenders, MemberDisk disk, Optional<NodeTls> tls) {
     Parameters parameters = new Parameters();
+    tls.ifPresent(
+        node ->
+            GrpcConfigKeys.TLS.setConf(
+                parameters, new GrpcTlsConfig(node.own(), node.nodes(), true)));
     DurableVotes votes = new DurableVotes(disk);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,

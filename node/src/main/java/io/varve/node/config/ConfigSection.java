@@ -6,6 +6,7 @@ import io.varve.node.config.ConfigValue.Section;
 import io.varve.node.text.NotTextException;
 import io.varve.node.text.SavedText;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -225,6 +227,18 @@ public final class ConfigSection implements AutoCloseable {
     ConfigValue value = section.values().get(key);
     String origin = value == null ? section.origin() : value.origin();
     return new ConfigException(origin + ": '" + at(key) + "': " + reason);
+  }
+
+  /**
+   * What a value makes; if the maker does not want the value, or cannot read its file, the key is
+   * refused.
+   */
+  public <T> T taken(String key, Supplier<T> maker) {
+    try {
+      return maker.get();
+    } catch (IllegalArgumentException | UncheckedIOException e) {
+      throw refused(key, e.getMessage());
+    }
   }
 
   /**

@@ -29,6 +29,9 @@ public final class Overrides {
               "VARVE_MEMORY",
               "VARVE_SKIP_BUILD",
               "VARVE_TARGET",
+              "VARVE_TLS_CA",
+              "VARVE_TLS_CERT",
+              "VARVE_TLS_KEY",
               "VARVE_TOKEN"));
 
   /** What Kubernetes sets for every service whose name begins with {@code varve}. */

@@ -14,6 +14,8 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.varve.node.security.NodeTls;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -36,11 +38,14 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
       /metrics  Prometheus text exposition
       """;
 
+  private final Optional<NodeTls> tls;
   private final NodeHealth health;
   private final Supplier<String> metrics;
   private final Executor renderer;
 
-  AdminHandler(NodeHealth health, Supplier<String> metrics, Executor renderer) {
+  AdminHandler(
+      Optional<NodeTls> tls, NodeHealth health, Supplier<String> metrics, Executor renderer) {
+    this.tls = tls;
     this.health = health;
     this.metrics = metrics;
     this.renderer = renderer;
@@ -80,6 +85,17 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   }
 
   private void metrics(ChannelHandlerContext context, boolean head) {
+    SslHandler encrypted = context.pipeline().get(SslHandler.class);
+    Optional<String> refusal =
+        tls.flatMap(
+            node ->
+                encrypted == null
+                    ? Optional.of("this node serves its metrics by https only")
+                    : node.verdict(encrypted.engine().getSession()).refusal());
+    if (refusal.isPresent()) {
+      answer(context, HttpResponseStatus.FORBIDDEN, TEXT, refusal.get() + "\n", head);
+      return;
+    }
     try {
       renderer.execute(
           () -> {

@@ -13,25 +13,31 @@ import io.grpc.netty.shaded.io.netty.channel.socket.SocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OptionalSslHandler;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.varve.node.cluster.HostAndPort;
+import io.varve.node.security.NodeTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 
 /**
- * The admin port: {@code /live}, {@code /ready} and {@code /metrics} over plain HTTP.
+ * The admin port: {@code /live}, {@code /ready} and {@code /metrics} over HTTP.
  *
  * <p>One thread serves all connections and never waits for any of them, so that slow or silent
  * callers cannot keep a probe from its answer; another one renders metrics. A connection carries
  * one request and lasts for a bounded time. It reads nothing but the request line and changes
- * nothing: it has no secrets, and no authentication.
+ * nothing: it has no secrets. With TLS, metrics take the certificates that the API takes; probes
+ * have none, and are answered in the clear too.
  */
 public final class AdminServer implements AutoCloseable {
 
@@ -67,7 +73,12 @@ public final class AdminServer implements AutoCloseable {
    * @throws UncheckedIOException if the address cannot be bound
    */
   public static AdminServer start(
-      HostAndPort listen, AdminOptions options, NodeHealth health, Supplier<String> metrics) {
+      HostAndPort listen,
+      AdminOptions options,
+      Optional<NodeTls> tls,
+      NodeHealth health,
+      Supplier<String> metrics) {
+    Optional<SslContext> encryption = tls.map(AdminServer::encryption);
     EventLoopGroup group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("varve-admin", true), NioIoHandler.newFactory());
@@ -105,13 +116,15 @@ public final class AdminServer implements AutoCloseable {
                                 TimeUnit.MILLISECONDS);
                     var unused =
                         connection.closeFuture().addListener(closed -> timeout.cancel(false));
+                    encryption.ifPresent(
+                        context -> connection.pipeline().addLast(new OptionalSslHandler(context)));
                     connection
                         .pipeline()
                         .addLast(
                             new HttpServerCodec(
                                 MAX_REQUEST_LINE_BYTES, MAX_HEADER_BYTES, MAX_BODY_BYTES),
                             new HttpObjectAggregator(MAX_BODY_BYTES, true),
-                            new AdminHandler(health, metrics, renderer));
+                            new AdminHandler(tls, health, metrics, renderer));
                   }
                 });
     try {
@@ -127,6 +140,14 @@ public final class AdminServer implements AutoCloseable {
       throw new UncheckedIOException(
           "the admin port cannot listen on " + listen.text() + ": " + e.getMessage(),
           e instanceof IOException io ? io : new IOException(e));
+    }
+  }
+
+  private static SslContext encryption(NodeTls tls) {
+    try {
+      return tls.server().build();
+    } catch (SSLException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

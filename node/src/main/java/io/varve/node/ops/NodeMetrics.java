@@ -1,6 +1,8 @@
 package io.varve.node.ops;
 
 import io.varve.node.metrics.Metrics;
+import io.varve.node.security.NodeTls;
+import java.util.Optional;
 
 /** Who the node is, and whether it is well. */
 public final class NodeMetrics {
@@ -8,7 +10,18 @@ public final class NodeMetrics {
   private NodeMetrics() {}
 
   /** Adds them. */
-  public static void register(Metrics metrics, String nodeId, NodeHealth health) {
+  public static void register(
+      Metrics metrics, String nodeId, String version, NodeHealth health, Optional<NodeTls> tls) {
+    metrics.gauge(
+        "varve_build_info",
+        "Always 1; its label says which release this is.",
+        () -> 1,
+        "version",
+        version);
+    metrics.gauge(
+        "varve_certificate_expiry_time_seconds",
+        "When the node's certificate ends, in seconds since 1970; 0 = it has none.",
+        () -> tls.map(node -> node.own().expires().getEpochSecond()).orElse(0L));
     metrics.gauge(
         "varve_node_info",
         "Always 1; its labels say which node this is and what it runs on.",

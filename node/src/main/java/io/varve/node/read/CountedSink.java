@@ -44,4 +44,9 @@ final class CountedSink<T> implements MessageSink<T> {
   public void onCancel(Runnable action) {
     sink.onCancel(action);
   }
+
+  @Override
+  public String caller() {
+    return sink.caller();
+  }
 }

@@ -9,6 +9,11 @@ import io.varve.proto.v1.Error;
  */
 public interface MessageSink<T> {
 
+  /** Who receives the messages, for metrics; empty = not known. */
+  default String caller() {
+    return "";
+  }
+
   /** Whether the caller takes more now. When it does again, the {@link #onReady} action runs. */
   boolean isReady();
 

@@ -8,10 +8,13 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.LogReader;
 import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** What reads and subscriptions have sent, and how far behind they are. */
 final class ReadMetrics {
 
+  private static final int MOST_SUBSCRIBERS = 50;
   private static final String EVENTS = "varve_read_events_total";
   private static final String EVENTS_HELP = "Events sent to callers, by kind of stream.";
 
@@ -52,11 +55,32 @@ final class ReadMetrics {
         "varve_subscriptions_behind",
         "Subscriptions that are more than 10,000 positions behind this node's head.",
         () -> lags(streams, reader).filter(lag -> lag > 10_000).count());
+    metrics.samples(
+        "varve_subscriber_lag_positions",
+        MetricType.GAUGE,
+        "The lag of each subscriber's slowest subscription; of the 50 furthest behind.",
+        () -> bySubscriber(streams, reader.head()));
     metrics.gauge(
         "varve_tail_window_bytes",
         "Bytes of the newest events, kept for all who follow the tail.",
         window::bytes);
     return new ReadMetrics(metrics);
+  }
+
+  private static Samples bySubscriber(Collection<EventStream<?>> streams, long head) {
+    Map<String, Long> lags = new TreeMap<>();
+    for (EventStream<?> stream : streams) {
+      if (stream instanceof Subscription subscription) {
+        lags.merge(
+            subscription.sink().caller(), Math.max(0, head - subscription.sentUpTo()), Math::max);
+      }
+    }
+    Samples samples = new Samples();
+    lags.entrySet().stream()
+        .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+        .limit(MOST_SUBSCRIBERS)
+        .forEach(lag -> samples.add(lag.getValue(), "subscriber", lag.getKey()));
+    return samples;
   }
 
   private static boolean isSubscription(EventStream<?> stream) {

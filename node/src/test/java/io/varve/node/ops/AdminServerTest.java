@@ -37,7 +37,7 @@ class AdminServerTest {
   private AdminServer server = serve(AdminOptions.defaults());
 
   private AdminServer serve(AdminOptions options) {
-    return AdminServer.start(ANY, options, health, () -> "up 1\n");
+    return AdminServer.start(ANY, options, Optional.empty(), health, () -> "up 1\n");
   }
 
   private void serveInstead(AdminOptions options) {
@@ -142,6 +142,7 @@ class AdminServerTest {
         AdminServer.start(
             ANY,
             AdminOptions.defaults(),
+            Optional.empty(),
             health,
             () -> {
               awaitQuietly(release);
@@ -203,7 +204,10 @@ class AdminServerTest {
   @Test
   void aPortInUseIsNamed() {
     HostAndPort taken = new HostAndPort("127.0.0.1", server.port());
-    assertThatThrownBy(() -> AdminServer.start(taken, AdminOptions.defaults(), health, () -> ""))
+    assertThatThrownBy(
+            () ->
+                AdminServer.start(
+                    taken, AdminOptions.defaults(), Optional.empty(), health, () -> ""))
         .hasMessageStartingWith("the admin port cannot listen on " + taken.text());
   }
 

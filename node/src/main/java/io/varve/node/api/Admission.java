@@ -1,0 +1,160 @@
+package io.varve.node.api;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.varve.node.routing.AppendRouter;
+import io.varve.node.routing.Forwarding;
+import io.varve.node.security.AccessTokens;
+import io.varve.node.security.BearerHeader;
+import io.varve.node.security.Grant;
+import io.varve.node.security.NodeTls;
+import io.varve.proto.peer.v1.PeerServiceGrpc;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits calls to a node that speaks TLS, by certificate and token, and ends the open ones of
+ * tokens that it no longer takes. Thread-safe.
+ */
+public final class Admission extends ServerTransportFilter
+    implements ServerInterceptor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
+  private static final long REVIEW_MILLIS = 250;
+  private static final Attributes.Key<NodeTls.Verdict> VERDICT =
+      Attributes.Key.create("varve-certificate");
+
+  private final NodeTls tls;
+  private final Optional<AccessTokens> tokens;
+  private final AdministrativeActs acts;
+  private final Set<AdmittedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("varve-admission", true));
+
+  /**
+   * Starts its thread.
+   *
+   * @param tokens empty = a certificate is all that is asked for
+   */
+  public Admission(NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router) {
+    this.tls = tls;
+    this.tokens = tokens;
+    this.acts = new AdministrativeActs(router);
+    var unused =
+        timer.scheduleWithFixedDelay(this::review, 0, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Makes a server speak TLS and ask this before any service. */
+  void guard(NettyServerBuilder server) {
+    try {
+      server
+          .sslContext(GrpcSslContexts.configure(tls.server()).build())
+          .addTransportFilter(this)
+          .intercept(this);
+    } catch (SSLException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Once for a connection, as TLS has it: one that is open outlives a renewal of its certificate.
+   */
+  @Override
+  public Attributes transportReady(Attributes connection) {
+    return connection.toBuilder()
+        .set(VERDICT, tls.verdict(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
+        .build();
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    Optional<Supplier<Grant>> grant;
+    Optional<Grant> now;
+    try {
+      grant = admit(call, headers);
+      now = grant.map(Supplier::get);
+    } catch (StatusRuntimeException e) {
+      LOG.warn(
+          "Refused a call from {}: {}", CallerNames.address(call), e.getStatus().getDescription());
+      call.close(e.getStatus(), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    if (grant.isEmpty()) {
+      return next.startCall(call, headers);
+    }
+    // Of a forwarded call, the node that was asked first knows who acts.
+    Optional<String> name =
+        now.filter(
+                caller -> !(caller.equals(Grant.NODE) && headers.containsKey(Forwarding.FORWARDED)))
+            .map(Grant::name);
+    return new AdmittedCall<>(call, grant.get(), name, acts).start(headers, next, streams);
+  }
+
+  /** What a caller may do, whenever that is asked; empty = the call needs no token. */
+  private Optional<Supplier<Grant>> admit(ServerCall<?, ?> call, Metadata headers) {
+
+    Optional<String> notANode = requireCertificate(call.getAttributes()).notANode();
+    String service = call.getMethodDescriptor().getServiceName();
+    boolean forNodes = PeerServiceGrpc.SERVICE_NAME.equals(service);
+    if (forNodes && notANode.isPresent()) {
+      throw Status.PERMISSION_DENIED
+          .withDescription("only nodes may call the peer service, and " + notANode.get())
+          .asRuntimeException();
+    }
+    return tokens
+        .filter(any -> !forNodes && !HealthGrpc.SERVICE_NAME.equals(service))
+        .map(known -> notANode.isEmpty() ? () -> Grant.NODE : known.grantOf(secret(headers)));
+  }
+
+  private static NodeTls.Verdict requireCertificate(Attributes connection) {
+    NodeTls.Verdict verdict = connection.get(VERDICT);
+    if (verdict.refusal().isPresent()) {
+      throw Status.UNAUTHENTICATED.withDescription(verdict.refusal().get()).asRuntimeException();
+    }
+    return verdict;
+  }
+
+  private static String secret(Metadata headers) {
+    return BearerHeader.token(headers)
+        .orElseThrow(
+            () ->
+                Status.UNAUTHENTICATED
+                    .withDescription("this cluster asks for an access token, and the call has none")
+                    .asRuntimeException());
+  }
+
+  private void review() {
+    try {
+      tokens.ifPresent(known -> known.refresh(timer));
+      streams.forEach(AdmittedCall::review);
+    } catch (RuntimeException e) {
+      // A task that throws is never run again.
+      LOG.error("Cannot review the open streams", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

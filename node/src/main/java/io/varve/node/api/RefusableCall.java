@@ -1,0 +1,117 @@
+package io.varve.node.api;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.util.function.UnaryOperator;
+
+/**
+ * A call that any thread can end with a refusal. To its service it looks as if the caller had left.
+ */
+class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
+  private volatile boolean refused;
+  private boolean closed;
+
+  RefusableCall(ServerCall<Q, A> call) {
+    super(call);
+  }
+
+  final synchronized void refuse(StatusRuntimeException why) {
+    if (!closed) {
+      closed = true;
+      refused = true;
+      Metadata trailers = why.getTrailers();
+      super.close(why.getStatus(), trailers == null ? new Metadata() : trailers);
+    }
+  }
+
+  @Override
+  public synchronized void sendHeaders(Metadata headers) {
+    if (!refused) {
+      super.sendHeaders(headers);
+    }
+  }
+
+  @Override
+  public synchronized void sendMessage(A message) {
+    if (!refused) {
+      super.sendMessage(message);
+    }
+  }
+
+  @Override
+  public synchronized void close(Status status, Metadata trailers) {
+    if (!refused) {
+      closed = true;
+      super.close(status, trailers);
+    }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return refused || super.isCancelled();
+  }
+
+  /**
+   * The listener to give to gRPC in the place of the service's.
+   *
+   * @param check returns what the service gets of a message, or throws the call's refusal
+   * @param onEnd run once, however the call ends
+   */
+  final ServerCall.Listener<Q> listening(
+      ServerCall.Listener<Q> service, UnaryOperator<Q> check, Runnable onEnd) {
+    return new ServerCall.Listener<>() {
+      private boolean over;
+
+      @Override
+      public void onMessage(Q message) {
+        if (over || refused) {
+          return;
+        }
+        Q checked;
+        try {
+          checked = check.apply(message);
+        } catch (StatusRuntimeException e) {
+          refuse(e);
+          onCancel();
+          return;
+        }
+        service.onMessage(checked);
+      }
+
+      @Override
+      public void onHalfClose() {
+        if (!over && !refused) {
+          service.onHalfClose();
+        }
+      }
+
+      @Override
+      public void onReady() {
+        if (!over && !refused) {
+          service.onReady();
+        }
+      }
+
+      @Override
+      public void onCancel() {
+        end(service::onCancel);
+      }
+
+      @Override
+      public void onComplete() {
+        end(refused ? service::onCancel : service::onComplete);
+      }
+
+      private void end(Runnable tell) {
+        if (!over) {
+          over = true;
+          onEnd.run();
+          tell.run();
+        }
+      }
+    };
+  }
+}

@@ -1,0 +1,105 @@
+package io.varve.node.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.hash.Hashing;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A service's token as the log has it: the newest event of its name in {@value #SOURCE}. The secret
+ * itself is stored nowhere.
+ *
+ * @param grant what it allows; its name has 1 to 64 characters of A-Za-z0-9._-
+ * @param hash the {@linkplain #hashOf hash} of the secret
+ * @param expires when it ends; empty = never
+ * @param revoked whether it was revoked
+ */
+public record AccessToken(Grant grant, String hash, Optional<Instant> expires, boolean revoked) {
+  /** Where tokens stand. */
+  public static final String SOURCE = "_varve/access";
+
+  /** The type of the event that revokes one. */
+  public static final String REVOKED = "AccessRevoked";
+
+  private static final String GRANTED = "AccessGranted";
+  private static final int SECRET_BYTES = 32;
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  public AccessToken {
+    if (!grant.name().matches("[A-Za-z0-9._-]{1,64}")) {
+      throw new IllegalArgumentException(
+          "a token's name has 1 to 64 characters of A-Za-z0-9._-: '" + grant.name() + "'");
+    }
+  }
+
+  /** A new secret. Its beginning lets scanners of repositories recognise it. */
+  public static String newSecret() {
+    byte[] random = new byte[SECRET_BYTES];
+    new SecureRandom().nextBytes(random);
+    return "varve_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+  }
+
+  /** SHA-256 in lower-case hexadecimal. Secrets are random, so a slow hash would add nothing. */
+  public static String hashOf(String secret) {
+    return Hashing.sha256().hashString(secret, UTF_8).toString();
+  }
+
+  /** What an event says; empty if it is no token, as anybody may write while checking is off. */
+  public static Optional<AccessToken> read(String type, String key, String data) {
+    try {
+      JsonNode json = JSON.readTree(data);
+      if (!json.path("prefixes").isArray()) {
+        return Optional.empty();
+      }
+      Grant grant =
+          new Grant(
+              key,
+              json.required("rights")
+                  .valueStream()
+                  .map(right -> Right.of(right.asText()))
+                  .collect(Collectors.toSet()),
+              json.get("prefixes").valueStream().map(JsonNode::asText).toList());
+      return Optional.of(
+          new AccessToken(
+              grant,
+              json.required("hash").asText(),
+              json.optional("expires").map(time -> Instant.parse(time.asText())),
+              !type.equals(GRANTED)));
+    } catch (IOException | IllegalArgumentException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The type of its event. */
+  public String type() {
+    return revoked ? REVOKED : GRANTED;
+  }
+
+  /** The JSON of its event. */
+  public String data() {
+    ObjectNode json = JSON.createObjectNode().put("hash", hash);
+    grant.rights().stream().sorted().map(Right::word).forEach(json.putArray("rights")::add);
+    grant.prefixes().forEach(json.putArray("prefixes")::add);
+    expires.ifPresent(time -> json.put("expires", time.toString()));
+    return json.toString();
+  }
+
+  /** The same token, revoked. */
+  public AccessToken revoke() {
+    return new AccessToken(grant, hash, expires, true);
+  }
+
+  /** Whether its end has come at that time. */
+  public boolean hasExpired(Instant now) {
+    return expires.isPresent() && !now.isBefore(expires.get());
+  }
+}

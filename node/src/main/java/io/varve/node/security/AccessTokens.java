@@ -1,0 +1,142 @@
+package io.varve.node.security;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoredEvent;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+/**
+ * The tokens that this node takes: those of its configuration, and those of its log. Thread-safe.
+ */
+public final class AccessTokens {
+  private static final int PAGE = 1_000;
+
+  private final Security security;
+  private final GatewayTokens gateways;
+  private final LogReader reader;
+  private final Supplier<CompletableFuture<Void>> readBarrier;
+  private final AtomicBoolean confirming = new AtomicBoolean();
+
+  private volatile Map<String, AccessToken> byHash = Map.of();
+  private volatile long validUntilNanos = System.nanoTime();
+  private long version;
+
+  /**
+   * Takes none of the log's until it is {@linkplain #refresh refreshed}.
+   *
+   * @param readBarrier completes when the reader has all that was acknowledged before
+   */
+  public AccessTokens(
+      Security security,
+      GatewayTokens gateways,
+      LogReader reader,
+      Supplier<CompletableFuture<Void>> readBarrier) {
+    this.security = security;
+    this.gateways = gateways;
+    this.reader = reader;
+    this.readBarrier = readBarrier;
+  }
+
+  /**
+   * What a secret allows, each time that is asked. The supplier is cheap, and throws a {@code
+   * StatusRuntimeException} that says why the secret allows nothing.
+   */
+  public Supplier<Grant> grantOf(String secret) {
+    String hash = AccessToken.hashOf(secret);
+    if (security.administratorHashes().contains(hash)) {
+      return () -> Grant.CONFIGURED_ADMINISTRATOR;
+    }
+    if (gateways.include(secret)) {
+      return () -> Grant.CONFIGURED_GATEWAY;
+    }
+    if (!byHash.containsKey(hash)) {
+      read(); // It may have been made a moment ago.
+    }
+    return () -> grant(hash);
+  }
+
+  private Grant grant(String hash) {
+    if (System.nanoTime() - validUntilNanos >= 0) {
+      throw Status.UNAVAILABLE
+          .withDescription(
+              "this node cannot check tokens: it has not heard from a leader within"
+                  + " security.tokenGrace, and may have missed a revocation")
+          .asRuntimeException();
+    }
+    AccessToken token = byHash.get(hash);
+    if (token == null) {
+      throw refused("the token is not one of this cluster");
+    }
+    if (token.revoked()) {
+      throw refused("the token '" + token.grant().name() + "' was revoked");
+    }
+    if (token.hasExpired(Instant.now())) {
+      throw refused(
+          "the token '" + token.grant().name() + "' expired at " + token.expires().orElseThrow());
+    }
+    return token.grant();
+  }
+
+  private static StatusRuntimeException refused(String why) {
+    return Status.UNAUTHENTICATED.withDescription(why).asRuntimeException();
+  }
+
+  /**
+   * Reads what has changed, and asks the leader whether that is all. To be called several times a
+   * second.
+   */
+  public void refresh(Executor executor) {
+    read();
+    if (confirming.compareAndSet(false, true)) {
+      long asked = System.nanoTime();
+      var unused =
+          readBarrier
+              .get()
+              .whenCompleteAsync(
+                  (done, failure) -> {
+                    confirming.set(false);
+                    if (failure == null && read()) {
+                      validUntilNanos = asked + security.tokenGrace().toNanos();
+                    }
+                  },
+                  executor);
+    }
+  }
+
+  /** Returns whether the store could be read. */
+  private synchronized boolean read() {
+    try {
+      long now = reader.version(AccessToken.SOURCE);
+      // A store that is filled anew after damage has less for a while, and must not undo a
+      // revocation.
+      if (now > version) {
+        Map<String, AccessToken> all = new HashMap<>();
+        for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
+          LatestPage page =
+              reader.latest(AccessToken.SOURCE, "", after.get(), PAGE, Long.MAX_VALUE);
+          for (StoredEvent event : page.events()) {
+            AccessToken.read(event.type(), event.key(), event.data().toStringUtf8())
+                .ifPresent(token -> all.put(token.hash(), token));
+          }
+          after = page.lastKey();
+        }
+        byHash = all;
+        version = now;
+      }
+      return true;
+    } catch (LogClosedException | StoreException e) {
+      return false;
+    }
+  }
+}

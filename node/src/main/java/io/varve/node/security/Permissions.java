@@ -1,0 +1,156 @@
+package io.varve.node.security;
+
+import com.google.common.base.Ascii;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.AppendRequest;
+import io.varve.proto.v1.AppendStreamRequest;
+import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.GetAppendRequest;
+import io.varve.proto.v1.GetChainHashRequest;
+import io.varve.proto.v1.GetHeadRequest;
+import io.varve.proto.v1.GetOriginRequest;
+import io.varve.proto.v1.GetPositionRequest;
+import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.ListSourcesRequest;
+import io.varve.proto.v1.ReadLatestRequest;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.SubscribeRequest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Which request needs which right. One that is not named here is for administrators. */
+public final class Permissions {
+  /** Where nodes note what administrators did; nobody else writes there. */
+  public static final String ACTS_SOURCE = "_varve/administration";
+
+  private static final Set<String> GATEWAY_SOURCES = Set.of("_varve/identity", "_varve/tokens");
+
+  /** Clients find the leader by these, and they tell nothing of events. */
+  private static final Set<Class<?>> FOR_EVERY_TOKEN =
+      Set.of(GetHeadRequest.class, DescribeRequest.class, ServerReflectionRequest.class);
+
+  private Permissions() {}
+
+  /** Why a request of the API is refused, if it is. */
+  public static Optional<Error> check(Grant grant, Object request) {
+    if (request instanceof AppendStreamRequest streamed) {
+      return append(grant, streamed.getAppend());
+    } else if (request instanceof AppendRequest single) {
+      return append(grant, single.getAppend());
+    } else if (request instanceof GetAppendRequest) {
+      return right(grant, Right.APPEND, "");
+    } else if (request instanceof ReadRequest read) {
+      return read.hasFilter()
+          ? read(grant, read.getFilter())
+          : read(grant, read.getSource(), "source");
+    } else if (request instanceof SubscribeRequest follow) {
+      return follow.hasFilter()
+          ? read(grant, follow.getFilter())
+          : read(grant, follow.getSource(), "source");
+    } else if (request instanceof GetSourceRequest version) {
+      // Who may append learns the version from a conflict anyway.
+      return source(grant, version.getSource(), "source");
+    } else if (request instanceof ReadLatestRequest latest) {
+      return read(grant, latest.getSource(), "source");
+    } else if (request instanceof ListSourcesRequest list) {
+      return read(grant, list.getPrefix(), "prefix");
+    } else if (request instanceof GetPositionRequest || request instanceof GetChainHashRequest) {
+      return right(grant, Right.READ, "");
+    } else if (request instanceof GetOriginRequest) {
+      return right(grant, Right.GATEWAY, "");
+    }
+    return FOR_EVERY_TOKEN.contains(request.getClass())
+        ? Optional.empty()
+        : right(grant, Right.ADMINISTER, "");
+  }
+
+  private static Optional<Error> append(Grant grant, Append append) {
+    Optional<Error> error =
+        append.hasRecorded()
+            ? right(grant, Right.ADMINISTER, "append.recorded")
+            : append.hasOrigin()
+                ? right(grant, Right.GATEWAY, "append.origin")
+                : right(grant, Right.APPEND, "");
+    for (int i = 0; error.isEmpty() && i < append.getEventsCount(); i++) {
+      String source = append.getEvents(i).getSource();
+      if (source.startsWith(GatewayTokens.RESERVED_SOURCES)) {
+        error = reserved(grant, source, "append.events[" + i + "].source");
+      } else if (!grant.covers(source)) {
+        error = source(grant, source, "append.events[" + i + "].source");
+      }
+    }
+    // A conflict tells of the sources that a condition looks at.
+    for (int i = 0; error.isEmpty() && i < append.getConditionsCount(); i++) {
+      Condition condition = append.getConditions(i);
+      if (condition.hasConcurrencyScope()) {
+        error =
+            filter(
+                grant, condition.getConcurrencyScope().getFilter(), "append.conditions[" + i + "]");
+      } else if (!grant.covers(condition.getExpectedVersion().getSource())) {
+        error =
+            source(
+                grant, condition.getExpectedVersion().getSource(), "append.conditions[" + i + "]");
+      }
+    }
+    return error;
+  }
+
+  private static Optional<Error> reserved(Grant grant, String source, String field) {
+    if (source.equals(ACTS_SOURCE) && !grant.equals(Grant.NODE)) {
+      return denied(grant, field, "may not append to " + source + ", which only nodes write");
+    }
+    return right(grant, GATEWAY_SOURCES.contains(source) ? Right.GATEWAY : Right.ADMINISTER, field);
+  }
+
+  private static Optional<Error> read(Grant grant, String source, String field) {
+    return right(grant, Right.READ, "").or(() -> source(grant, source, field));
+  }
+
+  private static Optional<Error> read(Grant grant, Filter filter) {
+    return right(grant, Right.READ, "").or(() -> filter(grant, filter, "filter"));
+  }
+
+  private static Optional<Error> filter(Grant grant, Filter filter, String field) {
+    if (filter.hasBroad() && filter.getBroad().getAnyOfCount() == 0) {
+      return source(grant, "", field);
+    }
+    return Stream.concat(filter.getAnyOfList().stream(), filter.getBroad().getAnyOfList().stream())
+        .flatMap(item -> source(grant, item.getSource(), field).stream())
+        .findFirst();
+  }
+
+  /** An empty source stands for all of them. */
+  private static Optional<Error> source(Grant grant, String source, String field) {
+    return grant.covers(source)
+        ? Optional.empty()
+        : denied(
+            grant,
+            field,
+            "is for sources that begin with "
+                + grant.prefixes()
+                + (source.isEmpty()
+                    ? ", and " + field + " names no source"
+                    : ", not for '" + Ascii.truncate(source, 512, "…") + "'"));
+  }
+
+  private static Optional<Error> right(Grant grant, Right right, String field) {
+    return grant.has(right)
+        ? Optional.empty()
+        : denied(grant, field, "lacks the right '" + right.word() + "'");
+  }
+
+  private static Optional<Error> denied(Grant grant, String field, String why) {
+    return Optional.of(
+        Errors.of(
+            ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+            field,
+            "the token '" + grant.name() + "' " + why));
+  }
+}

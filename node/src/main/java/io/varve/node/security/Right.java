@@ -1,0 +1,40 @@
+package io.varve.node.security;
+
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** What an access token allows. */
+public enum Right {
+  /** To read and follow events. */
+  READ,
+  /** To append events. */
+  APPEND,
+  /** To read, to append, to set origins, and to keep the records of gateways' clients. */
+  GATEWAY,
+  /** Everything: also tokens, members and backups. */
+  ADMINISTER;
+
+  /** As flags, events and messages spell it. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * The right of a word.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  public static Right of(String word) {
+    return Stream.of(values())
+        .filter(right -> right.word().equals(word))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "'" + word + "' is none of the rights read, append, gateway, administer"));
+  }
+
+  boolean includes(Right other) {
+    return this == other || this == ADMINISTER || (this == GATEWAY && other != ADMINISTER);
+  }
+}
