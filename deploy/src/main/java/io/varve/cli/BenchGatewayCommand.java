@@ -102,7 +102,7 @@ final class BenchGatewayCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     GatewayMeasurement measured;
     try {
-      measured = GatewayBench.run(globals.http(), plan);
+      measured = GatewayBench.run(globals.http(console.environment()), plan);
     } catch (GatewayException e) {
       throw GatewayAddress.failure(e);
     }

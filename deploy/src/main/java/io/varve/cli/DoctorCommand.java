@@ -101,7 +101,9 @@ final class DoctorCommand implements Callable<Integer> {
     if (named) {
       addresses.addAll(List.of(globals.target(console.environment()).split(",")));
     }
-    Survey survey = Survey.ask(addresses, this::connect);
+    Survey survey =
+        Survey.ask(
+            addresses, this::connect, globals.tls(console.environment()).map(GatewayHttp::context));
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));

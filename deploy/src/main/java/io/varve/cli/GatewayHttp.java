@@ -31,7 +31,7 @@ final class GatewayHttp {
     return builder.build();
   }
 
-  private static SSLContext context(TlsOptions tls) {
+  static SSLContext context(TlsOptions tls) {
     try {
       return Trust.of(tls.trustedCertificates())
           .context(

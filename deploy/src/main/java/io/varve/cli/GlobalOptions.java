@@ -56,21 +56,21 @@ final class GlobalOptions {
       names = "--tls-ca",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Encrypt, and trust the authorities in this PEM file.")
+      description = "Encrypt, and trust the authorities in this PEM file. Default: VARVE_TLS_CA.")
   private @Nullable Path tlsAuthorities;
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Encrypt, and present this PEM certificate chain.")
+      description = "Encrypt, and present this PEM certificate chain. Default: VARVE_TLS_CERT.")
   private @Nullable Path tlsCertificate;
 
   @Option(
       names = "--tls-key",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "The certificate's private key (PEM, PKCS #8).")
+      description = "The certificate's private key (PEM). Default: VARVE_TLS_KEY.")
   private @Nullable Path tlsKey;
 
   @Option(
@@ -115,7 +115,7 @@ final class GlobalOptions {
    */
   VarveClient.Builder client(Map<String, String> environment, String target) {
     VarveClient.Builder builder = VarveClient.builder().target(target).deadline(deadline());
-    tls().ifPresent(builder::tls);
+    tls(environment).ifPresent(builder::tls);
     token(builder, environment);
     return builder;
   }
@@ -125,8 +125,8 @@ final class GlobalOptions {
    *
    * @throws UsageException if the flags contradict each other, or the files are of no use
    */
-  HttpClient http() {
-    return GatewayHttp.client(tls());
+  HttpClient http(Map<String, String> environment) {
+    return GatewayHttp.client(tls(environment));
   }
 
   /**
@@ -160,26 +160,27 @@ final class GlobalOptions {
     }
   }
 
-  private Optional<TlsOptions> tls() {
-    if ((tlsCertificate == null) != (tlsKey == null)) {
+  /** The certificates that flags or the environment name; empty = nothing is encrypted. */
+  Optional<TlsOptions> tls(Map<String, String> environment) {
+    Optional<Path> authorities = file(tlsAuthorities, environment.get("VARVE_TLS_CA"));
+    Optional<Path> certificate = file(tlsCertificate, environment.get("VARVE_TLS_CERT"));
+    Optional<Path> key = file(tlsKey, environment.get("VARVE_TLS_KEY"));
+    if (certificate.isPresent() != key.isPresent()) {
       throw new UsageException("--tls-cert and --tls-key go together");
     }
-    if (tlsAuthorities == null && tlsCertificate == null) {
-      return Optional.empty();
-    }
-    for (Path file : nonNull(tlsAuthorities, tlsCertificate, tlsKey)) {
+    List<Path> files = Stream.of(authorities, certificate, key).flatMap(Optional::stream).toList();
+    for (Path file : files) {
       if (!Files.isReadable(file)) {
         throw new UsageException("cannot read " + file);
       }
     }
-    return Optional.of(
-        new TlsOptions(
-            Optional.ofNullable(tlsAuthorities),
-            Optional.ofNullable(tlsCertificate),
-            Optional.ofNullable(tlsKey)));
+    return files.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new TlsOptions(authorities, certificate, key));
   }
 
-  private static List<Path> nonNull(@Nullable Path... paths) {
-    return Stream.of(paths).flatMap(Stream::ofNullable).toList();
+  private static Optional<Path> file(@Nullable Path flag, @Nullable String variable) {
+    return Optional.ofNullable(flag)
+        .or(() -> Optional.ofNullable(variable).filter(text -> !text.isEmpty()).map(Path::of));
   }
 }

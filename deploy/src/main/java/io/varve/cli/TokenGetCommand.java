@@ -59,7 +59,7 @@ final class TokenGetCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Output output = new Output(console, globals.json());
     GatewayIdentity identity =
-        new GatewayIdentity(globals.http(), gateway.uri(), globals.deadline());
+        new GatewayIdentity(globals.http(console.environment()), gateway.uri(), globals.deadline());
     try {
       if (identity.asksForKeys()) {
         print(output, token(identity, pair(output)));

@@ -96,6 +96,12 @@ public final class Varve implements Callable<Integer> {
                 .addSubcommand(new BackupListCommand(globals, console))
                 .addSubcommand(new BackupVerifyCommand(globals, console)))
         .addSubcommand(new RestoreCommand(globals, console))
+        .addSubcommand(new CertsCommand(globals, console))
+        .addSubcommand(
+            new CommandLine(new AccessCommand())
+                .addSubcommand(new AccessCreateCommand(globals, console))
+                .addSubcommand(new AccessListCommand(globals, console))
+                .addSubcommand(new AccessRevokeCommand(globals, console)))
         .addSubcommand(
             new CommandLine(new ClusterCommand())
                 .addSubcommand(new ClusterDescribeCommand(globals, console))

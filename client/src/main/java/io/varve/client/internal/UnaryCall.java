@@ -6,6 +6,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveException;
 import java.time.Duration;
 import java.util.Optional;
@@ -86,7 +87,8 @@ final class UnaryCall {
         return;
       }
       Failure failure = Failure.of(status, trailers);
-      if (!failure.fromServer()) {
+      // Only a new connection shows a renewed certificate.
+      if (!failure.fromServer() || failure.exception() instanceof UnauthenticatedException) {
         nodes.discardControl(address, channel);
       }
       callback.failed(failure, leader);

@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * What a node's admin port said.
@@ -33,7 +34,7 @@ record AdminAnswers(String live, String ready, String metrics) {
    * @param admin where it says that its admin port listens; empty = nowhere
    * @return empty if that port is not reached from here
    */
-  static Optional<AdminAnswers> ask(String reached, String admin) {
+  static Optional<AdminAnswers> ask(String reached, String admin, Optional<SSLContext> tls) {
     if (admin.isEmpty()) {
       return Optional.empty();
     }
@@ -42,12 +43,11 @@ record AdminAnswers(String live, String ready, String metrics) {
       if (address.isEmpty()) {
         return Optional.empty();
       }
+      HttpClient.Builder builder = HttpClient.newBuilder();
+      tls.ifPresent(builder::sslContext);
       HttpClient http =
-          HttpClient.newBuilder()
-              .version(HttpClient.Version.HTTP_1_1)
-              .connectTimeout(TIMEOUT)
-              .build();
-      String base = "http://" + address.get().text();
+          builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+      String base = (tls.isPresent() ? "https://" : "http://") + address.get().text();
       return Optional.of(
           new AdminAnswers(
               get(http, base + "/live"), get(http, base + "/ready"), get(http, base + "/metrics")));

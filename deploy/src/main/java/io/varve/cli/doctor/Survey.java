@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 
 /**
  * What the nodes of a cluster said, each asked by itself.
@@ -54,13 +55,15 @@ public record Survey(
    *
    * @param connect makes a client of one address that speaks to no other; closed here
    */
-  public static Survey ask(Collection<String> addresses, Function<String, VarveClient> connect)
+  public static Survey ask(
+      Collection<String> addresses, Function<String, VarveClient> connect, Optional<SSLContext> tls)
       throws InterruptedException {
+    Function<String, Asked> question = address -> ask(address, connect, tls);
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
       Map<String, NodeSight> nodes = new LinkedHashMap<>();
       Map<String, String> silent = new LinkedHashMap<>();
-      hear(addresses, connect, threads, nodes, silent);
+      hear(addresses, question, threads, nodes, silent);
       Set<String> others = new LinkedHashSet<>();
       for (NodeSight sight : nodes.values()) {
         sight.cluster().members().stream()
@@ -69,7 +72,7 @@ public record Survey(
             .filter(address -> !silent.containsKey(address))
             .forEach(others::add);
       }
-      hear(others, connect, threads, nodes, silent);
+      hear(others, question, threads, nodes, silent);
       Survey survey = new Survey(nodes, silent, Optional.empty());
       return new Survey(nodes, silent, survey.best().flatMap(best -> halfway(best, connect)));
     } finally {
@@ -79,13 +82,13 @@ public record Survey(
 
   private static void hear(
       Collection<String> addresses,
-      Function<String, VarveClient> connect,
+      Function<String, Asked> question,
       ExecutorService threads,
       Map<String, NodeSight> nodes,
       Map<String, String> silent)
       throws InterruptedException {
     List<Callable<Asked>> questions = new ArrayList<>();
-    addresses.forEach(address -> questions.add(() -> ask(address, connect)));
+    addresses.forEach(address -> questions.add(() -> question.apply(address)));
     for (Future<Asked> answer : threads.invokeAll(questions)) {
       try {
         Asked asked = answer.get();
@@ -101,7 +104,8 @@ public record Survey(
     }
   }
 
-  private static Asked ask(String address, Function<String, VarveClient> connect) {
+  private static Asked ask(
+      String address, Function<String, VarveClient> connect, Optional<SSLContext> tls) {
     try (VarveClient client = connect.apply(address)) {
       ClusterDescription cluster = client.describe();
       // Asked on its own, over a connection that is there: the sooner it is answered, the more the
@@ -120,7 +124,7 @@ public record Survey(
                   report,
                   ahead,
                   half,
-                  AdminAnswers.ask(address, report.adminAddress()))),
+                  AdminAnswers.ask(address, report.adminAddress(), tls))),
           "");
     } catch (VarveException e) {
       return new Asked(address, Optional.empty(), String.valueOf(e.getMessage()));

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -21,7 +22,8 @@ import org.slf4j.helpers.MessageFormatter;
 public final class RepeatedLines extends TurboFilter {
 
   /** Whose lines are looked at. */
-  private static final String LOGGERS = "org.apache.ratis.";
+  private static final List<String> LOGGERS =
+      List.of("org.apache.ratis.", "io.varve.node.api.Admission", "io.varve.node.security.");
 
   static final Duration ONCE_IN = Duration.ofMinutes(10);
 
@@ -75,7 +77,7 @@ public final class RepeatedLines extends TurboFilter {
     // Without a text somebody only asks whether it would be written.
     if (format == null
         || level != Level.WARN
-        || !logger.getName().startsWith(LOGGERS)
+        || LOGGERS.stream().noneMatch(logger.getName()::startsWith)
         || !level.isGreaterOrEqual(logger.getEffectiveLevel())) {
       return FilterReply.NEUTRAL;
     }

@@ -98,9 +98,9 @@ class CheckupsTest {
     try {
       String admin = "127.0.0.1:" + server.getAddress().getPort();
 
-      assertThat(AdminAnswers.ask("192.0.2.1:4520", admin)).isEmpty();
+      assertThat(AdminAnswers.ask("192.0.2.1:4520", admin, Optional.empty())).isEmpty();
       assertThat(asked).hasValue(0);
-      assertThat(AdminAnswers.ask("127.0.0.1:4520", admin)).isPresent();
+      assertThat(AdminAnswers.ask("127.0.0.1:4520", admin, Optional.empty())).isPresent();
       assertThat(asked).hasValue(3);
     } finally {
       server.stop(0);

@@ -1,0 +1,114 @@
+package io.varve.cli.certs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.net.InetAddresses;
+import io.varve.client.files.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * A certificate authority in a file. The JDK has no API that makes certificates, so its {@code
+ * keytool} does; a library would add a tenth to the distribution.
+ */
+public final class Authority {
+  /** The file is protected by its directory; the format merely demands a password. */
+  private static final String PASSWORD = "varve-authority";
+
+  private static final String ALIAS = "authority";
+  private static final int DAYS = 3_650;
+
+  private final Path file;
+
+  private Authority(Path file) {
+    this.file = file;
+  }
+
+  /** The authority in a PKCS #12 file, which is made if it does not exist. */
+  public static Authority open(Path file) throws IOException, InterruptedException {
+    if (!Files.exists(file)) {
+      // Each has its own name, so that a message about the wrong one tells them apart.
+      String name = "Varve trial authority " + UUID.randomUUID().toString().substring(0, 8);
+      generate(
+          file, ALIAS, name, DAYS, "-startdate", "-1H", "-ext", "bc:c", "-ext", "ku:c=keyCertSign");
+    }
+    return new Authority(file);
+  }
+
+  /**
+   * Writes {@code tls.crt}, {@code tls.key} and {@code ca.crt}, for use by a server and a client.
+   *
+   * @param hosts the DNS names and IP addresses that it is for
+   * @param age how long ago it begins, in whole hours
+   * @param days for how long it is valid from then
+   */
+  public void issue(Path directory, String name, List<String> hosts, Duration age, int days)
+      throws IOException, InterruptedException {
+    Path work = Files.copy(file, file.resolveSibling("issuing-" + UUID.randomUUID()));
+    try {
+      String names =
+          hosts.stream()
+              .map(host -> (InetAddresses.isInetAddress(host) ? "ip:" : "dns:") + host)
+              .collect(Collectors.joining(","));
+      generate(
+          work,
+          "issued",
+          name,
+          days,
+          "-signer",
+          ALIAS,
+          "-startdate",
+          "-" + age.toHours() + "H",
+          "-ext",
+          "eku=serverAuth,clientAuth",
+          "-ext",
+          "san=" + names);
+      KeyStore store = KeyStore.getInstance(work.toFile(), PASSWORD.toCharArray());
+      Files.createDirectories(directory);
+      pem(directory.resolve("ca.crt"), "CERTIFICATE", store.getCertificate(ALIAS).getEncoded());
+      pem(
+          directory.resolve("tls.key"),
+          "PRIVATE KEY",
+          store.getKey("issued", PASSWORD.toCharArray()).getEncoded());
+      pem(directory.resolve("tls.crt"), "CERTIFICATE", store.getCertificate("issued").getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(file + " cannot be used: " + e.getMessage(), e);
+    } finally {
+      Files.delete(work);
+    }
+  }
+
+  private static void generate(Path store, String alias, String name, int days, String... more)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-genkeypair", "-alias", alias));
+    command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-dname", "CN=" + name));
+    command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
+    command.addAll(List.of("-validity", Integer.toString(days)));
+    command.addAll(List.of(more));
+    Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    keytool.getOutputStream().close();
+    String said = new String(keytool.getInputStream().readAllBytes(), UTF_8);
+    if (keytool.waitFor() != 0) {
+      throw new IOException(said.strip());
+    }
+  }
+
+  private static void pem(Path file, String kind, byte[] der) throws IOException {
+    String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
+    DurableFiles.replace(
+        file,
+        ("-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n")
+            .getBytes(UTF_8));
+  }
+}
