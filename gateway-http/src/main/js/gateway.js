@@ -48,11 +48,13 @@ class Gateway {
   #identity;
   #timing;
   #cookie;
+  #login;
   #token = null; // {value, endsAt} or {value: null} in open mode
   #fetchingToken = null;
   #closing = new AbortController();
 
-  constructor({ bases, fetch, identity, timing, cookie }) {
+  constructor({ bases, fetch, identity, timing, cookie, login }) {
+    this.#login = login;
     this.#bases = bases;
     this.#fetch = fetch;
     this.#identity = identity;
@@ -161,10 +163,26 @@ class Gateway {
     return this.#fetchingToken;
   }
 
+  /** The application's token of its user, or null. A function that never answers must not hold up closing. */
+  async #loginToken(signal) {
+    if (this.#login === undefined) return null;
+    const limit = deadline(this.#timing.requestTimeoutMs, signal);
+    try {
+      const late = new Promise((resolve, reject) => limit.signal.addEventListener('abort', () => reject(new Error('it did not answer in time'))));
+      const token = await Promise.race([late, Promise.resolve().then(this.#login)]);
+      if (typeof token !== 'string' || token === '') throw new Error('it returned no text');
+      return token;
+    } catch (cause) {
+      throw new VarveError('LOGIN_FAILED', `the function 'token' gave no token: ${cause?.message ?? cause}`, { cause });
+    } finally {
+      limit.done();
+    }
+  }
+
   async #fetchToken(base, signal) {
-    const ask = async (method, path, body) => {
+    const ask = async (method, path, body, token = null) => {
       const { status, headers, text } = await this.#exchange(base, method, path, {
-        token: null, body: body && JSON.stringify(body), signal, timeoutMs: this.#timing.requestTimeoutMs,
+        token, body: body && JSON.stringify(body), signal, timeoutMs: this.#timing.requestTimeoutMs,
         credentials: this.#cookie ? 'include' : undefined,
       });
       if (status !== 200) throw problemOf(status, text, headers);
@@ -176,12 +194,13 @@ class Gateway {
       // Asked again now and then, as the gateway may come back with keys.
       return (this.#token = { value: null, endsAt: askedAt + LIMITS.retryAfterMs });
     }
+    const login = await this.#loginToken(signal);
     const publicKey = this.#identity.jwk;
     const { challenge, audience } = await ask('POST', '/v1/identity/challenge', { publicKey });
     const signature = await this.#identity.sign(`varve-identity-v1\n${audience}\n${challenge}`);
     const granted = await ask('POST', '/v1/identity/token', {
       publicKey, challenge, signature, ...(this.#cookie ? { cookie: true } : {}),
-    });
+    }, login);
     // By our own clock and the lifetime: the two sides' clocks need not agree.
     const lifetime = (about.tokenLifetimeSeconds ?? 900) * 1000;
     const margin = Math.min(LIMITS.tokenMarginMs, lifetime / 4);

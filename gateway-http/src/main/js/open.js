@@ -9,7 +9,7 @@ import { Places } from './places.js';
 import { Varve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected']);
+const OPTIONS = new Set(['gateway', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token']);
 
 function basesOf(gateway) {
   const bases = Array.isArray(gateway) ? gateway : [gateway];
@@ -30,7 +30,8 @@ export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', name = 'default', onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false } = options;
+  const { gateway = '', name = 'default', onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
+  if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (typeof name !== 'string' || !/^[\w.-]{1,100}$/.test(name)) throw invalid('name', 'name must be 1 to 100 of letters, digits, _ . -');
   if (onError !== undefined && typeof onError !== 'function') throw invalid('onError', 'onError must be a function');
   if (onRejected !== undefined && typeof onRejected !== 'function') throw invalid('onRejected', 'onRejected must be a function');
@@ -63,7 +64,7 @@ export async function openVarve(options = {}) {
   try {
     const identity = await ClientKeys.of(store);
     const fetch = options.fetch ?? ((url, init) => globalThis.fetch(url, init));
-    const gatewayOf = () => new Gateway({ bases, fetch, identity, timing, cookie });
+    const gatewayOf = () => new Gateway({ bases, fetch, identity, timing, cookie, login: token });
     const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '')));
     const place = await places.open(() => logOf(gatewayOf(), identity.clientId));
     const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places };

@@ -4,9 +4,12 @@ import io.varve.client.TlsOptions;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.TlsFiles;
 import io.varve.gateway.http.Limits;
+import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.identity.IdentityRecords;
+import io.varve.gateway.identity.Issuer;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
 import io.varve.node.cluster.HostAndPort;
@@ -24,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -132,7 +136,8 @@ final class GatewayConfigFile {
   private static Optional<TlsFiles> tls(ConfigSection section) {
     String chain = section.text("certificateChain", "");
     String key = section.text("privateKey", "");
-    if (chain.isEmpty() && key.isEmpty()) {
+    Optional<Path> trusted = file(section, "trustedCertificates");
+    if (chain.isEmpty() && key.isEmpty() && trusted.isEmpty()) {
       return Optional.empty();
     }
     if (chain.isEmpty() || key.isEmpty()) {
@@ -141,21 +146,43 @@ final class GatewayConfigFile {
           "tls needs both a certificateChain and its privateKey");
     }
     return Optional.of(
-        new TlsFiles(path(section, "certificateChain", chain), path(section, "privateKey", key)));
+        new TlsFiles(
+            path(section, "certificateChain", chain), path(section, "privateKey", key), trusted));
   }
 
   private static GatewayConfig cluster(ConfigSection section, GatewayConfig config) {
     boolean encrypted = flag(section, "tls", false);
-    String trusted = section.text("trustedCertificates", "");
+    Optional<Path> trusted = file(section, "trustedCertificates");
+    Optional<Path> chain = file(section, "certificateChain");
+    Optional<Path> key = file(section, "privateKey");
+    TlsOptions tls = section.taken("privateKey", () -> new TlsOptions(trusted, chain, key));
     String token = section.text("token", "");
-    GatewayConfig result = config;
-    if (!trusted.isEmpty()) {
-      result =
-          result.withClusterTls(TlsOptions.trusting(path(section, "trustedCertificates", trusted)));
-    } else if (encrypted) {
-      result = result.withClusterTls(TlsOptions.systemTrust());
-    }
+    GatewayConfig result =
+        encrypted || trusted.isPresent() || chain.isPresent() ? config.withClusterTls(tls) : config;
     return token.isEmpty() ? result : result.withClusterToken(token);
+  }
+
+  private static Issuer issuer(ConfigSection section) {
+    try (section) {
+      String url = section.text("issuer");
+      String audience = section.text("audience");
+      String userPrefix = section.text("userPrefix", "");
+      ClaimPrefixes read =
+          section.taken("read", () -> new ClaimPrefixes(section.texts("read", List.of())));
+      ClaimPrefixes append =
+          section.taken("append", () -> new ClaimPrefixes(section.texts("append", List.of())));
+      Optional<String> jwksUri =
+          Optional.of(section.text("jwksUri", "")).filter(text -> !text.isEmpty());
+      Optional<Path> trusted = file(section, "trustedCertificates");
+      return section.taken(
+          "issuer", () -> new Issuer(url, audience, userPrefix, read, append, jwksUri, trusted));
+    }
+  }
+
+  private static Optional<Path> file(ConfigSection section, String key) {
+    return Optional.of(section.text(key, ""))
+        .filter(text -> !text.isEmpty())
+        .map(text -> path(section, key, text));
   }
 
   private static IdentityOptions identity(ConfigSection section) {
@@ -185,16 +212,23 @@ final class GatewayConfigFile {
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());
+    List<String> administrators = section.texts("administrators", List.of());
+    administrators.forEach(
+        id -> section.taken("administrators", () -> IdentityRecords.requireClientId(id)));
+    List<Issuer> issuers =
+        section.sectionsOrNone("issuers").stream().map(GatewayConfigFile::issuer).toList();
     Grants reading = section.taken("read", () -> new Grants(read, List.of()));
     Grants appending = section.taken("append", () -> new Grants(List.of(), append));
-    IdentityOptions named = section.taken("audience", () -> defaults.withAudience(audience));
+    IdentityOptions trusting = section.taken("issuers", () -> defaults.withIssuers(issuers));
+    IdentityOptions named = section.taken("audience", () -> trusting.withAudience(audience));
     IdentityOptions living = section.taken("tokenLifetime", () -> named.withTokenLifetime(token));
     return section
         .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
         .withSelfRegistration(register)
         .withCreateSigningKeys(create)
         .withDefaultGrants(new Grants(reading.read(), appending.append()))
-        .withSecureCookie(secure);
+        .withSecureCookie(secure)
+        .withAdministrators(Set.copyOf(administrators));
   }
 
   private static StreamOptions streams(ConfigSection section, MemoryBudget memory) {

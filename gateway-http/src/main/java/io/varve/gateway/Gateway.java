@@ -2,15 +2,18 @@ package io.varve.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.SessionProtocol;
-import com.linecorp.armeria.common.TlsKeyPair;
 import com.linecorp.armeria.server.GracefulShutdown;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.http.Routes;
 import io.varve.gateway.web.Router;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +74,8 @@ public final class Gateway implements AutoCloseable {
       throw e;
     }
     Router router = new Router(parts.authenticator(), config.limits().heldBodyBytes(), registry);
-    Routes routes = new Routes(cluster, router, config.admin(), config.limits(), registry);
+    Routes routes =
+        new Routes(cluster, router, config.admin(), config.clusterTls(), config.limits(), registry);
     try {
       Server server = server(config, router, routes, parts);
       listen(server, config.listen());
@@ -157,12 +161,19 @@ public final class Gateway implements AutoCloseable {
     ServerBuilder server = Server.builder();
     InetSocketAddress listen = config.listen();
     if (config.tls().isPresent()) {
+      TlsFiles tls = config.tls().get();
       server
           .port(listen, SessionProtocol.HTTPS)
           .tls(
-              TlsKeyPair.of(
-                  config.tls().get().privateKey().toFile(),
-                  config.tls().get().certificateChain().toFile()));
+              new KeyManagerFactoryWrapper(
+                  new OwnCertificate(tls.certificateChain(), tls.privateKey())));
+      if (tls.trustedCertificates().isPresent()) {
+        Trust clients =
+            Trust.of(tls.trustedCertificates())
+                .telling(why -> LOG.warn("refused a client: {}", why));
+        server.tlsCustomizer(
+            context -> context.clientAuth(ClientAuth.REQUIRE).trustManager(clients));
+      }
     } else {
       server.port(listen, SessionProtocol.HTTP);
     }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  *
  * @param listen where it listens; port 0 = any free one. Default {@code 127.0.0.1:0}
  * @param targets nodes of the cluster, each {@code HOST:PORT}; at least one
- * @param admin the nodes' admin addresses, each {@code HOST:PORT}, from which it reads their
- *     figures for {@code /v1/stats}; at most 64. Default none
+ * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, from which it reads
+ *     their figures for {@code /v1/stats}; at most 64. Default none
  * @param log the log's name; empty = {@code default}
  * @param tls its certificate; empty = plaintext. Default empty
  * @param allowedOrigins origins whose pages may use it from other addresses, each exactly as
@@ -74,7 +74,7 @@ public record GatewayConfig(
       throw new IllegalArgumentException(
           "admin: at most " + MAX_ADMIN + " addresses: " + admin.size());
     }
-    admin.forEach(GatewayConfig::requireAddress);
+    admin.forEach(address -> requireAddress(address.replaceFirst("^https://", "")));
     allowedOrigins.forEach(GatewayConfig::requireOrigin);
     requireWithin(deadline, MAX_DEADLINE, "deadline");
     requireWithin(drain, MAX_DRAIN, "drain");

@@ -185,7 +185,10 @@ final class AppendEndpoint implements Endpoint {
                     position ->
                         client.appendAsync(
                             AppendRequest.builder()
-                                .events(body.events())
+                                .events(
+                                    body.events().stream()
+                                        .map(exchange.caller()::attributed)
+                                        .toList())
                                 .conditions(conditions)
                                 .appendId(new AppendId(id, position))
                                 .build()))

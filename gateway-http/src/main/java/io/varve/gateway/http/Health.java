@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * {@code /live} and {@code /ready}, as nodes have them: 200, or 503 and a line that says why not. A
- * gateway is ready while the cluster answers a linearizable read and it is not stopping.
- * Thread-safe.
+ * gateway is ready from the cluster's first answer until it stops. It stays so while the cluster
+ * has no majority: else a proxy would answer 503 for all gateways, at which an EventSource gives up
+ * for good. Thread-safe.
  */
 final class Health {
   private static final long LIMIT_SECONDS = 2;
@@ -43,7 +44,13 @@ final class Health {
   CompletableFuture<HttpResponse> ready(Exchange exchange) {
     return stopping
         ? CompletableFuture.completedFuture(answer("ready", Optional.of("the gateway is stopping")))
-        : unready.get().thenApply(why -> answer("ready", why));
+        : unready
+            .get()
+            .thenApply(
+                why ->
+                    why.isPresent() && cluster.knownIdentity().isPresent()
+                        ? answer("ready, but " + why.get(), Optional.empty())
+                        : answer("ready", why));
   }
 
   private CompletableFuture<Optional<String>> ask() {

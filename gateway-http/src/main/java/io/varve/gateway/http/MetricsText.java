@@ -8,9 +8,13 @@ import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
+import io.varve.gateway.web.DurationHistogram;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.ResourceBundle;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -25,6 +29,8 @@ final class MetricsText {
 
   private static final String PREFIX = "varve_gateway_";
   private static final double NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final ResourceBundle HELP = ResourceBundle.getBundle("io.varve.gateway.metrics");
 
   private MetricsText() {}
 
@@ -51,6 +57,13 @@ final class MetricsText {
           if (type.isEmpty()) {
             return;
           }
+          if (HELP.containsKey(name)) {
+            text.append("# HELP ")
+                .append(name)
+                .append(' ')
+                .append(HELP.getString(name))
+                .append('\n');
+          }
           text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
           series.forEach(one -> write(text, name, one));
         });
@@ -60,6 +73,9 @@ final class MetricsText {
   private static String type(String name, Metric metric) {
     if (metric instanceof Timer || metric instanceof Histogram) {
       return "summary";
+    }
+    if (metric instanceof DurationHistogram) {
+      return "histogram";
     }
     if (metric instanceof Meter) {
       return "counter";
@@ -72,7 +88,9 @@ final class MetricsText {
 
   private static void write(StringBuilder text, String name, Series series) {
     Metric metric = series.metric();
-    if (metric instanceof Timer timer) {
+    if (metric instanceof DurationHistogram durations) {
+      histogram(text, name, series.labels(), durations);
+    } else if (metric instanceof Timer timer) {
       summary(text, name, series.labels(), timer.getSnapshot(), NANOS, timer.getCount());
     } else if (metric instanceof Histogram histogram) {
       summary(text, name, series.labels(), histogram.getSnapshot(), 1, histogram.getCount());
@@ -83,6 +101,26 @@ final class MetricsText {
     } else if (metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
       line(text, name, series.labels(), number.toString());
     }
+  }
+
+  private static void histogram(
+      StringBuilder text, String name, String labels, DurationHistogram durations) {
+    String more = labels.isEmpty() ? "" : labels + ",";
+    NavigableMap<Double, Long> buckets = durations.buckets();
+    buckets.forEach(
+        (bound, count) ->
+            line(
+                text,
+                name + "_bucket",
+                more
+                    + "le=\""
+                    + (bound.isInfinite()
+                        ? "+Inf"
+                        : BigDecimal.valueOf(bound).stripTrailingZeros().toPlainString())
+                    + "\"",
+                count.toString()));
+    line(text, name + "_sum", labels, Double.toString(durations.sumSeconds()));
+    line(text, name + "_count", labels, buckets.lastEntry().getValue().toString());
   }
 
   private static void summary(

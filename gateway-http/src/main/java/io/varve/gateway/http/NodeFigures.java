@@ -13,20 +13,22 @@ import java.util.OptionalDouble;
  * @param numbers by the field of {@code /v1/stats}; what the node does not say is left out
  * @param words the node's id and role, where it says them
  * @param appends appends it answered as the leader, by outcome, since it started
+ * @param subscribers how many positions each subscriber is behind
  */
 record NodeFigures(
     String address,
     String error,
     Map<String, Double> numbers,
     Map<String, String> words,
-    Map<String, Double> appends) {
+    Map<String, Double> appends,
+    Map<String, Double> subscribers) {
 
   private static final String APPENDS = "varve_appends_total";
   private static final String APPEND_SECONDS = "varve_append_seconds";
   private static final double MICROS = 1e6;
 
   static NodeFigures unreachable(String address, String error) {
-    return new NodeFigures(address, error, Map.of(), Map.of(), Map.of());
+    return new NodeFigures(address, error, Map.of(), Map.of(), Map.of(), Map.of());
   }
 
   /**
@@ -47,6 +49,11 @@ record NodeFigures(
     put(numbers, "heapUsedBytes", heap(now));
     put(numbers, "residentBytes", now.sum("process_resident_memory_bytes"));
     put(numbers, "freeBytes", now.sum("varve_data_free_bytes"));
+    put(numbers, "diskBytes", now.sum("varve_data_size_bytes"));
+    put(numbers, "storeBytes", now.sum("varve_store_files_bytes"));
+    put(numbers, "startedSeconds", now.sum("process_start_time_seconds"));
+    put(numbers, "lastBackupSeconds", now.sum("varve_backup_last_success_time_seconds"));
+    put(numbers, "certificateEndSeconds", now.sum("varve_certificate_expiry_time_seconds"));
     micros(numbers, "logSyncP99Micros", now.sum("varve_raft_log_sync_p99_seconds"));
     Map<String, Double> appends = now.by(APPENDS, "outcome");
     if (earlier.isPresent() && seconds > 0 && !restarted(now, earlier.get())) {
@@ -69,7 +76,16 @@ record NodeFigures(
         .map(sample -> sample.labels().getOrDefault("role", ""))
         .findFirst()
         .ifPresent(role -> words.put("role", role));
-    return new NodeFigures(address, "", numbers, words, appends);
+    now.by("varve_build_info", "version")
+        .keySet()
+        .forEach(version -> words.put("version", version));
+    return new NodeFigures(
+        address,
+        "",
+        numbers,
+        words,
+        appends,
+        now.by("varve_subscriber_lag_positions", "subscriber"));
   }
 
   /** Counters began anew: differences would be nonsense. */

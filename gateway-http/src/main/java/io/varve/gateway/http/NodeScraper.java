@@ -1,9 +1,14 @@
 package io.varve.gateway.http;
 
+import com.linecorp.armeria.client.ClientFactory;
+import com.linecorp.armeria.client.ClientFactoryBuilder;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
+import io.varve.client.TlsOptions;
 import io.varve.gateway.web.Problems;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,19 +21,43 @@ import java.util.concurrent.CompletableFuture;
  * Reads nodes' figures from their admin ports. Bounded by the number of addresses, 2 s and 1 MiB
  * each. Thread-safe.
  */
-final class NodeScraper {
+final class NodeScraper implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(2);
   private static final long MAX_BYTES = 1L << 20;
+
+  /** A pod that starts again has another address. */
+  private static final int NAME_SECONDS = 5;
 
   private final Map<String, WebClient> nodes = new LinkedHashMap<>();
   private Map<String, Timed> before = Map.of();
 
+  private final ClientFactory connections;
+
   /** A scraper of the nodes at these admin addresses, each {@code HOST:PORT}. */
-  NodeScraper(List<String> addresses) {
+  NodeScraper(List<String> addresses, Optional<TlsOptions> tls) {
+    ClientFactoryBuilder factory =
+        ClientFactory.builder().domainNameResolverCustomizer(names -> names.ttl(1, NAME_SECONDS));
+    tls.ifPresent(
+        files ->
+            factory.tlsCustomizer(
+                context -> {
+                  context.trustManager(Trust.of(files.trustedCertificates()));
+                  files
+                      .certificateChain()
+                      .ifPresent(
+                          chain ->
+                              context.keyManager(
+                                  new OwnCertificate(chain, files.privateKey().orElseThrow())));
+                }));
+    connections = factory.build();
     for (String address : addresses) {
       nodes.put(
           address,
-          WebClient.builder("h1c://" + address)
+          WebClient.builder(
+                  address.startsWith("https://")
+                      ? address.replace("https://", "h1://")
+                      : "h1c://" + address)
+              .factory(connections)
               .responseTimeout(LIMIT)
               .maxResponseLength(MAX_BYTES)
               .build());
@@ -94,4 +123,9 @@ final class NodeScraper {
   private record Scraped(Optional<PrometheusSamples> samples, String error) {}
 
   private record Timed(PrometheusSamples samples, long nanos) {}
+
+  @Override
+  public void close() {
+    connections.close();
+  }
 }

@@ -9,6 +9,7 @@ import io.varve.client.VarveException;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.FieldNames;
@@ -44,7 +45,7 @@ final class PushEndpoint implements Endpoint {
     return exchange
         .json()
         .thenCompose(json -> parsing.run(() -> read(exchange, json)))
-        .thenCompose(run -> push(run));
+        .thenCompose(run -> push(exchange.caller(), run));
   }
 
   private static Run read(Exchange exchange, String json) {
@@ -65,10 +66,13 @@ final class PushEndpoint implements Endpoint {
     return new Run(body, client, exchange.expectedIdentity(body.logIdentity()));
   }
 
-  private CompletableFuture<HttpResponse> push(Run run) {
+  private CompletableFuture<HttpResponse> push(Caller caller, Run run) {
     PushBody body = run.body();
     AppendRequest request =
-        AppendRequest.builder().events(body.events()).origin(body.origin(run.client())).build();
+        AppendRequest.builder()
+            .events(body.events().stream().map(caller::attributed).toList())
+            .origin(body.origin(run.client()))
+            .build();
     return cluster
         .call(
             run.expected(),

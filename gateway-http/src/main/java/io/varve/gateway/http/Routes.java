@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.RejectedRouteHandler;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.varve.client.TlsOptions;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
@@ -15,6 +16,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.Router;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -54,7 +56,12 @@ public final class Routes implements AutoCloseable {
    * @param registry where they count
    */
   public Routes(
-      Cluster cluster, Router router, List<String> admin, Limits limits, MetricRegistry registry) {
+      Cluster cluster,
+      Router router,
+      List<String> admin,
+      Optional<TlsOptions> adminTls,
+      Limits limits,
+      MetricRegistry registry) {
     this.registry = registry;
     this.health = new Health(cluster);
     this.cluster = cluster;
@@ -69,7 +76,12 @@ public final class Routes implements AutoCloseable {
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
         new StatsEndpoint(
-            cluster, router.requests(), appends, registry, waiters, new NodeScraper(admin));
+            cluster,
+            router.requests(),
+            appends,
+            registry,
+            waiters,
+            new NodeScraper(admin, adminTls));
     registry.registerGauge("waiting_requests", waiters::count);
     registry.registerGauge("held_page_bytes", pages::taken);
   }
@@ -102,6 +114,7 @@ public final class Routes implements AutoCloseable {
   @Override
   public void close() {
     waiters.close();
+    stats.close();
     parsing.close();
     reading.close();
   }
@@ -180,6 +193,7 @@ public final class Routes implements AutoCloseable {
   private void operations(ServerBuilder server) {
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(cluster)));
     get(server, "/v1/stats", Operation.of("stats", stats));
+    get(server, "/v1/stats/history", Operation.of("stats-history", stats::history));
     get(server, "/live", Operation.open("live", health::live));
     get(server, "/ready", Operation.open("ready", health::ready));
     get(

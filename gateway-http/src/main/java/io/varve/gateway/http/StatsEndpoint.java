@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
  * however many ask; rates are over the time since they were taken last, and left out the first
  * time. Thread-safe.
  */
-final class StatsEndpoint implements Endpoint {
+final class StatsEndpoint implements Endpoint, AutoCloseable {
   private static final double MICROS = 1e3;
 
   private final Cluster cluster;
@@ -37,6 +37,7 @@ final class StatsEndpoint implements Endpoint {
   private final NodeScraper scraper;
   private final Instant started = Instant.now();
   private final Shared<String> taken;
+  private final StatsHistory history;
   private Totals before = new Totals(0, 0, 0, 0, 0, 0);
 
   StatsEndpoint(
@@ -53,6 +54,7 @@ final class StatsEndpoint implements Endpoint {
     this.waiters = waiters;
     this.scraper = scraper;
     this.taken = new Shared<>(this::take);
+    this.history = new StatsHistory(taken::get);
   }
 
   @Override
@@ -61,6 +63,20 @@ final class StatsEndpoint implements Endpoint {
     return cluster
         .call(exchange.expectedIdentity(), client -> taken.get())
         .thenCombine(cluster.identity(), (fields, identity) -> answer(identity, fields));
+  }
+
+  /** {@code GET /v1/stats/history}. */
+  CompletableFuture<HttpResponse> history(Exchange exchange) {
+    Access.requireReadEverything(exchange.caller(), "to see statistics");
+    return cluster
+        .call(exchange.expectedIdentity(), client -> cluster.identity())
+        .thenApply(identity -> answer(identity, history.json(identity)));
+  }
+
+  @Override
+  public void close() {
+    history.close();
+    scraper.close();
   }
 
   private static HttpResponse answer(UUID identity, String fields) {
@@ -173,11 +189,17 @@ final class StatsEndpoint implements Endpoint {
       for (Map.Entry<String, Double> number : node.numbers().entrySet()) {
         number(out, number.getKey(), number.getValue());
       }
-      out.writeObjectFieldStart("appends");
-      for (Map.Entry<String, Double> outcome : node.appends().entrySet()) {
-        number(out, outcome.getKey(), outcome.getValue());
-      }
-      out.writeEndObject();
+      numbers(out, "appends", node.appends());
+      numbers(out, "subscribers", node.subscribers());
+    }
+    out.writeEndObject();
+  }
+
+  private static void numbers(JsonGenerator out, String field, Map<String, Double> numbers)
+      throws IOException {
+    out.writeObjectFieldStart(field);
+    for (Map.Entry<String, Double> one : numbers.entrySet()) {
+      number(out, one.getKey(), one.getValue());
     }
     out.writeEndObject();
   }

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param registered when it was first registered or revoked, by the clock of whoever did it
  * @param generation how many times it was revoked: tokens from before a revocation are not valid
  *     again when the client is
+ * @param user whose device it is: it gets tokens with the login of this user only
  */
 public record ClientRecord(
     String clientId,
@@ -24,7 +25,8 @@ public record ClientRecord(
     Optional<Grants> grants,
     String name,
     Instant registered,
-    long generation) {
+    long generation,
+    Optional<String> user) {
 
   /** The longest name, in characters. */
   public static final int MAX_NAME = 200;
@@ -46,6 +48,18 @@ public record ClientRecord(
     }
   }
 
+  /** A client of no user. */
+  public ClientRecord(
+      String clientId,
+      boolean revoked,
+      Optional<ClientKey> key,
+      Optional<Grants> grants,
+      String name,
+      Instant registered,
+      long generation) {
+    this(clientId, revoked, key, grants, name, registered, generation, Optional.empty());
+  }
+
   /** A client that is new. */
   public static ClientRecord registered(ClientKey key, Instant now) {
     return new ClientRecord(key.clientId(), false, Optional.of(key), Optional.empty(), "", now, 0);
@@ -58,23 +72,36 @@ public record ClientRecord(
 
   /** The same client, revoked. */
   public ClientRecord revoke() {
-    return new ClientRecord(clientId, true, key, grants, name, registered, generation + 1);
+    return new ClientRecord(clientId, true, key, grants, name, registered, generation + 1, user);
   }
 
   /** The same client, valid again, or with its key now known. */
   public ClientRecord register(ClientKey key) {
     return new ClientRecord(
-        clientId, false, Optional.of(key), grants, name, registered, generation);
+        clientId, false, Optional.of(key), grants, name, registered, generation, user);
   }
 
   /** With grants of its own. */
   public ClientRecord withGrants(Grants grants) {
     return new ClientRecord(
-        clientId, revoked, key, Optional.of(grants), name, registered, generation);
+        clientId, revoked, key, Optional.of(grants), name, registered, generation, user);
   }
 
   /** With another name. */
   public ClientRecord withName(String name) {
-    return new ClientRecord(clientId, revoked, key, grants, name, registered, generation);
+    return new ClientRecord(clientId, revoked, key, grants, name, registered, generation, user);
+  }
+
+  /** As the device of a user, with what the login allows. */
+  ClientRecord loggedIn(Login login) {
+    return new ClientRecord(
+        clientId,
+        revoked,
+        key,
+        Optional.of(login.grants()),
+        name,
+        registered,
+        generation,
+        Optional.of(login.user()));
   }
 }

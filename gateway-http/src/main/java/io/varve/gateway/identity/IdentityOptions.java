@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
  * @param defaultGrants what a client may do whose record says nothing else; {@code {client}} stands
  *     for its id
  * @param secureCookie when the cookie is marked {@code Secure}
+ * @param issuers whose logins are taken. Default none
+ * @param administrators ids of the clients that may grant and revoke over HTTP. Default none
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -33,7 +36,9 @@ public record IdentityOptions(
     Duration challengeLifetime,
     boolean selfRegistration,
     Grants defaultGrants,
-    SecureCookie secureCookie) {
+    SecureCookie secureCookie,
+    List<Issuer> issuers,
+    Set<String> administrators) {
 
   /** The longest life of a token. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
@@ -60,8 +65,39 @@ public record IdentityOptions(
           "signingKeys must name a file when mode is 'keys': make one with"
               + " 'varve token keygen --out FILE'");
     }
+    issuers = List.copyOf(issuers);
+    administrators = Set.copyOf(administrators);
+    requireApart(issuers);
+    if (mode == IdentityMode.OPEN && !issuers.isEmpty()) {
+      throw new IllegalArgumentException("issuers need the mode 'keys'");
+    }
     require(tokenLifetime, "tokenLifetime", MIN_TOKEN_LIFETIME, MAX_TOKEN_LIFETIME);
     require(challengeLifetime, "challengeLifetime", MIN_CHALLENGE_LIFETIME, MAX_CHALLENGE_LIFETIME);
+  }
+
+  /** Without issuers and administrators. */
+  public IdentityOptions(
+      IdentityMode mode,
+      String audience,
+      Optional<Path> signingKeys,
+      boolean createSigningKeys,
+      Duration tokenLifetime,
+      Duration challengeLifetime,
+      boolean selfRegistration,
+      Grants defaultGrants,
+      SecureCookie secureCookie) {
+    this(
+        mode,
+        audience,
+        signingKeys,
+        createSigningKeys,
+        tokenLifetime,
+        challengeLifetime,
+        selfRegistration,
+        defaultGrants,
+        secureCookie,
+        List.of(),
+        Set.of());
   }
 
   /**
@@ -128,6 +164,31 @@ public record IdentityOptions(
     return with(copy -> copy.secureCookie = when);
   }
 
+  /** The same, taking the logins of these issuers. */
+  public IdentityOptions withIssuers(List<Issuer> trusted) {
+    return with(copy -> copy.issuers = trusted);
+  }
+
+  /** The same, letting these clients grant and revoke. */
+  public IdentityOptions withAdministrators(Set<String> clientIds) {
+    return with(copy -> copy.administrators = clientIds);
+  }
+
+  private static void requireApart(List<Issuer> issuers) {
+    for (Issuer one : issuers) {
+      if (issuers.stream()
+              .filter(
+                  other ->
+                      other.url().equals(one.url())
+                          || other.userPrefix().startsWith(one.userPrefix()))
+              .count()
+          > 1) {
+        throw new IllegalArgumentException(
+            one.url() + " must stand once, with a userPrefix that no other issuer's begins with");
+      }
+    }
+  }
+
   private static void require(Duration value, String name, Duration min, Duration max) {
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0 || value.toNanosPart() != 0) {
       throw new IllegalArgumentException(
@@ -158,6 +219,8 @@ public record IdentityOptions(
     private boolean selfRegistration;
     private Grants defaultGrants;
     private SecureCookie secureCookie;
+    private List<Issuer> issuers;
+    private Set<String> administrators;
 
     private Copy(IdentityOptions of) {
       mode = of.mode;
@@ -169,6 +232,8 @@ public record IdentityOptions(
       selfRegistration = of.selfRegistration;
       defaultGrants = of.defaultGrants;
       secureCookie = of.secureCookie;
+      issuers = of.issuers;
+      administrators = of.administrators;
     }
 
     private IdentityOptions build() {
@@ -181,7 +246,9 @@ public record IdentityOptions(
           challengeLifetime,
           selfRegistration,
           defaultGrants,
-          secureCookie);
+          secureCookie,
+          issuers,
+          administrators);
     }
   }
 }

@@ -52,7 +52,7 @@ public final class IdentityRecords {
 
   private static final String JSON = "application/json";
   private static final Set<String> CLIENT_FIELDS =
-      Set.of("clientId", "status", "jwk", "grants", "name", "registered", "generation");
+      Set.of("clientId", "status", "jwk", "grants", "name", "registered", "generation", "user");
   private static final Set<String> REVOCATION_FIELDS = Set.of("tokenId", "clientId", "expires");
 
   private IdentityRecords() {}
@@ -108,12 +108,15 @@ public final class IdentityRecords {
    *     what happened, for those who read the log
    */
   public static NewEvent event(String type, ClientRecord record) {
+    return building(type, record).build();
+  }
+
+  static NewEvent.Builder building(String type, ClientRecord record) {
     return NewEvent.builder(ReservedSources.IDENTITY, type)
         .key(clientKey(record.clientId()))
         .tag(tag(record.clientId()))
         .contentType(JSON)
-        .data(Json.object(out -> write(out, record)))
-        .build();
+        .data(Json.object(out -> write(out, record)));
   }
 
   /** The event that revokes a token. */
@@ -170,7 +173,8 @@ public final class IdentityRecords {
               json.has("grants") ? Optional.of(grants(json.get("grants"))) : Optional.empty(),
               json.has("name") ? text(json, "name") : "",
               time(json, "registered"),
-              number(json, "generation"));
+              number(json, "generation"),
+              json.has("user") ? Optional.of(text(json, "user")) : Optional.empty());
       if (!event.key().equals(clientKey(record.clientId()))) {
         throw new IdentityFormatException("clientId", "the record is of another client");
       }
@@ -232,9 +236,12 @@ public final class IdentityRecords {
     }
     out.writeStringField("registered", record.registered().toString());
     out.writeNumberField("generation", record.generation());
+    if (record.user().isPresent()) {
+      out.writeStringField("user", record.user().get());
+    }
   }
 
-  private static Grants grants(JsonNode json) {
+  static Grants grants(JsonNode json) {
     StrictJson.requireOnly(json, "grants", Set.of("read", "append"));
     return new Grants(prefixes(json, "read"), prefixes(json, "append"));
   }

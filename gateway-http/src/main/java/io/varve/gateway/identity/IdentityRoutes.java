@@ -12,7 +12,6 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.json.Json;
-import io.varve.gateway.identity.SignedTexts.Claims;
 import io.varve.gateway.identity.TokenAuthenticator.Identified;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
@@ -91,10 +90,12 @@ final class IdentityRoutes {
     out.writeBooleanField("selfRegistration", options.selfRegistration());
     out.writeNumberField("tokenLifetimeSeconds", options.tokenLifetime().toSeconds());
     if (client.isPresent()) {
-      Claims claims = client.get().claims();
-      out.writeStringField("clientId", claims.clientId());
+      if (client.get().user().isPresent()) {
+        out.writeStringField("user", client.get().user().get());
+      }
+      out.writeStringField("clientId", client.get().clientId());
       grants(out, client.get().grants());
-      out.writeStringField("expires", claims.expires().toString());
+      out.writeStringField("expires", client.get().expires().toString());
     }
   }
 
@@ -133,9 +134,10 @@ final class IdentityRoutes {
     byte[] signature = signature(body);
     boolean cookie = cookie(body);
     // Off the event loop: checking and making signatures takes a millisecond.
-    return CompletableFuture.completedFuture(key)
+    return with.authenticator
+        .login(exchange.headers())
         .thenComposeAsync(
-            mine -> with.issuer.exchange(mine, challenge, signature),
+            login -> with.issuer.exchange(key, challenge, signature, login),
             exchange.context().blockingTaskExecutor())
         .thenApply(
             token ->
@@ -164,7 +166,16 @@ final class IdentityRoutes {
               Keys with = keys();
               return with.authenticator
                   .identify(exchange.headers())
-                  .thenCompose(client -> with.issuer.revoke(client.claims()));
+                  .thenCompose(
+                      client ->
+                          with.issuer.revoke(
+                              client
+                                  .claims()
+                                  .orElseThrow(
+                                      () ->
+                                          ProblemException.invalid(
+                                              "Authorization",
+                                              "only its issuer can end a login's token"))));
             })
         .thenApply(
             done ->

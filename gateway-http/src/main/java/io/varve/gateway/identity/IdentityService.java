@@ -34,6 +34,8 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   private static final long WARN_MINUTES = 10;
 
   private final IdentityRoutes routes;
+  private final ClientAdministration administration;
+  private final Logins logins;
   private final Authenticator authenticator;
   private final Optional<IdentityCache> cache;
   private final ScheduledExecutorService timer;
@@ -47,6 +49,8 @@ public final class IdentityService implements Authenticator, AutoCloseable {
    * @throws IdentityFormatException if the file of signing keys cannot be used
    */
   public IdentityService(Cluster cluster, IdentityOptions options, Clock clock) {
+    this.administration = new ClientAdministration(cluster, options.administrators());
+    this.logins = new Logins(options.issuers(), clock);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -67,7 +71,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
         SignedTexts texts = new SignedTexts(keys, options.audience(), clock);
         IdentityCache identities = new IdentityCache(cluster, timer);
         TokenAuthenticator tokens =
-            new TokenAuthenticator(texts, identities, options.defaultGrants());
+            new TokenAuthenticator(texts, identities, options.defaultGrants(), logins);
         TokenIssuer issuer = new TokenIssuer(cluster, options, texts, identities, tokens, clock);
         this.authenticator = tokens;
         this.cache = Optional.of(identities);
@@ -89,12 +93,14 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   /** Adds its routes to a server. */
   public void addTo(ServerBuilder server, Router router) {
     routes.addTo(server, router);
+    administration.addTo(server, router);
   }
 
   /** Ends what runs in the background. Does not close the cluster. Idempotent. */
   @Override
   public void close() {
     cache.ifPresent(IdentityCache::close);
+    logins.close();
     timer.shutdownNow();
   }
 

@@ -13,6 +13,7 @@ import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,13 +29,19 @@ final class TokenAuthenticator implements Authenticator {
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  private static final CompletableFuture<Optional<Login>> NO_LOGIN =
+      CompletableFuture.completedFuture(Optional.empty());
+
   private final SignedTexts texts;
   private final IdentityCache identities;
   private final Grants defaultGrants;
+  private final Logins logins;
   private final Cache<String, Claims> verified =
       Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
 
-  TokenAuthenticator(SignedTexts texts, IdentityCache identities, Grants defaultGrants) {
+  TokenAuthenticator(
+      SignedTexts texts, IdentityCache identities, Grants defaultGrants, Logins logins) {
+    this.logins = logins;
     this.texts = texts;
     this.identities = identities;
     this.defaultGrants = defaultGrants;
@@ -49,7 +56,11 @@ final class TokenAuthenticator implements Authenticator {
   CompletableFuture<Identified> identify(RequestHeaders headers) {
     Claims claims;
     try {
-      claims = verify(Credentials.token(headers).orElseThrow(() -> Credentials.missing(headers)));
+      String token = Credentials.token(headers).orElseThrow(() -> Credentials.missing(headers));
+      if (verified.getIfPresent(token) == null && logins.isMeant(token)) {
+        return logins.verify(token).thenCompose(this::withoutKey);
+      }
+      claims = verify(token);
     } catch (ProblemException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -79,6 +90,40 @@ final class TokenAuthenticator implements Authenticator {
   static ProblemException revoked(String clientId) {
     return new ProblemException(
         Problem.of(ProblemCode.CLIENT_REVOKED, "client '" + clientId + "' was revoked"));
+  }
+
+  /** The login that comes with a request for a token, if one does. */
+  CompletableFuture<Optional<Login>> login(RequestHeaders headers) {
+    return logins.hasIssuers()
+        ? Credentials.token(headers)
+            .map(token -> logins.verify(token).thenApply(Optional::of))
+            .orElse(NO_LOGIN)
+        : NO_LOGIN;
+  }
+
+  /** A user who shows the issuer's token itself. */
+  private CompletableFuture<Identified> withoutKey(Login login) {
+    String clientId = login.clientId();
+    return identities
+        .newest(IdentityRecords.clientKey(clientId))
+        .handle(
+            (fact, failure) -> {
+              if (failure != null) {
+                throw cannotTell(failure);
+              }
+              if (fact instanceof Fact.Unreadable unreadable) {
+                throw unreadable(unreadable);
+              }
+              if (fact instanceof Fact.Client known && known.record().revoked()) {
+                throw revoked(clientId);
+              }
+              return new Identified(
+                  clientId,
+                  login.grants().of(clientId),
+                  login.expires(),
+                  Optional.of(login.user()),
+                  Optional.empty());
+            });
   }
 
   private Claims verify(String token) {
@@ -111,7 +156,8 @@ final class TokenAuthenticator implements Authenticator {
     if (token != Fact.Nothing.INSTANCE) {
       throw Kind.TOKEN.refused("was revoked");
     }
-    return new Identified(claims, grants(record));
+    return new Identified(
+        claims.clientId(), grants(record), claims.expires(), record.user(), Optional.of(claims));
   }
 
   /** Whatever keeps the gateway from knowing whether a client may in, it stays out. */
@@ -132,10 +178,19 @@ final class TokenAuthenticator implements Authenticator {
     return new CompletionException(cause);
   }
 
-  /** What a client's token says, and what the client may do. */
-  record Identified(Claims claims, Grants grants) {
+  /**
+   * Who has shown a valid token.
+   *
+   * @param claims those of a gateway's token; empty if it is an issuer's
+   */
+  record Identified(
+      String clientId,
+      Grants grants,
+      Instant expires,
+      Optional<String> user,
+      Optional<Claims> claims) {
     Caller caller() {
-      return new Caller(Optional.of(claims.clientId()), grants, Optional.of(claims.expires()));
+      return new Caller(Optional.of(clientId), grants, Optional.of(expires), user);
     }
   }
 }

@@ -102,7 +102,8 @@ final class TokenIssuer {
    * Exchanges a signed challenge for a token. The future fails, and this throws, with a {@link
    * ProblemException} if that cannot be.
    */
-  CompletableFuture<Token> exchange(ClientKey key, String challenge, byte[] signature) {
+  CompletableFuture<Token> exchange(
+      ClientKey key, String challenge, byte[] signature, Optional<Login> login) {
     Claims claims = texts.verify(Kind.CHALLENGE, challenge);
     if (!claims.clientId().equals(key.clientId())) {
       throw Kind.CHALLENGE.refused("was made for another key");
@@ -122,7 +123,7 @@ final class TokenIssuer {
       throw Kind.CHALLENGE.refused("lacks a claim");
     }
     AppendId once = new AppendId(claims.id(), claims.all().path("pos").asLong());
-    return attempt(new Exchange(key, once, log, UUID.randomUUID()), ATTEMPTS)
+    return attempt(new Exchange(key, once, log, UUID.randomUUID(), login), ATTEMPTS)
         .exceptionally(
             failure -> {
               throw new CompletionException(refusal(Problems.unwrap(failure)));
@@ -163,13 +164,20 @@ final class TokenIssuer {
         .thenCompose(
             page -> {
               Instant now = now();
-              Instant expires = now.plus(options.tokenLifetime());
-              ClientRecord record = admit(exchange.key, page, now);
+              Instant latest = now.plus(options.tokenLifetime());
+              Instant expires =
+                  exchange.login.map(Login::expires).filter(latest::isAfter).orElse(latest);
+              ClientRecord before = admit(exchange.key, exchange.login, page, now);
+              ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
+              boolean changed =
+                  !record.user().equals(before.user()) || !record.grants().equals(before.grants());
               List<NewEvent> events = new ArrayList<>();
               // The token's id is new: the same append from somebody else has other events.
               events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, expires));
               if (page.events().isEmpty()) {
                 events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
+              } else if (changed) {
+                events.add(IdentityRecords.event(IdentityRecords.GRANTS_CHANGED, record));
               }
               AppendRequest request =
                   AppendRequest.builder()
@@ -183,6 +191,12 @@ final class TokenIssuer {
                       result -> {
                         if (result instanceof AppendResult.Conflict) {
                           return again(exchange, left);
+                        }
+                        if (changed) {
+                          identities.learn(
+                              IdentityRecords.clientKey(clientId),
+                              new Fact.Client(record),
+                              result.orThrow().lastPosition());
                         }
                         return CompletableFuture.completedFuture(
                             token(exchange, record, now, expires));
@@ -202,18 +216,29 @@ final class TokenIssuer {
     return attempt(exchange, left - 1);
   }
 
-  private ClientRecord admit(ClientKey key, LatestPage page, Instant now) {
+  private ClientRecord admit(ClientKey key, Optional<Login> login, LatestPage page, Instant now) {
     Fact fact = Fact.of(page.events());
     if (fact instanceof Fact.Client known) {
       if (known.record().revoked()) {
         throw TokenAuthenticator.revoked(key.clientId());
+      }
+      Optional<String> user = known.record().user();
+      if (user.isPresent() && !user.equals(login.map(Login::user))) {
+        // Its buffer has that user's events, which must not land as another's.
+        throw new ProblemException(
+            Problem.of(
+                ProblemCode.CLIENT_UNKNOWN,
+                "client '"
+                    + key.clientId()
+                    + "' belongs to a user whose login did not come with it: log in as that user,"
+                    + " or sign out"));
       }
       return known.record();
     }
     if (fact instanceof Fact.Unreadable unreadable) {
       throw TokenAuthenticator.unreadable(unreadable);
     }
-    if (!options.selfRegistration()) {
+    if (!options.selfRegistration() && login.isEmpty()) {
       throw new ProblemException(
           Problem.of(
               ProblemCode.CLIENT_UNKNOWN,
@@ -297,5 +322,6 @@ final class TokenIssuer {
   /** A token, whose it is, until when, and what it lets do. */
   record Token(String clientId, String text, Instant expires, Grants grants) {}
 
-  private record Exchange(ClientKey key, AppendId once, UUID log, UUID tokenId) {}
+  private record Exchange(
+      ClientKey key, AppendId once, UUID log, UUID tokenId, Optional<Login> login) {}
 }

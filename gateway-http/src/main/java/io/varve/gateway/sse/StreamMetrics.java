@@ -3,8 +3,10 @@ package io.varve.gateway.sse;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.varve.gateway.web.DurationHistogram;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.TimeUnit;
 
 /** What streams cost and how late they are. Thread-safe. */
 final class StreamMetrics {
@@ -15,6 +17,7 @@ final class StreamMetrics {
   private final Counter pages;
   private final Counter slow;
   private final Timer delivery;
+  private final DurationHistogram deliveries;
 
   StreamMetrics(MetricRegistry registry) {
     events = registry.counter("varve_gateway_stream_events_total");
@@ -23,6 +26,8 @@ final class StreamMetrics {
     refused = registry.counter("varve_gateway_streams_refused_total");
     pages = registry.counter("varve_gateway_stream_catch_up_reads_total");
     slow = registry.counter("varve_gateway_streams_cut_slow_total");
+    deliveries =
+        registry.register("varve_gateway_stream_delivery_seconds", new DurationHistogram());
     delivery = registry.timer("varve_gateway_stream_delivery");
   }
 
@@ -37,6 +42,7 @@ final class StreamMetrics {
     // The leader's clock may be ahead of this one.
     Duration lag = Duration.between(recorded, now);
     delivery.update(lag.isNegative() ? Duration.ZERO : lag);
+    deliveries.record(Math.max(0, TimeUnit.NANOSECONDS.convert(lag)));
   }
 
   void opened() {

@@ -1,8 +1,11 @@
 package io.varve.gateway.web;
 
+import io.varve.client.NewEvent;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Who makes a request. {@link Access} checks what they may do.
@@ -10,13 +13,52 @@ import java.util.Optional;
  * @param clientId the client its token names; empty in open mode, where callers may name any
  * @param grants what it may do
  * @param expires when its token ends; empty in open mode
+ * @param user who has logged in; empty for a client that has only its key
  */
-public record Caller(Optional<String> clientId, Permissions grants, Optional<Instant> expires) {
+public record Caller(
+    Optional<String> clientId,
+    Permissions grants,
+    Optional<Instant> expires,
+    Optional<String> user) {
+
+  /** What the tag begins with that names the user who wrote an event. */
+  private static final String USER_TAG = OwnSources.PREFIX + "user:";
 
   public Caller {
     Objects.requireNonNull(clientId, "clientId");
     Objects.requireNonNull(grants, "grants");
     Objects.requireNonNull(expires, "expires");
+  }
+
+  /** A caller without a login. */
+  public Caller(Optional<String> clientId, Permissions grants, Optional<Instant> expires) {
+    this(clientId, grants, expires, Optional.empty());
+  }
+
+  /** An event as it enters the log: tagged with its user, and with no other that it claims. */
+  public NewEvent attributed(NewEvent event) {
+    if (user.isEmpty() && event.tags().stream().noneMatch(tag -> tag.startsWith(USER_TAG))) {
+      return event;
+    }
+    List<String> tags =
+        Stream.concat(
+                event.tags().stream().filter(tag -> !tag.startsWith(USER_TAG)),
+                user.map(id -> USER_TAG + id).stream())
+            .toList();
+    return new NewEvent(
+        event.source(),
+        event.type(),
+        event.sourceType(),
+        event.streamType(),
+        event.streamId(),
+        tags,
+        event.key(),
+        event.tombstone(),
+        event.data(),
+        event.contentType(),
+        event.metadata(),
+        event.occurred(),
+        event.id());
   }
 
   /**

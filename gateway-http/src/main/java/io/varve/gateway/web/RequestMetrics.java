@@ -23,6 +23,7 @@ public final class RequestMetrics {
   /** Routes and statuses are few, so these are. */
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
 
+  private final Map<String, DurationHistogram> durations = new ConcurrentHashMap<>();
   private final Map<String, Counter> answers = new ConcurrentHashMap<>();
   private final Set<String> routes = ConcurrentHashMap.newKeySet();
 
@@ -49,6 +50,13 @@ public final class RequestMetrics {
 
   private void answered(String route, RequestLog log, long nanos) {
     routes.add(route);
+    durations
+        .computeIfAbsent(
+            route,
+            name ->
+                registry.register(
+                    "request_duration_seconds{route=\"" + name + "\"}", new DurationHistogram()))
+        .record(nanos);
     timers
         .computeIfAbsent(route, name -> registry.timer("request_seconds{route=\"" + name + "\"}"))
         .update(nanos, TimeUnit.NANOSECONDS);

@@ -137,6 +137,8 @@ class OpenApiTest extends RouteTest {
     client.as(NOBODY).get("/v1/cluster");
     client.get("/v1/stats");
     client.as(NOBODY).get("/v1/stats");
+    client.get("/v1/stats/history");
+    client.as(NOBODY).get("/v1/stats/history");
     client.get("/live");
     client.get("/ready");
     client.get("/metrics");

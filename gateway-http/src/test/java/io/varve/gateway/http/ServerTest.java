@@ -287,7 +287,7 @@ class ServerTest extends RouteTest {
   }
 
   @Test
-  void aGatewayIsReadyWhileTheClusterAnswers() {
+  void aGatewayStaysReadyWithoutItsClusterAndSaysSo() {
     EmbeddedVarve own = EmbeddedVarve.start();
     try (Gateway before =
         TestGateway.start(
@@ -299,8 +299,9 @@ class ServerTest extends RouteTest {
       own.close();
 
       Http.Answer unready =
-          Eventually.value(() -> client.get("/ready"), answer -> answer.status() == 503);
-      assertThat(unready.text()).startsWith("not ready: ");
+          Eventually.value(() -> client.get("/ready"), answer -> !answer.text().equals("ready\n"));
+      assertThat(unready.status()).isEqualTo(200);
+      assertThat(unready.text()).startsWith("ready, but the cluster");
       assertThat(client.get("/live").status()).isEqualTo(200);
       // Nothing was handed to the cluster, so certainly nothing was appended.
       Http.Answer push =

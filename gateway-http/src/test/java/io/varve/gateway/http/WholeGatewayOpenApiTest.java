@@ -25,10 +25,12 @@ class WholeGatewayOpenApiTest {
 
   @Test
   void whatIdentityAndStreamsAnswerIsAsDocumented() throws Exception {
+    Device device = new Device();
     IdentityOptions identity =
         IdentityOptions.keys(directory.resolve("keys.json"))
             .withCreateSigningKeys(true)
             .withSelfRegistration(true)
+            .withAdministrators(Set.of(device.clientId()))
             .withDefaultGrants(new Grants(List.of("mine/"), List.of("mine/")));
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         Gateway gateway = Gateway.start(GatewayConfig.of(List.of(varve.target()), identity))) {
@@ -43,7 +45,6 @@ class WholeGatewayOpenApiTest {
 
       assertThat(stranger.get("/v1/identity").status()).isEqualTo(200);
       assertThat(stranger.get("/v1/identity?x=1").status()).isEqualTo(400);
-      Device device = new Device();
       assertThat(stranger.post("/v1/identity/challenge", "{}").status()).isEqualTo(400);
       assertThat(stranger.post("/v1/identity/token", "{}").status()).isEqualTo(400);
       assertThat(stranger.postAs("/v1/identity/challenge", new byte[] {'x'}).status())
@@ -66,6 +67,11 @@ class WholeGatewayOpenApiTest {
       assertThat(stranger.get("/v1/stream?source=mine%2Fx").status()).isEqualTo(401);
       assertThat(client.get("/v1/stream?source=theirs").status()).isEqualTo(403);
       assertThat(client.get("/v1/stream?source=mine%2Fx&after=x").status()).isEqualTo(400);
+      String grant = "/v1/identity/grant?clientId=" + device.clientId();
+      assertThat(client.post(grant, "{\"read\":[\"mine/\"],\"append\":[]}").status())
+          .isEqualTo(204);
+      assertThat(client.post(grant, "{\"read\":[\"\"]}").status()).isEqualTo(400);
+      assertThat(client.post("/v1/identity/revoke?clientId=nobody", "").status()).isEqualTo(400);
       // It is of another log: the stream says so, and ends.
       Http.Answer reset =
           client.get("/v1/stream?source=mine%2Fx&logIdentity=00000000-0000-0000-0000-000000000001");

@@ -1,0 +1,60 @@
+package io.varve.gateway.http;
+
+import com.linecorp.armeria.common.CommonPools;
+import io.varve.client.json.Json;
+import io.varve.gateway.web.Answers;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The figures of the last ten minutes, taken whether or not somebody looks. Thread-safe. */
+final class StatsHistory implements AutoCloseable {
+  private static final int EVERY_SECONDS = 5;
+  private static final int KEPT = 120;
+
+  private final Deque<String> samples = new ArrayDeque<>();
+  private final Future<?> timer;
+
+  /** Starts to take them; one that cannot be taken leaves a gap. */
+  StatsHistory(Supplier<CompletableFuture<String>> figures) {
+    timer =
+        CommonPools.blockingTaskExecutor()
+            .scheduleAtFixedRate(
+                () -> {
+                  var unused = figures.get().thenAccept(this::keep);
+                },
+                EVERY_SECONDS,
+                EVERY_SECONDS,
+                TimeUnit.SECONDS);
+  }
+
+  private synchronized void keep(String sample) {
+    if (samples.size() == KEPT) {
+      samples.removeFirst();
+    }
+    samples.addLast(sample);
+  }
+
+  /** All of them, oldest first. */
+  synchronized String json(UUID identity) {
+    return Json.object(
+        out -> {
+          out.writeStringField("at", Json.time(Instant.now()));
+          out.writeArrayFieldStart("samples");
+          for (String sample : samples) {
+            out.writeRawValue(Answers.withIdentity(identity, sample));
+          }
+          out.writeEndArray();
+        });
+  }
+
+  @Override
+  public void close() {
+    timer.cancel(false);
+  }
+}

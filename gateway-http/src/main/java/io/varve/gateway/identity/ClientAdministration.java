@@ -1,0 +1,120 @@
+package io.varve.gateway.identity;
+
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.server.ServerBuilder;
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.NewEvent;
+import io.varve.client.json.Json;
+import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Bodies;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.Operation;
+import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Router;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/**
+ * {@code POST /v1/identity/grant} and {@code /revoke}: what {@code varve token} does, for the
+ * console.
+ */
+final class ClientAdministration {
+  private final Cluster cluster;
+  private final Set<String> administrators;
+
+  ClientAdministration(Cluster cluster, Set<String> administrators) {
+    this.cluster = cluster;
+    this.administrators = administrators;
+  }
+
+  void addTo(ServerBuilder server, Router router) {
+    server.service(
+        "/v1/identity/grant",
+        router.post(
+            Operation.of("client-grant", this::grant, "clientId").withBodyBytes(128 << 10)));
+    server.service(
+        "/v1/identity/revoke",
+        router.post(Operation.of("client-revoke", this::revoke, "clientId")));
+  }
+
+  private CompletableFuture<HttpResponse> grant(Exchange exchange) {
+    String by = administrator(exchange);
+    return exchange
+        .json()
+        .thenCompose(
+            text -> {
+              Grants grants =
+                  valid(Bodies.BODY, () -> IdentityRecords.grants(StrictJson.parse(text)));
+              return change(
+                  exchange,
+                  by,
+                  IdentityRecords.GRANTS_CHANGED,
+                  record -> {
+                    if (record.user().isPresent()) {
+                      throw ProblemException.invalid(
+                          "clientId",
+                          "the grants of a user's device follow from the login's claims");
+                    }
+                    return record.withGrants(grants);
+                  });
+            });
+  }
+
+  private CompletableFuture<HttpResponse> revoke(Exchange exchange) {
+    return change(
+        exchange, administrator(exchange), IdentityRecords.CLIENT_REVOKED, ClientRecord::revoke);
+  }
+
+  private String administrator(Exchange exchange) {
+    return exchange
+        .caller()
+        .clientId()
+        .filter(administrators::contains)
+        .orElseThrow(
+            () ->
+                Access.denied(
+                    "only the clients in the gateway's identity.administrators may grant and revoke",
+                    ""));
+  }
+
+  private CompletableFuture<HttpResponse> change(
+      Exchange exchange, String by, String type, UnaryOperator<ClientRecord> change) {
+    String clientId = exchange.query().name("clientId").orElse("");
+    String key = valid("clientId", () -> IdentityRecords.clientKey(clientId));
+    return cluster
+        .call(
+            exchange.expectedIdentity(),
+            client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
+        .thenCompose(
+            page -> {
+              if (!(Fact.of(page.events()) instanceof Fact.Client known)) {
+                throw ProblemException.invalid(
+                    "clientId", "client '" + clientId + "' is not registered");
+              }
+              NewEvent event =
+                  IdentityRecords.building(type, change.apply(known.record()))
+                      .metadata(Json.object(out -> out.writeStringField("by", by)))
+                      .build();
+              AppendRequest request =
+                  AppendRequest.of(
+                      List.of(event), List.of(IdentityRecords.unchanged(clientId, page.asOf())));
+              return cluster.call(client -> client.appendAsync(request));
+            })
+        .thenApply(AppendResult::orThrow)
+        .thenApply(done -> HttpResponse.of(HttpStatus.NO_CONTENT));
+  }
+
+  private static <T> T valid(String field, Supplier<T> read) {
+    try {
+      return read.get();
+    } catch (IllegalArgumentException e) {
+      throw ProblemException.invalid(field, String.valueOf(e.getMessage()));
+    }
+  }
+}
