@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 
 /** Gateways for the console's tests. */
 final class ConsoleGateways {
@@ -30,13 +31,15 @@ final class ConsoleGateways {
   }
 
   /** One where keys register themselves and may then do nothing with others' sources. */
-  static Gateway keys(ThreeNodes nodes, Path signingKeys) {
+  static Gateway keys(ThreeNodes nodes, Path signingKeys, int port, String... administrators) {
     return Gateway.start(
         config(
-            nodes,
-            IdentityOptions.keys(signingKeys)
-                .withCreateSigningKeys(true)
-                .withSelfRegistration(true)));
+                nodes,
+                IdentityOptions.keys(signingKeys)
+                    .withCreateSigningKeys(true)
+                    .withSelfRegistration(true)
+                    .withAdministrators(Set.of(administrators)))
+            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
   }
 
   /** What {@code varve token grant --client ID --read '*' --append '*'} does. */

@@ -3,13 +3,20 @@ package io.varve.gateway.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendRequest;
+import io.varve.client.Event;
 import io.varve.client.NewEvent;
+import io.varve.client.SubscribeOptions;
+import io.varve.client.SubscriptionStream;
 import io.varve.client.VarveClient;
 import io.varve.gateway.Gateway;
+import io.varve.gateway.identity.ClientRecord;
+import io.varve.gateway.identity.Device;
+import io.varve.gateway.identity.IdentityRecords;
 import io.varve.testkit.FreePorts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -157,6 +164,81 @@ class ConsolePageTest {
       over.set(true);
       join(load);
     }
+  }
+
+  @Test
+  void knowsThePastTheNodesAndWhatToDo() {
+    append(
+        NewEvent.builder("_varve/access", "AccessGranted")
+            .key("billing")
+            .metadata("{\"by\":\"ops\"}")
+            .build());
+    try (SubscriptionStream following =
+        client.follow(SubscribeOptions.builder().source("nothing").build())) {
+      assertThat(following.iterator()).hasNext();
+      page.open("/health", "Health");
+      page.awaitText(".subscribers", "127.0.0.1");
+    }
+    page.awaitCount(".nodes tbody tr", 3);
+    page.awaitText(".warnings", "There is no backup of the last two days. Run \"varve backup");
+    page.awaitText(".acts", "billing");
+    assertThat(page.text(".acts")).contains("AccessGranted", "ops");
+    browser.screenshot("console-health");
+    browser.await(
+        () -> "figures from before a page began",
+        () ->
+            Boolean.TRUE.equals(
+                browser.run(
+                    """
+    const { Live } = await import('/console/live.js');
+    const get = async (path) => (await fetch(`/v1/${path}`)).json();
+    const live = new Live({ get: (path) => (live.points.length ? new Promise(() => {}) : get(path)) });
+    const began = Date.now();
+    await new Promise((told) => { live.addEventListener('change', told); live.now(); });
+    return live.points[0]?.t < began;
+    """)));
+  }
+
+  @Test
+  void anAdministratorGrantsAndRevokes() {
+    Device device = new Device();
+    append(
+        IdentityRecords.event(
+            IdentityRecords.CLIENT_REGISTERED,
+            ClientRecord.registered(device.clientKey(), Instant.now()).withName(HOSTILE)));
+    String view = "/clients?id=" + device.clientId();
+    Path signingKeys = directory.resolve("signing-keys.json");
+    int port = FreePorts.next();
+    String own;
+    try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port)) {
+      ConsolePage there = new ConsolePage(browser, keys.uri()).open("/access", "Access");
+      there.awaitState("no access");
+      browser.await(() -> "the client id", () -> there.text("#view .client-id").length() == 43);
+      own = there.text("#view .client-id");
+      ConsoleGateways.grantEverything(client, own);
+    }
+    try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port, own)) {
+      ConsolePage there = new ConsolePage(browser, keys.uri()).open(view, "Clients");
+      there.click(".clients button", "Change");
+      there.type("May read", "orders/*");
+      there.click(".editor button", "Save grants");
+      there.awaitText("#view .notice", "write 'orders/' rather than 'orders/*'");
+      browser.screenshot("console-clients");
+      there.type("May read", "orders/");
+      there.click(".editor button", "Save grants");
+      there.awaitText(".clients", "orders/");
+      there.click(".clients button", "Change");
+      there.click(".editor button", "Revoke");
+      there.awaitText(".clients", "revoked");
+      there.assertNothingInjected();
+    }
+    Event record =
+        client
+            .readLatest(IdentityRecords.latest(IdentityRecords.clientKey(device.clientId())))
+            .iterator()
+            .next();
+    assertThat(IdentityRecords.client(record).revoked()).isTrue();
+    assertThat(record.metadata().toUtf8()).contains(own);
   }
 
   @Test
@@ -528,7 +610,7 @@ class ConsolePageTest {
 
   @Test
   void saysWhatToGrantAClientThatMayNotLook() {
-    try (Gateway keys = ConsoleGateways.keys(nodes, directory.resolve("signing-keys.json"))) {
+    try (Gateway keys = ConsoleGateways.keys(nodes, directory.resolve("signing-keys.json"), 0)) {
       ConsolePage there = new ConsolePage(browser, keys.uri());
       there.open("/overview", "Overview");
       there.awaitState("no access");

@@ -10,7 +10,7 @@ const TIMEOUT_MS = 4000;
 const STALE_MS = 3500;
 // Rates are taken over about this time: shorter ones jump with the gateway's own reading of the nodes.
 const RATE_WINDOW_MS = 3000;
-const MAX_POINTS = 600;
+const MAX_POINTS = 720;
 
 /**
  * The poller. `state` is one of: `connecting`, `live`, `no-majority` (the gateway answers, the cluster
@@ -96,6 +96,7 @@ export class Live extends EventTarget {
       this.answeredAt = performance.now();
       this.answeredTime = new Date();
     }
+    if (stats.status === 'fulfilled' && this.points.length === 0) await this.#recall();
     if (stats.status === 'fulfilled') this.#sample(this.stats);
     this.#tell();
     this.#polling = false;
@@ -107,9 +108,15 @@ export class Live extends EventTarget {
     this.dispatchEvent(new Event('change'));
   }
 
-  #sample(stats) {
-    const now = performance.now();
-    const sample = { at: now, ...flat(stats, this.cluster) };
+  /** What the gateway has seen before this page was opened. */
+  async #recall() {
+    const past = await this.#api.get('stats/history', {}, { timeoutMs: TIMEOUT_MS }).catch(() => ({ samples: [] }));
+    for (const sample of past.samples) this.#sample(readStats(sample), Date.parse(past.at) - Date.parse(sample.at));
+  }
+
+  #sample(stats, agoMs = 0) {
+    const now = performance.now() - agoMs;
+    const sample = { at: now, ...flat(stats, agoMs === 0 ? this.cluster : null) };
     this.#samples = this.#samples.filter((old) => now - old.at < 4 * RATE_WINDOW_MS);
     const past = [...this.#samples].reverse().find((old) => now - old.at >= RATE_WINDOW_MS * 0.8) ?? this.#samples[0];
     this.#samples.push(sample);
@@ -122,7 +129,7 @@ export class Live extends EventTarget {
         : null;
     }
     values['appends.total'] = sum(values, /^appends\.node\./);
-    this.points.push({ t: Date.now(), values });
+    this.points.push({ t: Date.now() - agoMs, values });
     if (this.points.length > MAX_POINTS) this.points.splice(0, this.points.length - MAX_POINTS);
   }
 }

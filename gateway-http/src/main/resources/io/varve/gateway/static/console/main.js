@@ -7,14 +7,16 @@ import { problemBlock } from './problems.js';
 import { isSource } from './sources.js';
 import * as access from './views/access.js';
 import * as append from './views/append.js';
+import * as clients from './views/clients.js';
 import * as event from './views/event.js';
+import * as health from './views/health.js';
 import * as log from './views/log.js';
 import * as overview from './views/overview.js';
 import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, clients, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -151,7 +153,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', c: 'clients', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

@@ -1,3 +1,4 @@
+// @ts-check
 // What is asked about sources from more than one place.
 
 /**

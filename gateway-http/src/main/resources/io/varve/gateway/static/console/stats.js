@@ -16,6 +16,7 @@ export function readStats(answer) {
     logIdentity: answer.logIdentity,
     head: number(answer.head),
     startedMs,
+    atMs: Date.parse(answer.at),
     uptimeMs: Date.parse(answer.at) - startedMs,
     totals: answer.gateway?.totals ?? {},
     routes: (answer.gateway?.routes ?? []).map(route),
@@ -60,5 +61,13 @@ function node(told) {
     syncP99Ms: millis(told.logSyncP99Micros),
     residentBytes: number(told.residentBytes),
     freeBytes: number(told.freeBytes),
+    diskBytes: number(told.diskBytes),
+    storeBytes: number(told.storeBytes),
+    version: told.version,
+    ready: told.ready !== 0,
+    startedSeconds: number(told.startedSeconds),
+    lastBackupSeconds: number(told.lastBackupSeconds),
+    certificateEndSeconds: number(told.certificateEndSeconds),
+    subscribers: told.subscribers ?? {},
   };
 }

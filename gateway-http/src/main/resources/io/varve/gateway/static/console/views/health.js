@@ -1,0 +1,63 @@
+// @ts-check
+// For operators: warnings, the nodes, their subscribers, and what was done to the cluster.
+import { bytes, duration, grouped, h, label, link, replace, time } from '../dom.js';
+import { table } from '../table.js';
+import { warnings } from '../warnings.js';
+
+const RECORDS = ['members', 'access', 'administration', 'backups', 'restores'];
+
+/**
+ * @param {import('../warnings.js').NodeFigures} node
+ * @param {number} nowMs
+ */
+function nodeRow(node, nowMs) {
+  /** @param {number | undefined} seconds */
+  const since = (seconds) => (seconds ? duration(nowMs - seconds * 1000) : '–');
+  return [label(node.id || node.address), label(node.version || '–'), since(node.startedSeconds), bytes(node.storeBytes), bytes(node.freeBytes)];
+}
+
+/** @param {{position: number, type: string, recorded: string, key?: string, data?: {request?: string}, metadata?: {by?: string}}} event */
+function actRow(event) {
+  return [
+    h('a', { href: link(`event/${event.position}`) }, label(event.type)),
+    label(event.data?.request ?? (event.key === 'last' ? '' : event.key ?? '')),
+    label(event.metadata?.by ?? '–'),
+    time(event.recorded),
+  ];
+}
+
+/** @param {{api: import('../api.js').Api, live: EventTarget & {stats: any}, signal: AbortSignal, fail: Function}} context */
+export function show({ api, live, signal, fail }) {
+  const advice = h('div', { class: 'warnings' });
+  const [figures, subscribers, acts] = ['nodes', 'subscribers', 'acts'].map((name) => h('div', { class: `card ${name}` }));
+
+  function render() {
+    /** @type {{nodes: import('../warnings.js').NodeFigures[], atMs: number}} */
+    const { nodes, atMs } = live.stats ?? { nodes: [], atMs: 0 };
+    replace(advice, warnings(nodes, atMs / 1000).map(([what, remedy]) =>
+      h('div', { class: 'notice bad' }, h('p', {}, h('b', {}, what), ' ', remedy))));
+    replace(figures, table(['Node', 'Version', 'Up', 'Data in files', 'Disk free'], nodes.map((node) => nodeRow(node, atMs)),
+      live.stats ? 'The gateway knows no node’s figures: see its setting "admin".' : 'Not known yet.'));
+    const lags = nodes.flatMap((node) => Object.entries(node.subscribers).map(([name, lag]) => ({ name, lag, node })));
+    replace(subscribers, table(['Subscriber', 'Node', 'Positions behind'],
+      lags.sort((a, b) => b.lag - a.lag).map(({ name, lag, node }) => [label(name), label(node.id), grouped(lag)]), 'Nobody subscribes.'));
+  }
+
+  async function load() {
+    try {
+      const filter = JSON.stringify({ anyOf: RECORDS.map((name) => ({ source: `_varve/${name}` })) });
+      const { events } = await api.get('events', { filter, order: 'desc', limit: 50 }, { signal });
+      replace(acts, table(['What', 'About', 'By', 'When'], events.map(actRow), 'No members, tokens or backups so far.'));
+    } catch (error) {
+      if (!signal.aborted) replace(acts, fail(error, load));
+    }
+  }
+
+  live.addEventListener('change', render, { signal });
+  render();
+  load();
+  return {
+    title: 'Health',
+    element: h('div', {}, advice, figures, h('h2', {}, 'Subscriptions'), subscribers, h('h2', {}, 'Administration, newest first'), acts),
+  };
+}
