@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs programs of the system. */
-final class Programs {
+public final class Programs {
   private Programs() {}
 
   /**
@@ -14,7 +14,7 @@ final class Programs {
    *
    * @throws UncheckedIOException if there is no such program
    */
-  static String run(List<String> command) {
+  public static String run(List<String> command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

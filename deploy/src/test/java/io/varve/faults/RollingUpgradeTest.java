@@ -68,7 +68,7 @@ class RollingUpgradeTest {
     try (Caller caller = cluster.caller(history);
         Load load = new Load(caller, 2, 500, random.split());
         LocalFirstLoad http = new LocalFirstLoad(cluster, 2, random.split());
-        ReleasedCallers older = new ReleasedCallers(old, cluster);
+        CallersProcess older = CallersProcess.of(old, cluster);
         VarveClient client = VarveClient.builder().target(cluster.target()).build();
         SteadyCallers newer = new SteadyCallers(client)) {
       replace(cluster, load, cluster.nodes(), Release.THIS);
@@ -112,11 +112,12 @@ class RollingUpgradeTest {
           Caller.append("times-" + node + "-" + random.nextLong(), "times", 0, 10).toBuilder()
               .setRecorded(LONG_AGO)
               .build();
-      Attempt attempt = cluster.connection(node).append(append, LIMIT);
+      Attempt attempt =
+          history
+              .begin(append)
+              .answered(System.nanoTime(), cluster.connection(node).append(append, LIMIT));
       if (attempt instanceof Attempt.NotAppended refused) {
         assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
-      } else {
-        history.begin(append).answered(System.nanoTime(), attempt);
       }
     }
   }

@@ -13,6 +13,7 @@ import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -103,7 +104,11 @@ final class SteadyCallers implements AutoCloseable {
     try {
       return call.get();
     } finally {
-      longestNanos.accumulateAndGet(System.nanoTime() - began, Math::max);
+      long took = System.nanoTime() - began;
+      if (took > longestNanos.getAndAccumulate(took, Math::max)
+          && took > SLOWEST_CALL.toNanos() / 2) {
+        System.out.printf("%s: a call took %d ms%n", Instant.now(), took / 1_000_000);
+      }
     }
   }
 
