@@ -82,6 +82,11 @@
     </dependency>
   </dependencies>
 
+  <properties>
+    <!-- These tests wait for elections more than they compute. -->
+    <varve.test.forks>5</varve.test.forks>
+  </properties>
+
   <build>
     <plugins>
       <plugin>

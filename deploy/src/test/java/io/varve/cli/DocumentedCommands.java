@@ -2,19 +2,17 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import io.varve.faults.QuickJava;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Runs the commands of a page as a shell does, with {@code ./varve} as this build of it. */
 public final class DocumentedCommands {
@@ -31,19 +29,15 @@ public final class DocumentedCommands {
     Files.writeString(
         launcher,
         "#!/bin/bash\nexec '"
-            + Path.of(System.getProperty("java.home"), "bin", "java")
-            + "' -XX:TieredStopAtLevel=1 -XX:+UseSerialGC"
-            + " -Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener -cp '"
-            + classPath()
+            + String.join(
+                "' '",
+                QuickJava.command(
+                    List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener")))
             + "' io.varve.cli.Varve \"$@\"\n");
     assertThat(launcher.toFile().setExecutable(true)).isTrue();
-  }
-
-  /** This build's, of use in any directory. */
-  private static String classPath() {
-    return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-        .map(entry -> Path.of(entry).toAbsolutePath().toString())
-        .collect(Collectors.joining(File.pathSeparator));
   }
 
   /** Runs a script, every command of which must succeed, and returns what it printed. */

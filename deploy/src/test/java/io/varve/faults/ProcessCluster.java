@@ -225,21 +225,17 @@ final class ProcessCluster implements AutoCloseable {
 
   /** What starts a command of {@code varve} as a process of its own that dies with this one. */
   static List<String> varve(List<String> jvmArgs, String... arguments) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(jvmArgs);
-    command.addAll(
+    List<String> flags = new ArrayList<>(jvmArgs);
+    flags.addAll(
         List.of(
             "-Djava.util.concurrent.ForkJoinPool.common.parallelism=4",
             "-Dlogback.configurationFile=faults/node-logback.xml"));
     String more = System.getProperty("varve.faults.nodeJvmArgs", "").trim();
     if (!more.isEmpty()) {
-      command.addAll(Arrays.asList(more.split("\\s+")));
+      flags.addAll(Arrays.asList(more.split("\\s+")));
     }
-    // Surefire starts tests from a jar that only names the class path, and tells the path itself.
-    String classPath =
-        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    command.addAll(List.of("-cp", classPath, NodeMain.class.getName()));
+    List<String> command = QuickJava.command(flags);
+    command.add(NodeMain.class.getName());
     command.addAll(List.of(arguments));
     return command;
   }
