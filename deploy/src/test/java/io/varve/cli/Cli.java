@@ -30,6 +30,12 @@ final class Cli {
     return this;
   }
 
+  /** Sets several. */
+  Cli with(Map<String, String> variables) {
+    environment.putAll(variables);
+    return this;
+  }
+
   /** What stands on standard input. */
   Cli input(String text) {
     input = text.getBytes(StandardCharsets.UTF_8);

@@ -8,6 +8,7 @@ import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -16,12 +17,23 @@ import java.util.concurrent.TimeUnit;
 final class CliNodes implements AutoCloseable {
 
   private final Path directory;
+  private final Map<String, String> environment = new HashMap<>();
   private final DemoPorts ports = DemoPorts.free();
   private final Map<Integer, Cli.Running> running = new TreeMap<>();
 
   /** Three nodes that do not run yet, with their files and data below a directory. */
   CliNodes(Path directory) {
     this.directory = directory;
+  }
+
+  /** With more variables for each node that starts. */
+  CliNodes with(Map<String, String> variables) {
+    environment.putAll(variables);
+    return this;
+  }
+
+  DemoPorts ports() {
+    return ports;
   }
 
   /** A command line whose default target they are. */
@@ -49,6 +61,7 @@ final class CliNodes implements AutoCloseable {
     StringBuilder yaml = new StringBuilder();
     yaml.append("nodeId: n").append(node + 1).append('\n');
     yaml.append("dataDirectory: ").append(data(node)).append('\n');
+    yaml.append("adminListen: ").append(ports.adminAddress(node)).append('\n');
     yaml.append("members:\n");
     for (int member = 0; member < 3; member++) {
       yaml.append("  - id: n").append(member + 1).append('\n');
@@ -60,7 +73,8 @@ final class CliNodes implements AutoCloseable {
 
   /** Starts one of them. */
   void start(int node) throws IOException {
-    running.put(node, new Cli().start("node", "--config", config(node).toString()));
+    running.put(
+        node, new Cli().with(environment).start("node", "--config", config(node).toString()));
   }
 
   /** Stops one of them that runs. */

@@ -1,0 +1,96 @@
+package io.varve.node.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PermissionsTest {
+  /** Requests are in the text form of Protocol Buffers; a refusal is named by its field, or "-". */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          append | a/ | Append | append {events {source: "a/1"}} |
+          append | a/ | AppendStream | append {events {source: "a/1"} events {source: "ab/1"}} | append.events[1].source
+          append | a/ | Append | append {conditions {expected_version {source: "b"}}} | append.conditions[0]
+          append | a/ | Append | append {conditions {concurrency_scope {filter {any_of {source: "a/1"}}}}} |
+          append | a/ | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} | append.conditions[0]
+          append | | Append | append {conditions {concurrency_scope {filter {any_of {tags: "t"}}}}} |
+          append | | Append | append {origin {}} | append.origin
+          append | _ | Append | append {events {source: "_varve/access"}} | append.events[0].source
+          append | | Append | append {events {source: "_varve/identity"}} | append.events[0].source
+          append | | Read | source: "a" | -
+          append | a/ | GetSource | source: "a/1" |
+          read | | Append | append {events {source: "a"}} | -
+          read | | Read | limit: 1 |
+          read | a/ | Read | limit: 1 | source
+          read | a/ | Subscribe | after_head: true | source
+          read | a/ | Subscribe | source: "a/1" |
+          read | a/ | Read | filter {any_of {source: "a/1"} any_of {types: "T"}} | filter
+          read | a/ | Read | filter {any_of {source: "a/1"} broad {except_types: "T"}} | filter
+          read | a/ | Subscribe | filter {broad {any_of {source: "b"}}} | filter
+          read | a/ | ReadLatest | source: "b" | source
+          read | a/ | GetSource | source: "b" | source
+          read | a/ | ListSources | prefix: "a" | prefix
+          read | a/ | ListSources | prefix: "a/" |
+          read | | GetOrigin | client_id: "c" | -
+          gateway | | Append | append {origin {} events {source: "_varve/identity"}} |
+          gateway | | Append | append {events {source: "_varve/access"}} | append.events[0].source
+          gateway | | Append | append {recorded {}} | append.recorded
+          gateway | | CopyStore | begin {} | -
+          gateway | | AddMember | id: "n4" | -
+          administer | | CopyStore | begin {} |
+          administer | | Append | append {events {source: "_varve/administration"}} | append.events[0].source
+          """)
+  void aRequestNeedsItsRightAndItsSources(
+      String right, @Nullable String prefix, String call, String text, @Nullable String refused)
+      throws Exception {
+    Grant grant = new Grant("t", Set.of(Right.of(right)), Stream.ofNullable(prefix).toList());
+    Message request =
+        TextFormat.parse(
+            text, Class.forName("io.varve.proto.v1." + call + "Request").asSubclass(Message.class));
+
+    assertThat(
+            Permissions.check(grant, request)
+                .map(error -> error.getField().isEmpty() ? "-" : error.getField()))
+        .isEqualTo(Optional.ofNullable(refused));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "7",
+        "{",
+        "{\"hash\":\"h\",\"rights\":[\"read\"]}",
+        "{\"hash\":\"h\",\"rights\":[\"all\"],\"prefixes\":[]}"
+      })
+  void aRecordThatIsNotUnderstoodAllowsNothing(String data) {
+    assertThat(AccessToken.read("AccessGranted", "t", data)).isEmpty();
+  }
+
+  @Test
+  void tokensNeedTlsAndAHash() {
+    String secret = AccessToken.newSecret();
+    assertThatThrownBy(() -> new Security(Optional.empty(), List.of(secret), Duration.ZERO))
+        .hasMessageContaining("SHA-256")
+        .hasMessageNotContaining(secret);
+    assertThatThrownBy(
+            () ->
+                new Security(Optional.empty(), List.of(AccessToken.hashOf(secret)), Duration.ZERO))
+        .hasMessageContaining("tokens need tls");
+  }
+}
