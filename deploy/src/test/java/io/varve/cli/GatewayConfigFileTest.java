@@ -24,6 +24,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,10 @@ class GatewayConfigFileTest {
           Map.entry("cluster.tls", "true"),
           Map.entry("cluster.trustedCertificates", "/tls/nodes.pem"),
           Map.entry("cluster.token", "s3cret"),
+          Map.entry("cluster.certificateChain", "/tls/own.pem"),
+          Map.entry("cluster.privateKey", "/tls/own.key"),
+          Map.entry("tls.trustedCertificates", "/tls/devices.pem"),
+          Map.entry("identity.administrators", "A".repeat(43)),
           Map.entry("identity.mode", "keys"),
           Map.entry("identity.signingKeys", "/keys/keys.json"),
           Map.entry("identity.createSigningKeys", "true"),
@@ -276,8 +282,15 @@ class GatewayConfigFileTest {
     assertThat(config.deadline()).isEqualTo(Duration.ofSeconds(7));
     assertThat(config.drain()).isEqualTo(Duration.ofSeconds(3));
     assertThat(config.tls())
-        .contains(new TlsFiles(Path.of("/tls/chain.pem"), Path.of("/tls/key.pem")));
-    assertThat(config.clusterTls()).contains(TlsOptions.trusting(Path.of("/tls/nodes.pem")));
+        .contains(
+            new TlsFiles(
+                Path.of("/tls/chain.pem"),
+                Path.of("/tls/key.pem"),
+                Optional.of(Path.of("/tls/devices.pem"))));
+    assertThat(config.clusterTls())
+        .contains(
+            TlsOptions.trusting(Path.of("/tls/nodes.pem"))
+                .withCertificate(Path.of("/tls/own.pem"), Path.of("/tls/own.key")));
     assertThat(config.clusterToken()).contains("s3cret");
     assertThat(config.identity())
         .isEqualTo(
@@ -290,7 +303,9 @@ class GatewayConfigFileTest {
                 Duration.ofSeconds(30),
                 true,
                 new Grants(List.of("*"), List.of("till/{client}/", "shared/")),
-                SecureCookie.OVER_TLS_OR_FORWARDED));
+                SecureCookie.OVER_TLS_OR_FORWARDED,
+                List.of(),
+                Set.of("A".repeat(43))));
     assertThat(config.streams().maxStreams()).isEqualTo(77);
     assertThat(config.streams().maxStreamsPerClient()).isEqualTo(7);
     assertThat(config.streams().bufferBytes()).isEqualTo(2 << 20);
@@ -313,5 +328,23 @@ class GatewayConfigFileTest {
       throws IOException {
     return GatewayConfigFile.load(
         Files.writeString(directory.resolve("gateway.yaml"), yaml), overrides, memory);
+  }
+
+  @Test
+  void issuersAreReadAsTheirPageSays(@TempDir Path home) throws IOException {
+    String yaml =
+        "targets: 'h:1'\n" + DocumentedCommands.blocks(Path.of("../docs/logins.md"), "yaml").get(0);
+    Path file = Files.writeString(home.resolve("gateway.yaml"), yaml);
+    Supplier<GatewayConfig> read =
+        () ->
+            GatewayConfigFile.load(
+                file, GatewayConfigFile.overrides(), MemoryBudget.ofGateway(1L << 30));
+    assertThat(read.get().identity().issuers().get(0).read().templates())
+        .containsExactly("users/{sub}/", "tenants/{claim:tenant}/");
+
+    Files.writeString(file, yaml.replace("https://login", "http://login"));
+    assertThatThrownBy(read::get).hasMessageContaining("must begin with https://");
+    Files.writeString(file, yaml + "    - {issuer: 'https://other.example.com', audience: a}\n");
+    assertThatThrownBy(read::get).hasMessageContaining("userPrefix");
   }
 }

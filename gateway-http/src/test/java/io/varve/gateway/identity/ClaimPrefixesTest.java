@@ -1,0 +1,31 @@
+package io.varve.gateway.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClaimPrefixesTest {
+  private static final ClaimPrefixes PREFIXES =
+      new ClaimPrefixes(List.of("t/{claim:tenant}/{sub}/"));
+
+  @Test
+  void eachValueThatCannotBeMistakenGivesAPrefix() {
+    assertThat(
+            PREFIXES.of(
+                Map.of("sub", "u", "tenant", List.of("a", 7L, "a/b", "", "{client}", true))))
+        .containsExactly("t/a/u/", "t/7/u/");
+    assertThat(PREFIXES.of(Map.of("sub", "u"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"users/{sub}", "users/{sub}x", "{sub}{claim:a}/", "users/{user}/"})
+  void aClaimNeedsASeparator(String template) {
+    assertThatThrownBy(() -> new ClaimPrefixes(List.of(template)))
+        .hasMessageContaining("before a separator");
+  }
+}
