@@ -7,7 +7,7 @@
 # Where no image can be pulled: deploy/build-base-image makes a base, and
 #   docker build --build-arg BASE_IMAGE=varve-base --tag varve --file deploy/Dockerfile deploy
 # takes it. A base needs Java 17 or newer, bash, and useradd.
-ARG BASE_IMAGE=eclipse-temurin:17-jre
+ARG BASE_IMAGE=eclipse-temurin:25-jre
 FROM ${BASE_IMAGE}
 
 LABEL org.opencontainers.image.title="Varve" \
@@ -20,9 +20,13 @@ RUN groupadd --gid 10001 varve \
     && mkdir -p /etc/varve \
     && install -d -o varve -g varve -m 0750 /var/lib/varve
 
-COPY target/varve/lib /opt/varve/lib
+# With the native libraries of one platform: -Dvarve.architecture says which.
+COPY target/packages-parts/varve/lib /opt/varve/lib
 COPY target/varve/varve image/healthcheck /opt/varve/
 RUN ln -s /opt/varve/varve /usr/local/bin/varve
+
+# For a shell in a node's container.
+ENV VARVE_TARGET=127.0.0.1:4520
 
 USER 10001:10001
 WORKDIR /var/lib/varve

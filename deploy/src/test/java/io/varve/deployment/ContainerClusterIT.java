@@ -29,13 +29,13 @@ class ContainerClusterIT {
   @BeforeAll
   static void buildImage() throws Exception {
     Engine.require();
-    Engine.buildImage();
+    Engine.buildImage(Engine.IMAGE);
   }
 
   @AfterAll
   static void removeImage() throws Exception {
     if (org.testcontainers.DockerClientFactory.instance().isDockerAvailable()) {
-      Engine.removeImage();
+      Engine.removeImage(Engine.IMAGE);
     }
   }
 
@@ -57,9 +57,7 @@ class ContainerClusterIT {
     assertThat(cluster.execute(0, "id", "-u")).isEqualTo("10001\n");
     assertThat(cluster.execute(0, "varve", "--version"))
         .isEqualTo("varve " + System.getProperty("varve.version") + "\n");
-    assertThat(
-            cluster.execute(
-                0, "varve", "head", "--target", "node-2:4520", "--deadline", "60", "--json"))
+    assertThat(cluster.execute(0, "varve", "head", "--deadline", "60", "--json"))
         .startsWith("{\"head\":0,");
     assertThat(cluster.execute(0, "ls", "-A", "/tmp")).as("what a kill would leave").isEmpty();
   }

@@ -1,0 +1,119 @@
+# For "promtool test rules": each alert is silent in a first hour that is well, and fires after two that are not.
+rule_files: [alerts.yaml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'varve_raft_leader_known', values: 1+0x59 0+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveNoLeader, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveNoLeader",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="varve"}', values: 1+0x59 0+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveProcessDown, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveProcessDown",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_node_ready', values: 1+0x59 0+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveNodeNotReady, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveNodeNotReady",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_raft_peer_silence_seconds', values: 0+0x59 0+60x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarvePeerSilent, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarvePeerSilent",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_raft_term', values: 1+0x59 1+1x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveLeaderChangesOften, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveLeaderChangesOften",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_data_free_bytes', values: 50+0x59 10+0x120}
+      - {series: 'varve_data_size_bytes', values: 100+0x59 100+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveDiskNearlyFull, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveDiskNearlyFull",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_data_free_bytes', values: 500+0x59 500-2x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveDiskFullInADay, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveDiskFullInADay",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_scrub_damaged_files_total', values: 0+0x150 1+0x30}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveDiskDamaged, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveDiskDamaged",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_append_seconds_bucket{le="0.1"}', values: 0+10x59 590+0x120}
+      - {series: 'varve_append_seconds_bucket{le="2"}', values: 0+10x59 600+10x120}
+      - {series: 'varve_append_seconds_bucket{le="+Inf"}', values: 0+10x59 600+10x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveAppendsSlow, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveAppendsSlow",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_subscriber_lag_positions', values: 5+0x59 20000+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveSubscriberBehind, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveSubscriberBehind",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_peer_clock_offset_seconds', values: 0+0x59 -2+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveClocksDiffer, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveClocksDiffer",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_backup_last_success_time_seconds', values: -88000+0x59 -88000+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveBackupOld, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveBackupOld",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_certificate_expiry_time_seconds', values: 0+0x59 1000000+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveCertificateEndsSoon, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveCertificateEndsSoon",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_gateway_requests_total{status="200"}', values: 0+10x59 600+10x120}
+      - {series: 'varve_gateway_requests_total{status="503"}', values: 0+0x59 0+5x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveGatewayErrors, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveGatewayErrors",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
