@@ -51,6 +51,7 @@
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.5.38</logback.version>
     <!-- 9 wants Jackson 3. -->
     <logstash-logback-encoder.version>8.1</logstash-logback-encoder.version>
@@ -397,6 +398,30 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+
+      <!-- Kubernetes' own models, generated from its API's definition. -->
+      <dependency>
+        <groupId>io.kubernetes</groupId>
+        <artifactId>client-java-api</artifactId>
+        <version>${kubernetes.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-lang3</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+
+      <!-- ServiceMonitor is the Prometheus Operator's, and not among them. -->
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>openshift-model-monitoring</artifactId>
+        <version>7.9.0</version>
       </dependency>
 
       <!-- What s3proxy needs to keep a store in a directory. -->

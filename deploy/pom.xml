@@ -110,6 +110,16 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kubernetes</groupId>
+      <artifactId>client-java-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>openshift-model-monitoring</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Eventually. -->
     <dependency>
       <groupId>io.varve</groupId>
@@ -261,6 +271,8 @@
         </executions>
         <configuration>
           <forkCount>${varve.test.forks}</forkCount>
+          <excludedGroups>${varve.test.excludedGroups}</excludedGroups>
+          <argLine>${varve.test.jit}</argLine>
           <systemPropertyVariables>
             <varve.version>${project.version}</varve.version>
             <junit.jupiter.execution.timeout.testable.method.default>${varve.test.timeout}</junit.jupiter.execution.timeout.testable.method.default>

@@ -10,6 +10,8 @@ spec:
   # All at once: a new cluster is founded when every member has answered. Updates go one by one all the same,
   # each waiting until the one before is ready.
   podManagementPolicy: Parallel
+  # Clients find a pod at its new address before the next one goes.
+  minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
   selector:
@@ -121,6 +123,11 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
+          # Services learn only a moment later that a pod ends, and send callers here until then.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
           securityContext: *restricted
           # A node divides what the limit lets it take: "Memory" in docs/configuration.md.
           resources:

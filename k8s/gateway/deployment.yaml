@@ -15,7 +15,7 @@ spec:
         app.kubernetes.io/name: varve-gateway
     spec:
       # Clients are told to go elsewhere, and given the time to.
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 40
       automountServiceAccountToken: false
       # Variables of services are not for gateways, which take VARVE_… for settings.
       enableServiceLinks: false
@@ -65,7 +65,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 3
-          # Not ready while no node answers, and as soon as it is to stop: nobody new is sent here then.
+          # Ready from the first answer of a node until it stops, also while the cluster has no majority.
           readinessProbe:
             httpGet:
               path: /ready
@@ -73,13 +73,18 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
+          # Services learn only a moment later that a pod ends, and send callers here until then.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities:
               drop:
                 - ALL
-          # The JVM takes up to 512 MiB of heap and 256 MiB beside it (the launcher's flags).
+          # A gateway divides what the limit lets it take: "Memory" in docs/gateway.md.
           resources:
             requests:
               cpu: 250m

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.zip.ZipFile;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.testcontainers.containers.Network;
 
@@ -48,10 +47,7 @@ class InstallationPageIT {
 
   @Test
   void threeMachinesBecomeAClusterAndGetRidOfIt() throws IOException {
-    Engine.require();
-    Assumptions.assumeFalse(
-        System.getProperty("varve.docker.base", "").isEmpty(),
-        "SKIPPED: no -Dvarve.docker.base with systemd (INCLUDE=systemd-sysv deploy/build-base-image)");
+    Machine.require();
     Iterator<String> commands = DocumentedCommands.blocks(PAGE, "sh").iterator();
     assertThat(commands.next()).as("run by this build").startsWith("mvn -B -DskipTests");
     String install = commands.next();
@@ -98,7 +94,7 @@ class InstallationPageIT {
     }
   }
 
-  private static void onEach(List<Machine> machines, Consumer<Machine> work) {
+  static void onEach(List<Machine> machines, Consumer<Machine> work) {
     CompletableFuture.allOf(
             machines.stream()
                 .map(machine -> CompletableFuture.runAsync(() -> work.accept(machine)))

@@ -40,10 +40,10 @@ class KubernetesManifestTest {
     manifest = Manifest.rendered(RENDER);
   }
 
-  /** In a copy of the repository's manifests, where the README has the reader put it. */
+  /** In a copy of the repository's manifests, where the manual has the reader put it. */
   @Test
-  void theReadmesOverlayNamesTheImageOfAllPods() throws IOException, InterruptedException {
-    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("README.md")));
+  void theManualsOverlayNamesTheImageOfAllPods() throws IOException, InterruptedException {
+    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kubernetes.md")));
     assertThat(overlay.find()).isTrue();
     try (Stream<Path> files = Files.walk(ROOT.resolve("k8s"))) {
       for (Path file : files.toList()) {

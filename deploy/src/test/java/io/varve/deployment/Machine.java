@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Assumptions;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
@@ -96,5 +97,13 @@ final class Machine implements AutoCloseable {
   @Override
   public void close() {
     container.stop();
+  }
+
+  /** Skips the test where there can be no machines. */
+  static void require() {
+    Engine.require();
+    Assumptions.assumeFalse(
+        System.getProperty("varve.docker.base", "").isEmpty(),
+        "SKIPPED: no -Dvarve.docker.base with systemd (INCLUDE=systemd-sysv deploy/build-base-image)");
   }
 }

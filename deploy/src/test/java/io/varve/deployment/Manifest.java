@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
@@ -56,11 +56,16 @@ public record Manifest(List<JsonNode> objects) {
     byte[] rendered = process.getInputStream().readAllBytes();
     assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(process.exitValue()).isZero();
-    List<JsonNode> read = new ArrayList<>();
-    YAML.readerFor(JsonNode.class)
-        .<JsonNode>readValues(new String(rendered, StandardCharsets.UTF_8))
-        .forEachRemaining(read::add);
-    return new Manifest(read);
+    return parse(new String(rendered, StandardCharsets.UTF_8));
+  }
+
+  /** The objects of a text in YAML. */
+  static Manifest parse(String yaml) {
+    try {
+      return new Manifest(YAML.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The only object of a kind. */
@@ -78,7 +83,7 @@ public record Manifest(List<JsonNode> objects) {
         .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name));
   }
 
-  private List<JsonNode> ofKind(String kind) {
+  List<JsonNode> ofKind(String kind) {
     return objects.stream().filter(object -> object.path("kind").asText().equals(kind)).toList();
   }
 }
