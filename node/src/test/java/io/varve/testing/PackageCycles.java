@@ -33,11 +33,14 @@ public final class PackageCycles {
 
   /** Fails if a cycle goes through these packages or those within them, tests left out. */
   public static void assertNone(String... packages) {
-    JavaClasses production =
-        new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .withImportOption(location -> !location.contains("-tests.jar"))
-            .importPackages(packages);
-    NONE.check(production);
+    NONE.check(production(packages));
+  }
+
+  /** The classes of these packages, without tests, also those that come as a jar. */
+  public static JavaClasses production(String... packages) {
+    return new ClassFileImporter()
+        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+        .withImportOption(location -> !location.contains("-tests.jar"))
+        .importPackages(packages);
   }
 }
