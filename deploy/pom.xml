@@ -270,7 +270,8 @@
           </execution>
         </executions>
         <configuration>
-          <forkCount>${varve.test.forks}</forkCount>
+          <!-- Six nodes that start at once on two cores elect one leader after the other. -->
+          <forkCount>1</forkCount>
           <excludedGroups>${varve.test.excludedGroups}</excludedGroups>
           <argLine>${varve.test.jit}</argLine>
           <systemPropertyVariables>

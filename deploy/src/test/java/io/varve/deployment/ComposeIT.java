@@ -22,14 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.testcontainers.DockerClientFactory;
 
 /**
  * Follows docs/containers.md with the machine's Compose and Prometheus, then breaks each node under
@@ -39,7 +37,7 @@ import org.testcontainers.DockerClientFactory;
 @Tag("heavy")
 @Timeout(1_200)
 class ComposeIT {
-  private static final Duration LIMIT = Duration.ofMinutes(4);
+
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -97,7 +95,7 @@ class ComposeIT {
       type(page.get(1));
       for (String service : List.of("node-1", "node-2", "node-3", "gateway-1", "gateway-2")) {
         containers.put(service, place.run(compose() + " ps --quiet " + service));
-        awaitHealth(service, "healthy");
+        Engine.awaitHealth(containers.get(service), "healthy");
       }
       assertThat(type(page.get(2))).contains("appended at position", "leader node-");
       assertThat(
@@ -125,7 +123,10 @@ class ComposeIT {
 
   private String varve(String... words) {
     return place.run(
-        "docker exec " + containers.get("node-1") + " varve " + String.join(" ", words));
+        "docker exec "
+            + containers.get("node-1")
+            + " varve --deadline 60 "
+            + String.join(" ", words));
   }
 
   private void breakInThreeWays(String node) {
@@ -135,37 +136,22 @@ class ComposeIT {
     varve("cluster", "transfer-leader", node);
     System.out.println(Instant.now() + ": cutting off " + node);
     Engine.docker("network", "disconnect", network, container);
-    awaitHealth(node, "unhealthy");
+    Engine.awaitHealth(container, "unhealthy");
     Engine.docker("network", "connect", "--alias", node, network, container);
-    awaitHealth(node, "healthy");
+    Engine.awaitHealth(container, "healthy");
 
     varve("cluster", "transfer-leader", node);
     System.out.println(Instant.now() + ": killing " + node);
     Engine.docker("kill", container);
     assertThat(Engine.docker("wait", container)).isEqualTo("137");
     Engine.docker("start", container);
-    awaitHealth(node, "healthy");
+    Engine.awaitHealth(container, "healthy");
 
     System.out.println(Instant.now() + ": restarting " + node);
     Engine.docker("stop", container);
     assertThat(Engine.docker("wait", container)).isEqualTo("0");
     Engine.docker("start", container);
-    awaitHealth(node, "healthy");
-  }
-
-  private void awaitHealth(String service, String status) {
-    Awaitility.await(service + " to be " + status)
-        .atMost(LIMIT)
-        .pollInterval(Duration.ofMillis(500))
-        .until(
-            () ->
-                DockerClientFactory.lazyClient()
-                    .inspectContainerCmd(containers.get(service))
-                    .exec()
-                    .getState()
-                    .getHealth()
-                    .getStatus()
-                    .equals(status));
+    Engine.awaitHealth(container, "healthy");
   }
 
   /**

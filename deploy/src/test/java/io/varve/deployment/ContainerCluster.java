@@ -66,11 +66,13 @@ final class ContainerCluster implements AutoCloseable {
               .withCreateContainerCmdModifier(this::harden)
               .withEnv("VARVE_NODE_ID", id(node))
               .withLogConsumer(log)
-              .waitingFor(Wait.forHealthcheck().withStartupTimeout(READY_LIMIT));
+              .waitingFor(
+                  Wait.forLogMessage("ready node=.*\\n", 1).withStartupTimeout(READY_LIMIT));
       nodes.add(container);
       logs.add(log);
     }
     Startables.deepStart(nodes).join();
+    nodes.forEach(node -> Engine.awaitHealth(node.getContainerId(), "healthy"));
   }
 
   /** As strict as k8s/base: what a node writes goes to its volume, and nothing runs from /tmp. */

@@ -3,7 +3,9 @@ package io.varve.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.faults.Programs;
+import io.varve.testing.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -54,5 +56,23 @@ final class Engine {
   /** Runs a command of docker's that must succeed; returns what it printed. */
   static String docker(String... words) {
     return Programs.run(Stream.concat(Stream.of("docker"), Stream.of(words)).toList()).strip();
+  }
+
+  /**
+   * Testcontainers' own wait asks without a pause, which takes more of the machine than the nodes
+   * get.
+   */
+  static void awaitHealth(String container, String status) {
+    Eventually.holds(
+        container + " to be " + status,
+        Duration.ofMinutes(4),
+        () ->
+            DockerClientFactory.lazyClient()
+                .inspectContainerCmd(container)
+                .exec()
+                .getState()
+                .getHealth()
+                .getStatus()
+                .equals(status));
   }
 }

@@ -155,11 +155,14 @@ class LostRepliesTest {
   }
 
   private static void askAll(
-      NodeConnection node, List<Operation> lost, Map<String, Appended> originals) {
-    for (Operation operation : lost) {
-      assertThat(node.getAppend(operation.append().getAppendId(), LIMIT).getAppended())
-          .isEqualTo(original(originals, operation));
-    }
+      NodeConnection node, List<Operation> lost, Map<String, Appended> originals) throws Exception {
+    List<Callable<Appended>> questions = new ArrayList<>();
+    lost.forEach(
+        operation ->
+            questions.add(
+                () -> node.getAppend(operation.append().getAppendId(), LIMIT).getAppended()));
+    assertThat(Parallel.all(RETRIERS, questions))
+        .isEqualTo(lost.stream().map(operation -> original(originals, operation)).toList());
   }
 
   /** What the answer to each of these one-event appends must be, repeated: taken from the log. */

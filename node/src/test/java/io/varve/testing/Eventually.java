@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.awaitility.pollinterval.PollInterval;
 
 /** Waits for conditions, with the limits that suit a slow, busy machine. */
 public final class Eventually {
@@ -15,7 +16,12 @@ public final class Eventually {
   /** Only a failing test ever waits it out. */
   public static final Duration PATIENCE = Duration.ofMinutes(2);
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+  /**
+   * Ever more seldom, up to every 200 ms: many conditions ask processes that need the machine to
+   * start.
+   */
+  private static final PollInterval LOOK_EVERY =
+      (looks, before) -> Duration.ofMillis((long) Math.min(200, 5 * Math.pow(1.1, looks)));
 
   private Eventually() {}
 
