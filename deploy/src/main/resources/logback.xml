@@ -10,4 +10,7 @@
   </root>
   <!-- Ratis speaks a lot of what is normal in an election. -->
   <logger name="org.apache.ratis" level="${VARVE_LOG_LEVEL:-${varve.log.ratis:-ERROR}}"/>
+  <!-- A stack trace several times a second while a peer's name is unknown, which the node says once. -->
+  <logger name="io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
+  <logger name="org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl" level="ERROR"/>
 </configuration>
