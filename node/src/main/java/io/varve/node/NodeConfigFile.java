@@ -36,64 +36,6 @@ import java.util.stream.Collectors;
  * The configuration file of a node: YAML. docs/configuration.md is its page for people. Sizes may
  * be written {@code 64KiB}, {@code 4MiB}, {@code 1GiB}, durations {@code 500ms}, {@code 2s}, {@code
  * 1m}. An unknown key is refused.
- *
- * <pre>{@code
- * nodeId: node-1                  # required; one of the members, or one that joins them
- * dataDirectory: /var/lib/varve   # required; one file system
- * listen: 0.0.0.0:4520            # the gRPC API; default: this member's clientAddress
- * peerListen: 0.0.0.0:4521        # the Raft server; default: this member's peerAddress
- * adminListen: 0.0.0.0:4522       # /metrics, /live, /ready; "none" = not served;
- *                                 # default: 127.0.0.1:0, any free port that only this machine reaches
- * join: 10.0.0.1:4520             # the clientAddress of one or more members of a cluster that there
- *                                 # is, with commas between; needed by who is none of "members"
- * peerAddress: 10.0.0.4:4521      # this node's own, if it is none of "members"
- * clientAddress: 10.0.0.4:4520    # this node's own, if it is none of "members"
- * members:                        # required without "join"; the same on every node
- *   - id: node-1                  # 1 to 64 characters of A-Za-z0-9._-
- *     peerAddress: 10.0.0.1:4521  # where peers reach its Raft server
- *     clientAddress: 10.0.0.1:4520  # where clients and peers reach its gRPC API
- * founding:                       # fixed for ever when the cluster is founded
- *   dedupWindow: 1000000          # for how many positions an append id is remembered
- *   scopeStepLimit: 100000        # how many steps deciding the scopes of one append may take
- * limits:                         # what one append may be; the same on every node
- *   payloadBytes: 1MiB            # of one event
- *   appendBytes: 4MiB             # at most 4MiB
- *   events: 4096
- *   metadataBytes: 16KiB          # of one event
- *   conditions: 64
- *   filterItems: 16
- *   types: 64                     # of one filter item
- *   tags: 32                      # of one event, or of one filter item
- *   nameBytes: 512
- * overload:                       # past these, callers are told to back off
- *   queuedAppends: 65536          # waiting for the next Raft entry
- *   queuedBytes: 64MiB            # this and the other sizes in memory: by the memory there is
- *   heldAppends: 131072           # unanswered, over all callers
- *   heldBytes: 256MiB
- *   streams: 4096                 # open reads and subscriptions
- *   callsPerConnection: 4096
- *   connections: 4096             # of clients and peers together
- * server:                         # connections to the gRPC API
- *   keepAliveTime: 30s            # a silent client is asked whether it is there
- *   keepAliveTimeout: 10s         # and its connection closed if it does not answer in time
- *   minClientKeepAlive: 1s        # a client that asks more often than this is sent away
- *   connectionIdle: 15m           # a connection without a call is closed after so long
- * security:
- *   gatewayTokens: ...            # only who shows one may set origins; default: everybody may
- * tuning:
- *   entriesInFlight: 2            # Raft entries handed over and not yet applied
- *   readWorkers: 2                # threads that serve all reads and subscriptions
- *   drain: 2s                     # how long open calls may go on when the node stops
- *   electionTimeoutMin: 1s        # the same on every node
- *   electionTimeoutMax: 1600ms
- *   logSegmentBytes: 64MiB        # of one file of the Raft log; whole files are purged
- *   snapshotLogBytes: 256MiB      # a snapshot after so much Raft log
- *   diskReserveBytes: 0B          # kept free of appends; 0 = a twentieth, 64 MiB to 1 GiB
- *   scrubBytesPerSecond: 4MiB     # how fast the disk is read again in search of damage; 0 = not
- *   retryCacheExpiry: 5s          # how long Ratis remembers requests; nothing rests on it
- *   blockCacheBytes: 64MiB
- *   writeBufferBytes: 64MiB
- * }</pre>
  */
 final class NodeConfigFile {
 

@@ -15,9 +15,9 @@ import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Writes a warning of Ratis once in ten minutes, and then how often it came meanwhile: while a
- * member is absent, Ratis warns of every attempt to reach it. Lines that differ in numbers only are
- * the same. Errors always pass. Thread-safe.
+ * Writes a warning of Ratis, or of a refused caller, once in ten minutes, and then how often it
+ * came meanwhile: while a member is absent, Ratis warns of every attempt to reach it. Lines that
+ * differ in numbers only are the same. Errors always pass. Thread-safe.
  */
 public final class RepeatedLines extends TurboFilter {
 

@@ -6,6 +6,7 @@ import io.varve.gateway.http.Http;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Requests are counted, whichever part of the gateway answers them. */
@@ -53,5 +54,24 @@ class RequestMetricsTest extends WholeGatewayTest {
       assertThat(answer.status()).isEqualTo(405);
       assertThat(answer.header("allow")).isEqualTo("GET, OPTIONS");
     }
+  }
+
+  @Test
+  void everyMetricHasAHelpTextAndDurationsHaveBuckets() {
+    asOperator.get("/v1/sources");
+    asOperator.get("/v1/sources");
+    String bucket =
+        "varve_gateway_request_duration_seconds_bucket{route=\"sources\",le=\"%s\"} 2\n";
+
+    String text =
+        Eventually.value(
+            () -> http.get("/metrics").text(), all -> all.contains(bucket.formatted("+Inf")));
+
+    assertThat(text)
+        .contains(bucket.formatted("60"), "# TYPE varve_gateway_stream_delivery_seconds histogram");
+    Pattern.compile("# TYPE (\\w+ )")
+        .matcher(text)
+        .results()
+        .forEach(type -> assertThat(text).contains("# HELP " + type.group(1)));
   }
 }
