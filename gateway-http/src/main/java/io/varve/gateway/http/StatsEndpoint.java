@@ -14,6 +14,7 @@ import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.RequestMetrics;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -209,10 +210,13 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     out.writeNumberField(field, Math.max(0, change) / seconds);
   }
 
-  /** Counts without a fraction, so that a position does not read as 1.0E7. */
+  /** No exponent, and counts without a fraction, so that a position does not read as 1.0E7. */
   private static void number(JsonGenerator out, String field, double value) throws IOException {
     if (value == Math.rint(value) && Math.abs(value) < 1L << 53) {
       out.writeNumberField(field, (long) value);
+    } else if (Double.isFinite(value)) {
+      out.writeFieldName(field);
+      out.writeNumber(BigDecimal.valueOf(value).toPlainString());
     } else {
       out.writeNumberField(field, value);
     }

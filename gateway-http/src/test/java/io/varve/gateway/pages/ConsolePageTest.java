@@ -181,6 +181,7 @@ class ConsolePageTest {
     }
     page.awaitCount(".nodes tbody tr", 3);
     page.awaitText(".warnings", "There is no backup of the last two days. Run \"varve backup");
+    assertThat(page.text(".nodes tbody td:nth-child(3)")).as("uptime").containsPattern("\\d");
     page.awaitText(".acts", "billing");
     assertThat(page.text(".acts")).contains("AccessGranted", "ops");
     browser.screenshot("console-health");
