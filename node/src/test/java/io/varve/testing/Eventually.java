@@ -8,20 +8,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
-import org.awaitility.pollinterval.PollInterval;
 
 /** Waits for conditions, with the limits that suit a slow, busy machine. */
 public final class Eventually {
 
   /** Only a failing test ever waits it out. */
   public static final Duration PATIENCE = Duration.ofMinutes(2);
-
-  /**
-   * Ever more seldom, up to every 200 ms: many conditions ask processes that need the machine to
-   * start.
-   */
-  private static final PollInterval LOOK_EVERY =
-      (looks, before) -> Duration.ofMillis((long) Math.min(200, 5 * Math.pow(1.1, looks)));
 
   private Eventually() {}
 
@@ -56,13 +48,20 @@ public final class Eventually {
    */
   public static void holds(
       String what, Duration limit, Callable<Boolean> condition, Supplier<String> seen) {
+    long[] lookNanos = {0};
     try {
       Awaitility.await()
           .pollInSameThread()
           .pollDelay(Duration.ZERO)
-          .pollInterval(LOOK_EVERY)
+          .pollInterval((looks, before) -> pause(looks, lookNanos[0]))
           .atMost(limit)
-          .until(condition);
+          .until(
+              () -> {
+                long began = System.nanoTime();
+                boolean holds = condition.call();
+                lookNanos[0] = System.nanoTime() - began;
+                return holds;
+              });
     } catch (ConditionTimeoutException e) {
       throw new AssertionError("waited " + limit + " in vain for " + what + suffix(seen), e);
     }
@@ -123,6 +122,15 @@ public final class Eventually {
           }
           return System.nanoTime() - end >= 0;
         });
+  }
+
+  /**
+   * A cheap look is repeated every 5 ms, so that it sees short states. A costly one is repeated
+   * ever more seldom, up to every 200 ms: it asks processes that need the machine themselves.
+   */
+  private static Duration pause(int looks, long lookNanos) {
+    double most = Math.min(200, 5 * Math.pow(1.1, looks));
+    return Duration.ofMillis((long) Math.min(most, Math.max(5, 50 * lookNanos / 1e6)));
   }
 
   private static String suffix(Supplier<String> seen) {

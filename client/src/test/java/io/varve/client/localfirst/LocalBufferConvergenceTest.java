@@ -49,7 +49,9 @@ class LocalBufferConvergenceTest {
     }
     List<CompletableFuture<Long>> saved = new ArrayList<>();
     try {
-      for (int step = 0; step < STEPS; step++) {
+      // How many requests the steps cause depends on the machine's speed.
+      for (int step = 0; step < STEPS || !everyFaultHappened(one, two); step++) {
+        assertThat(step).as("steps until every fault happened").isLessThan(50 * STEPS);
         Device device = devices[random.nextInt(BUFFERS)];
         switch (random.nextInt(12)) {
           case 0 -> device.buffer.simulateOffline(true);
@@ -89,7 +91,6 @@ class LocalBufferConvergenceTest {
     Map<String, List<Long>> numbers = new HashMap<>();
     TreeMap<String, String> expected = new TreeMap<>();
     int counted = 7;
-    int cuts = 0;
     for (Event event : log.events()) {
       numbers
           .computeIfAbsent(event.clientId(), id -> new ArrayList<>())
@@ -109,14 +110,14 @@ class LocalBufferConvergenceTest {
       assertThat(device.count.state()).as(device.name).isEqualTo(counted);
       assertThat(device.moves).isZero();
     }
-    // The faults did happen.
-    for (FakeGateway gateway : List.of(one, two)) {
-      cuts += gateway.cuts.get();
-      assertThat(gateway.droppedBefore.get() + gateway.droppedAfter.get()).isPositive();
-    }
-    assertThat(cuts).as("streams cut").isPositive();
-    assertThat(one.droppedAfter.get() + two.droppedAfter.get()).as("answers lost").isPositive();
-    assertThat(one.duplicated.get() + two.duplicated.get()).as("repeated").isPositive();
+  }
+
+  private static boolean everyFaultHappened(FakeGateway one, FakeGateway two) {
+    return one.droppedBefore.get() + one.droppedAfter.get() > 0
+        && two.droppedBefore.get() + two.droppedAfter.get() > 0
+        && one.cuts.get() + two.cuts.get() > 0
+        && one.droppedAfter.get() + two.droppedAfter.get() > 0
+        && one.duplicated.get() + two.duplicated.get() > 0;
   }
 
   private final class Device {

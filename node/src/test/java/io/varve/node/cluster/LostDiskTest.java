@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.node.cluster.NodeIdentity.Stage;
+import io.varve.node.metrics.MetricType;
+import io.varve.node.metrics.Metrics;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import java.nio.file.Files;
@@ -304,22 +306,32 @@ class LostDiskTest {
     Eventually.holds(id + " to be ready", () -> cluster.node(id).ready());
   }
 
-  /** Watches a node become a candidate so many times, leading at no moment. */
+  /** Waits until a node has stood in so many elections, and sees nobody lead meanwhile. */
   private void awaitCandidacies(String id, int times) {
-    int[] seen = {0};
-    boolean[] was = {false};
     Eventually.holds(
-        () -> id + " to stand " + times + " times; it stood " + seen[0],
+        () -> id + " to stand " + times + " times; it stood " + elections(id),
         () -> {
           assertThat(cluster.running()).noneMatch(node -> cluster.node(node).leads());
-          boolean candidate =
-              cluster.node(id).ownRole() == io.varve.proto.v1.MemberRole.MEMBER_ROLE_CANDIDATE;
-          if (candidate && !was[0]) {
-            seen[0]++;
-          }
-          was[0] = candidate;
-          return seen[0] >= times;
+          return elections(id) >= times;
         });
+  }
+
+  private long elections(String id) {
+    String name = "varve_raft_elections_total";
+    Metrics metrics = new Metrics();
+    cluster
+        .node(id)
+        .raft()
+        .ifPresent(
+            member ->
+                metrics.samples(
+                    name, MetricType.COUNTER, "Elections.", member.figures()::elections));
+    return metrics
+        .text()
+        .lines()
+        .filter(line -> line.startsWith(name))
+        .mapToLong(line -> Long.parseLong(line.split(" ", -1)[1]))
+        .sum();
   }
 
   private NodeIdentity identity(String id) {
