@@ -13,8 +13,11 @@ public final class FormatLevel {
   /** Appends may bring along when their events were recorded. */
   public static final int RECORDED_TIMES = 2;
 
+  /** A row of a list, or of remembered appends, may hold many positions. */
+  public static final int BLOCKS = 3;
+
   /** The highest that this program knows. */
-  public static final int NEWEST = RECORDED_TIMES;
+  public static final int NEWEST = BLOCKS;
 
   private FormatLevel() {}
 }

@@ -245,6 +245,7 @@ public final class LogCore implements AutoCloseable {
     try {
       if (!failed) {
         writeAdvanced();
+        log.writeTails();
       }
     } finally {
       log.close();

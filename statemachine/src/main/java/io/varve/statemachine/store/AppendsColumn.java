@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyHandle;
@@ -7,23 +9,58 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksIterator;
 
-/** {@code appends}: first position → append id, digest of its events, count. Keys only grow. */
+/**
+ * {@code appends}: first position → append id, digest of its events and count, of one append or of
+ * several that follow each other. Keys only grow.
+ */
 final class AppendsColumn extends Column {
 
   static final String NAME = "appends";
+
+  /**
+   * The appends of a row begin within one stretch of so many positions, counted from position 1. So
+   * trimming up to a multiple of it takes whole rows.
+   */
+  private static final int STRETCH = 128;
+
+  private final ByteWriter value = new ByteWriter(8 << 10);
 
   AppendsColumn(RocksDB db, ColumnFamilyHandle handle) {
     super(db, handle);
   }
 
-  void put(Batch batch, AppendRow row) {
-    batch.put(id(), Long.BYTES).writeLong(row.firstPosition());
-    ByteWriter value = batch.value(4 * Long.BYTES + ByteWriter.varintLength(row.count()));
-    value.writeLong(row.idHigh());
-    value.writeLong(row.idLow());
-    value.writeLong(row.digestHigh());
-    value.writeLong(row.digestLow());
-    value.writeVarint(row.count());
+  /** Puts appends, which are in log order; with {@code blocks}, several to a row. */
+  void put(Batch batch, List<AppendRow> appends, boolean blocks) {
+    int from = 0;
+    for (int to = 1; to <= appends.size(); to++) {
+      if (!blocks
+          || to == appends.size()
+          || stretch(appends.get(to)) != stretch(appends.get(from))) {
+        putRow(batch, appends.subList(from, to));
+        from = to;
+      }
+    }
+  }
+
+  private static long stretch(AppendRow append) {
+    return (append.firstPosition() - 1) / STRETCH;
+  }
+
+  private void putRow(Batch batch, List<AppendRow> appends) {
+    long first = appends.get(0).firstPosition();
+    value.clear();
+    for (AppendRow append : appends) {
+      if (append.firstPosition() != first) {
+        value.writeVarint(append.firstPosition() - first);
+      }
+      value.writeLong(append.idHigh());
+      value.writeLong(append.idLow());
+      value.writeLong(append.digestHigh());
+      value.writeLong(append.digestLow());
+      value.writeVarint(append.count());
+    }
+    batch.put(id(), Long.BYTES).writeLong(first);
+    batch.value(value.size()).write(value.array(), 0, value.size());
   }
 
   /** Deletes the rows of positions above {@code after}, up to {@code upTo} inclusive. */
@@ -31,22 +68,49 @@ final class AppendsColumn extends Column {
     batch.deleteRange(id(), Keys.of(after + 1), Keys.of(upTo + 1));
   }
 
-  Optional<AppendRow> find(long firstPosition) {
-    byte[] value = get(Keys.of(firstPosition));
-    return value == null ? Optional.empty() : Optional.of(decode(firstPosition, value));
+  Optional<AppendRow> find(long firstPosition, ReadOptions options) {
+    return lastRowUpTo(firstPosition, options).stream()
+        .filter(append -> append.firstPosition() == firstPosition)
+        .findFirst();
   }
 
-  /** Every row of a position above {@code after}, in log order. */
+  /** The appends of the last row that begins at or below a position, without those above it. */
+  List<AppendRow> lastRowUpTo(long position, ReadOptions options) {
+    try (RocksIterator rows = iterator(options)) {
+      rows.seekForPrev(Keys.of(position));
+      return isValid(rows)
+          ? decode(rows.key(), rows.value()).stream()
+              .filter(append -> append.firstPosition() <= position)
+              .toList()
+          : List.of();
+    }
+  }
+
+  /** Every append that begins above {@code after}, in log order. */
   void forEachAfter(long after, ReadOptions options, Consumer<AppendRow> action) {
     try (RocksIterator rows = iterator(options)) {
-      for (rows.seek(Keys.of(after + 1)); isValid(rows); rows.next()) {
-        action.accept(decode(Keys.first(rows.key()), rows.value()));
+      for (rows.seek(Keys.of(after - after % STRETCH + 1)); isValid(rows); rows.next()) {
+        for (AppendRow append : decode(rows.key(), rows.value())) {
+          if (append.firstPosition() > after) {
+            action.accept(append);
+          }
+        }
       }
     }
   }
 
-  static AppendRow decode(long firstPosition, byte[] value) {
-    ByteReader in = new ByteReader(value);
+  static List<AppendRow> decode(byte[] key, byte[] row) {
+    long first = Keys.first(key);
+    ByteReader in = new ByteReader(row);
+    List<AppendRow> appends = new ArrayList<>();
+    appends.add(read(first, in));
+    while (in.remaining() > 0) {
+      appends.add(read(first + in.readVarint(), in));
+    }
+    return appends;
+  }
+
+  private static AppendRow read(long firstPosition, ByteReader in) {
     long idHigh = in.readLong();
     long idLow = in.readLong();
     long digestHigh = in.readLong();

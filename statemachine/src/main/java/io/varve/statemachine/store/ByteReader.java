@@ -61,7 +61,7 @@ final class ByteReader {
 
   String readString() {
     int length = readLength();
-    String value = new String(bytes, at, length, StandardCharsets.UTF_8);
+    String value = length == 0 ? "" : new String(bytes, at, length, StandardCharsets.UTF_8);
     at += length;
     return value;
   }

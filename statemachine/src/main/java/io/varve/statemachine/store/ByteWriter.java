@@ -83,6 +83,10 @@ final class ByteWriter {
 
   /** The length in bytes as a varint, then UTF-8. */
   void writeString(String value) {
+    if (value.isEmpty()) {
+      writeByte(0);
+      return;
+    }
     byte[] utf8 = value.getBytes(StandardCharsets.UTF_8);
     writeVarint(utf8.length);
     write(utf8);

@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds committed events up to a head, either way. Each walk over a label has reads of its own. Not
- * thread-safe; holds native resources until closed.
+ * Finds committed events up to a head, either way. Each walk has reads of its own. Not thread-safe;
+ * holds native resources until closed.
  */
 final class CommittedIndex implements LogIndex, AutoCloseable {
 
   private final LogStore store;
   private final long head;
   private final Direction direction;
-  private final List<LabelReads> opened = new ArrayList<>();
+  private final List<ListReads> opened = new ArrayList<>();
 
   CommittedIndex(LogStore store, long head, Direction direction) {
     this.store = store;
@@ -44,17 +44,16 @@ final class CommittedIndex implements LogIndex, AutoCloseable {
 
   @Override
   public Walk source(String source) {
-    BySourceColumn bySource = store.bySource();
+    VersionReads reads = new VersionReads(store);
+    opened.add(reads);
     long number = store.sources().number(source);
     return new VersionWalk(
-        direction,
-        number == 0 ? 0 : bySource.version(number, head, store.listReads()),
-        version -> bySource.position(number, version));
+        direction, reads.version(number, head), version -> reads.position(number, version));
   }
 
   @Override
   public void close() {
-    opened.forEach(LabelReads::close);
+    opened.forEach(ListReads::close);
     opened.clear();
   }
 }

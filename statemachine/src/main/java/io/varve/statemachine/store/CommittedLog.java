@@ -36,8 +36,9 @@ public final class CommittedLog {
   public long version(String source, long head) {
     return reading(
         () -> {
-          long number = store.sources().number(source);
-          return number == 0 ? 0L : store.bySource().version(number, head, store.listReads());
+          try (VersionReads versions = new VersionReads(store)) {
+            return versions.version(store.sources().number(source), head);
+          }
         });
   }
 
@@ -45,9 +46,12 @@ public final class CommittedLog {
   public Optional<Long> position(String source, long version, long head) {
     return reading(
         () -> {
-          long number = store.sources().number(source);
-          long position = number == 0 || version < 1 ? 0 : store.bySource().find(number, version);
-          return position == 0 || position > head ? Optional.<Long>empty() : Optional.of(position);
+          try (VersionReads versions = new VersionReads(store)) {
+            long position = versions.find(store.sources().number(source), version);
+            return position == 0 || position > head
+                ? Optional.<Long>empty()
+                : Optional.of(position);
+          }
         });
   }
 
@@ -59,7 +63,7 @@ public final class CommittedLog {
 
   /** What is remembered of the append whose first event is at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
-    return reading(() -> store.appends().find(firstPosition));
+    return reading(() -> store.appends().find(firstPosition, store.scanReads()));
   }
 
   /** What is remembered of every append that begins above a position, in log order. */
@@ -106,18 +110,20 @@ public final class CommittedLog {
           PrefixScan scan =
               new PrefixScan(SourcesColumn.key(prefix), SourcesColumn.key(afterSource));
           try (RocksIterator names = store.sources().iterator(store.scanReads());
-              RocksIterator versions = store.bySource().iterator(store.listReads())) {
+              VersionReads versions = new VersionReads(store)) {
             for (scan.start(names); !more && scan.contains(names); names.next()) {
-              SourceEntry source =
-                  BySourceColumn.load(
-                      versions, SourcesColumn.source(names.key()), Keys.first(names.value()), head);
-              if (source.version() == 0) {
+              long number = Keys.first(names.value());
+              long version = versions.version(number, head);
+              if (version == 0) {
                 continue; // It came after the head.
               }
               more = sources.size() == most;
               if (!more) {
                 sources.add(
-                    new ListedSource(source.name(), source.version(), source.newestPosition()));
+                    new ListedSource(
+                        SourcesColumn.source(names.key()),
+                        version,
+                        versions.position(number, version)));
               }
             }
           }

@@ -2,8 +2,6 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.Walk;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,13 +16,12 @@ final class LabelTable {
   private final NamesColumn names;
   private final LabelsColumn labels;
   private final LruMap<Label, LabelEntry> cache;
-  private final List<LabelEntry> staged = new ArrayList<>();
 
   private long nextNumber;
 
   /**
-   * Reads what is committed, while one entry is applied; opened when first needed. Several, so that
-   * the lists of a scope seldom drive each other's reads away from where they stand.
+   * Read the lists while one entry is applied; opened when first needed. Several, so that the lists
+   * of a scope seldom drive each other's reads away from where they stand.
    */
   private final @Nullable LabelReads[] reads = new LabelReads[READS];
 
@@ -49,30 +46,24 @@ final class LabelTable {
     Label label = new Label(kind, value);
     LabelEntry entry = find(label);
     if (entry == null) {
-      entry = LabelEntry.created(nextNumber++);
+      entry = new LabelEntry(nextNumber++);
       names.put(batch, label, entry.number());
       cache.put(label, entry);
     }
-    if (entry.isStagedAt(position)) {
-      return;
+    if (entry.add(position)) {
+      labels.add(entry.number(), position);
     }
-    if (!entry.isStaged()) {
-      staged.add(entry);
-    }
-    entry.add(position);
-    labels.put(batch, entry.number(), position);
   }
 
-  /** Walks a label's list backward, newest staged first. Valid while this entry is applied. */
+  /** Walks a label's list backward. Valid while this entry is applied. */
   Walk backward(LabelKind kind, String value) {
     LabelEntry entry = find(new Label(kind, value));
-    return entry == null ? Walk.empty() : position -> floor(entry, position);
+    return entry == null ? Walk.empty() : position -> entry.floor(position, this::reads);
   }
 
-  /** What was staged is in the store now. */
+  /** The entry is written. */
   void commit() {
-    staged.forEach(LabelEntry::commit);
-    staged.clear();
+
     cache.trim();
     close();
   }
@@ -88,11 +79,6 @@ final class LabelTable {
     }
   }
 
-  private long floor(LabelEntry entry, long position) {
-    long found = entry.stagedFloor(position);
-    return found != 0 ? found : entry.committedFloor(position, this::reads);
-  }
-
   private @Nullable LabelEntry find(Label label) {
     LabelEntry cached = cache.get(label);
     if (cached != null) {
@@ -102,7 +88,7 @@ final class LabelTable {
     if (number == 0) {
       return null;
     }
-    LabelEntry loaded = LabelEntry.loaded(number);
+    LabelEntry loaded = new LabelEntry(number);
     cache.put(label, loaded);
     return loaded;
   }

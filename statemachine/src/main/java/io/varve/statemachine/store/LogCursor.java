@@ -4,13 +4,15 @@ import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
 /** Walks the whole log. Positions have no gaps, so the next one is always known. */
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
-  private final RocksIterator events;
+  private final LogStore store;
+  private @Nullable RocksIterator events;
 
   /** The position of the event that comes next. */
   private long position;
@@ -20,7 +22,7 @@ final class LogCursor extends StoreCursor {
   LogCursor(LogStore store, long head, long fromPosition, Direction direction) {
     super(store, head);
     this.direction = direction;
-    this.events = store.events().iterator(store.scanReads());
+    this.store = store;
     this.position =
         direction == Direction.FORWARD
             ? Math.max(1, fromPosition)
@@ -32,11 +34,8 @@ final class LogCursor extends StoreCursor {
     if (position < 1 || position > head()) {
       return Optional.empty();
     }
-    step();
-    if (!Column.isValid(events)) {
-      throw new StoreException("there is no event at position " + position);
-    }
-    StoredEvent event = EventCodec.decode(events.value());
+
+    StoredEvent event = EventCodec.decode(record());
     if (event.position() != position) {
       throw new StoreException(
           "the event at position " + position + " says it stands at " + event.position());
@@ -45,19 +44,30 @@ final class LogCursor extends StoreCursor {
     return Optional.of(event);
   }
 
-  private void step() {
+  private byte[] record() {
     if (!started) {
+      // Many want one event only, for which an iterator costs several times as much.
       started = true;
+      return store.events().get(position);
+    }
+    if (events == null) {
+      events = store.events().iterator(store.scanReads());
       events.seek(EventsColumn.key(position));
     } else if (direction == Direction.FORWARD) {
       events.next();
     } else {
       events.prev();
     }
+    if (!Column.isValid(events)) {
+      throw new StoreException("there is no event at position " + position);
+    }
+    return events.value();
   }
 
   @Override
   void closeReads() {
-    events.close();
+    if (events != null) {
+      events.close();
+    }
   }
 }

@@ -2,6 +2,7 @@ package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
 
@@ -20,6 +21,7 @@ final class MetaColumn extends Column {
   private static final byte[] STATE_KEY = {1};
   private static final byte[] SETTINGS_KEY = {2};
   private static final int CHAIN_KEY_PREFIX = 3;
+  private static final byte[] LISTED_KEY = {4};
 
   MetaColumn(RocksDB db, ColumnFamilyHandle handle) {
     super(db, handle);
@@ -63,6 +65,17 @@ final class MetaColumn extends Column {
     value.writeLong(state.nextSource());
     value.writeLong(state.nextLabel());
     value.write(state.chainHash());
+  }
+
+  /** Up to which position the rows of the lists are complete; empty = always up to the head. */
+  OptionalLong listedUpTo() {
+    byte[] value = get(LISTED_KEY);
+    return value == null ? OptionalLong.empty() : OptionalLong.of(new ByteReader(value).readLong());
+  }
+
+  void putListedUpTo(Batch batch, long position) {
+    batch.put(id(), LISTED_KEY.length).write(LISTED_KEY);
+    batch.value(Long.BYTES).writeLong(position);
   }
 
   Optional<LogSettings> settings() {
@@ -113,7 +126,10 @@ final class MetaColumn extends Column {
   /** Whether a key may be here, in a log with this head. */
   static boolean isExpected(byte[] key, long head) {
     if (key.length == 1) {
-      return key[0] == FORMAT_KEY[0] || key[0] == STATE_KEY[0] || key[0] == SETTINGS_KEY[0];
+      return key[0] == FORMAT_KEY[0]
+          || key[0] == STATE_KEY[0]
+          || key[0] == SETTINGS_KEY[0]
+          || key[0] == LISTED_KEY[0];
     }
     if (key.length != 1 + Long.BYTES || key[0] != CHAIN_KEY_PREFIX) {
       return false;

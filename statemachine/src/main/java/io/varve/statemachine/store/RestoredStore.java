@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import java.nio.file.Path;
-import org.rocksdb.RocksIterator;
 
 /** Makes the copy of a store the beginning of a new log. */
 public final class RestoredStore {
@@ -47,6 +46,7 @@ public final class RestoredStore {
               .orElseThrow(() -> new RestoreException("there is no log in this backup"));
       long head = store.state().head();
       long position = position(store, until, head);
+      new ListTails(store, options).writeNow();
       Rewind.to(store, position);
       StoreState state = store.state();
       Batch batch = new Batch();
@@ -86,19 +86,15 @@ public final class RestoredStore {
 
   /** All events of an append land, or none. */
   private static void requireWhole(LogStore store, long position) {
-    try (RocksIterator rows = store.appends().iterator(store.wholeReads())) {
-      rows.seekForPrev(Keys.of(position));
-      if (Column.isValid(rows)) {
-        AppendRow row = AppendsColumn.decode(Keys.first(rows.key()), rows.value());
-        if (row.firstPosition() <= position && position < row.lastPosition()) {
-          throw new RestoreException(
-              "position "
-                  + position
-                  + " is in the middle of an append: take "
-                  + (row.firstPosition() - 1)
-                  + " or "
-                  + row.lastPosition());
-        }
+    for (AppendRow row : store.appends().lastRowUpTo(position, store.scanReads())) {
+      if (position < row.lastPosition()) {
+        throw new RestoreException(
+            "position "
+                + position
+                + " is in the middle of an append: take "
+                + (row.firstPosition() - 1)
+                + " or "
+                + row.lastPosition());
       }
     }
   }

@@ -1,10 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.condition.LabelKind;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import org.rocksdb.RocksIterator;
@@ -24,21 +21,25 @@ final class Rewind {
 
   private final LogStore store;
   private final long position;
+  private final VersionReads versions;
   private final Batch batch = new Batch();
 
-  private Rewind(LogStore store, long position) {
+  private Rewind(LogStore store, VersionReads versions, long position) {
+    this.versions = versions;
     this.store = store;
     this.position = position;
   }
 
   /**
-   * Takes a store back.
+   * Takes back a store whose lists are written up to its head.
    *
    * @param position from 1 to the head
    */
   static void to(LogStore store, long position) {
     if (position < store.state().head()) {
-      new Rewind(store, position).run();
+      try (VersionReads versions = new VersionReads(store)) {
+        new Rewind(store, versions, position).run();
+      }
     }
   }
 
@@ -47,15 +48,20 @@ final class Rewind {
     ByteString chainHash = new CommittedLog(store).chainHash(position);
     long recorded = EventCodec.recordedMicros(store.events().get(position));
     // Both are numbered in the order in which they begin in the log.
-    long nextSource = firstNew(before.nextSource(), source -> store.bySource().find(source, 1));
+    long nextSource = firstNew(before.nextSource(), source -> versions.find(source, 1));
     long nextLabel;
     try (LabelReads lists = new LabelReads(store)) {
       nextLabel = firstNew(before.nextLabel(), label -> lists.ceiling(label, 1));
     }
     origins();
     latest(nextSource);
-    lists();
+    cut(store.bySource());
+    cut(store.labels());
+    if (store.meta().listedUpTo().isPresent()) {
+      store.meta().putListedUpTo(batch, position);
+    }
     names(nextSource, nextLabel);
+    store.appends().put(batch, store.appends().lastRowUpTo(position, store.scanReads()), true);
     batch.deleteRange(store.appends().id(), Keys.of(position + 1), AFTER_ALL);
     batch.deleteRange(store.events().id(), Keys.of(position + 1), AFTER_ALL);
     store.meta().deleteChainHashes(batch, position);
@@ -195,9 +201,9 @@ final class Rewind {
   /** Goes back through a source's events until all of the keys are found. */
   private void findEarlier(long source, Set<String> keys) {
     if (!keys.isEmpty()) {
-      long version = store.bySource().version(source, position, store.listReads());
+      long version = versions.version(source, position);
       for (; version > 0 && !keys.isEmpty(); version--) {
-        long at = store.bySource().position(source, version);
+        long at = versions.position(source, version);
         String key = EventCodec.decode(store.events().get(at)).key();
         if (keys.remove(key)) {
           store.latest().put(batch, source, key, at);
@@ -210,30 +216,13 @@ final class Rewind {
 
   // ---- lists, and the names they are found by
 
-  private void lists() {
-    try (RocksIterator events = store.events().iterator(store.scanReads())) {
-      for (events.seek(EventsColumn.key(position + 1)); Column.isValid(events); events.next()) {
-        StoredEvent event = EventCodec.decode(events.value());
-        long source = store.sources().number(event.source());
-        batch.delete(store.bySource().id(), BySourceColumn.key(source, event.version()));
-        for (Label label : labels(event)) {
-          long number = store.names().number(label);
-          batch.delete(store.labels().id(), Keys.of(number, event.position()));
-        }
-        writeIfLarge();
-      }
-    }
-  }
-
-  private static Set<Label> labels(StoredEvent event) {
-    Set<Label> labels = new LinkedHashSet<>();
-    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
-    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
-    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
-    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
-    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
-    labels.removeIf(label -> label.value().isEmpty());
-    return labels;
+  private void cut(ListColumn lists) {
+    lists.forEach(
+        store.wholeReads(),
+        (key, row) -> {
+          lists.cut(batch, key, row, position);
+          writeIfLarge();
+        });
   }
 
   private void names(long nextSource, long nextLabel) {

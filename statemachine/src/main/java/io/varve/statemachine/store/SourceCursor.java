@@ -3,16 +3,18 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
-import org.rocksdb.RocksIterator;
 
 /** Walks one source, version by version. */
 final class SourceCursor extends StoreCursor {
 
   private final Direction direction;
   private final EventsColumn events;
-  private final RocksIterator versions;
-  private final byte[] start;
-  private final byte[] position = new byte[Long.BYTES];
+  private final VersionReads versions;
+  private final long source;
+
+  /** The version that comes next. */
+  private long version;
+
   private boolean started;
 
   /**
@@ -22,44 +24,25 @@ final class SourceCursor extends StoreCursor {
     super(store, head);
     this.direction = direction;
     this.events = store.events();
-    this.versions = store.bySource().iterator(store.listReads());
-    this.start = BySourceColumn.key(source, Math.max(0, fromVersion));
+    this.versions = new VersionReads(store);
+    this.source = source;
+    this.version = fromVersion;
   }
 
   @Override
   Optional<StoredEvent> advance() {
-    step();
-    if (direction == Direction.BACKWARD) {
-      while (Column.isValid(versions) && position() > head()) {
-        versions.prev();
-      }
+    boolean forward = direction == Direction.FORWARD;
+    if (!started) {
+      started = true;
+      version =
+          forward ? Math.max(1, version) : Math.min(version, versions.version(source, head()));
     }
-    if (!Column.isValid(versions) || position() > head()) {
+    long position = versions.find(source, version);
+    if (position == 0 || position > head()) {
       return Optional.empty();
     }
-    return Optional.of(EventCodec.decode(events.get(position())));
-  }
-
-  private void step() {
-    if (started) {
-      if (direction == Direction.FORWARD) {
-        versions.next();
-      } else {
-        versions.prev();
-      }
-    } else {
-      started = true;
-      if (direction == Direction.FORWARD) {
-        versions.seek(start);
-      } else {
-        versions.seekForPrev(start);
-      }
-    }
-  }
-
-  private long position() {
-    versions.value(position);
-    return Keys.first(position);
+    version += forward ? 1 : -1;
+    return Optional.of(EventCodec.decode(events.get(position)));
   }
 
   @Override

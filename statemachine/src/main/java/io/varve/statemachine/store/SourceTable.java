@@ -1,9 +1,9 @@
 package io.varve.statemachine.store;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.condition.VersionWalk;
+import io.varve.statemachine.condition.Walk;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.RocksIterator;
 
 /**
  * The writer's view of all sources: those used lately in memory, the others in the store, and on
@@ -15,12 +15,11 @@ final class SourceTable {
   private final BySourceColumn bySource;
   private final LogStore store;
   private final LruMap<String, SourceEntry> cache;
-  private final List<SourceEntry> staged = new ArrayList<>();
 
   private long nextNumber;
 
-  /** Reads what is committed, while one entry is applied; opened when first needed. */
-  private @Nullable RocksIterator reads;
+  /** Reads the lists while one entry is applied; opened when first needed. */
+  private @Nullable VersionReads reads;
 
   SourceTable(LogStore store, int capacity, long nextNumber) {
     this.store = store;
@@ -57,19 +56,26 @@ final class SourceTable {
   }
 
   /** Adds an event to a source; returns its version. */
-  long add(SourceEntry source, long position, Batch batch) {
-    if (!source.isStaged()) {
-      staged.add(source);
-    }
+  long add(SourceEntry source, long position) {
     long version = source.add(position);
-    bySource.put(batch, source.number(), version, position);
+    bySource.add(source.number(), version, position);
     return version;
   }
 
-  /** What was staged is in the store now. */
+  /** Walks a source's events backward. Valid while this entry is applied. */
+  Walk backward(String name) {
+    SourceEntry source = find(name);
+    long newest = source.version();
+    long newestPosition = source.newestPosition();
+    return new VersionWalk(
+        Direction.BACKWARD,
+        newest,
+        version -> version == newest ? newestPosition : reads().position(source.number(), version));
+  }
+
+  /** The entry is written. */
   void commit() {
-    staged.forEach(SourceEntry::commit);
-    staged.clear();
+
     cache.trim();
     close();
   }
@@ -87,9 +93,14 @@ final class SourceTable {
     if (number == 0) {
       return SourceEntry.missing(name);
     }
+    long version = reads().version(number, Long.MAX_VALUE);
+    return new SourceEntry(name, number, version, reads().position(number, version));
+  }
+
+  private VersionReads reads() {
     if (reads == null) {
-      reads = bySource.iterator(store.listReads());
+      reads = new VersionReads(store);
     }
-    return BySourceColumn.load(reads, name, number);
+    return reads;
   }
 }

@@ -2,7 +2,7 @@ package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.ConflictingEvent;
 import io.varve.statemachine.Outcome.SourceVersion;
@@ -11,12 +11,9 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;
-import io.varve.statemachine.condition.VersionWalk;
 import io.varve.statemachine.condition.Walk;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,11 +32,12 @@ public final class StagedLog implements LogView, AutoCloseable {
   private final SourceTable sources;
   private final LabelTable labels;
   private final OriginTable origins;
+  private final ListTails tails;
   private final ChainHash chain;
   private final Salts salts = new Salts();
   private final Batch batch = new Batch();
   private final StagedEvents stagedEvents = new StagedEvents();
-  private final Map<Long, AppendRow> stagedAppends = new HashMap<>();
+  private final List<AppendRow> stagedAppends = new ArrayList<>();
   private final LogIndex backward = new BackwardIndex();
 
   private StoreState committed;
@@ -58,6 +56,7 @@ public final class StagedLog implements LogView, AutoCloseable {
     this.sources = new SourceTable(store, options.cachedSources(), committed.nextSource());
     this.labels = new LabelTable(store, options.cachedLabels(), committed.nextLabel());
     this.origins = new OriginTable(store);
+    this.tails = new ListTails(store, options);
     this.chain = new ChainHash(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -73,7 +72,7 @@ public final class StagedLog implements LogView, AutoCloseable {
     store.meta().putSettings(batch, founded);
   }
 
-  /** What may stand in the log: a {@link io.varve.statemachine.FormatLevel}. */
+  /** What may stand in the log: a {@link FormatLevel}. */
   public int formatLevel() {
     return formatLevel;
   }
@@ -81,6 +80,9 @@ public final class StagedLog implements LogView, AutoCloseable {
   /** Raises the format level; a lower one changes nothing. */
   public void activate(int level) {
     if (level > formatLevel) {
+      if (formatLevel < FormatLevel.BLOCKS && level >= FormatLevel.BLOCKS) {
+        store.meta().putListedUpTo(batch, head);
+      }
       formatLevel = level;
       store.meta().putFormatLevel(batch, level);
     }
@@ -161,7 +163,7 @@ public final class StagedLog implements LogView, AutoCloseable {
       List<SourceEntry> touched) {
     long position = ++head;
     SourceEntry source = sources.findOrCreate(event.getSource(), batch);
-    long version = sources.add(source, position, batch);
+    long version = sources.add(source, position);
     writeRecord(encoded, index, position, version, clientSequence, origin);
     labels.add(LabelKind.SOURCE_TYPE, event.getSourceType(), position, batch);
     labels.add(LabelKind.STREAM_TYPE, event.getStreamType(), position, batch);
@@ -204,20 +206,20 @@ public final class StagedLog implements LogView, AutoCloseable {
 
   /** Remembers an append with an id, just appended. */
   public void remember(AppendRow row) {
-    store.appends().put(batch, row);
-    stagedAppends.put(row.firstPosition(), row);
+    stagedAppends.add(row);
   }
 
   /** Forgets the appends of positions above {@code after}, up to {@code upTo} inclusive. */
   public void forget(long after, long upTo) {
     store.appends().trim(batch, after, upTo);
+    stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
   }
 
   /** What is remembered of the append whose first event is at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
     return stagedEvents.contains(firstPosition)
-        ? Optional.ofNullable(stagedAppends.get(firstPosition))
-        : store.appends().find(firstPosition);
+        ? stagedAppends.stream().filter(row -> row.firstPosition() == firstPosition).findFirst()
+        : store.appends().find(firstPosition, store.scanReads());
   }
 
   /** An origin, of which nothing may have landed. */
@@ -256,7 +258,8 @@ public final class StagedLog implements LogView, AutoCloseable {
             labels.nextNumber(),
             chain.current());
     store.meta().putState(batch, committed);
-    store.write(batch);
+    store.appends().put(batch, stagedAppends, formatLevel >= FormatLevel.BLOCKS);
+    tails.write(batch, formatLevel, head);
     batch.clear();
     sources.commit();
     labels.commit();
@@ -264,6 +267,11 @@ public final class StagedLog implements LogView, AutoCloseable {
     stagedEvents.clear(head);
     stagedAppends.clear();
     return committed;
+  }
+
+  /** Writes what is kept in memory, between entries, so that the next opening recovers nothing. */
+  public void writeTails() {
+    tails.writeNow();
   }
 
   /** Leaves out what is not committed, and closes what reading it opened. */
@@ -313,11 +321,7 @@ public final class StagedLog implements LogView, AutoCloseable {
 
     @Override
     public Walk source(String name) {
-      SourceEntry source = sources.find(name);
-      return new VersionWalk(
-          Direction.BACKWARD,
-          source.version(),
-          version -> source.position(version, store.bySource()));
+      return sources.backward(name);
     }
   }
 }

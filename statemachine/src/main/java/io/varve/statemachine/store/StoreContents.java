@@ -9,14 +9,19 @@ import io.varve.statemachine.scrub.WholeFile;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything a store holds, row by row as it stands on disk: for audits, which must not trust the
  * code that keeps the rows in step. Opened read-only, on a checkpoint or on the store of a node
- * that is down. Not thread-safe.
+ * that is down. The lists include their tails, recovered as a node would. Not thread-safe.
  *
  * <p>A row that cannot be decoded is told to the one who opened this, and left out. What RocksDB
  * itself cannot read is a {@link StoreException}.
@@ -28,6 +33,9 @@ public final class StoreContents implements AutoCloseable {
 
   private final LogStore store;
   private final Consumer<String> malformed;
+  private @Nullable Lists lists;
+
+  private record Lists(VersionReads versions, LabelReads labels) {}
 
   private StoreContents(LogStore store, Consumer<String> malformed) {
     this.store = store;
@@ -83,8 +91,8 @@ public final class StoreContents implements AutoCloseable {
     forEach(
         AppendsColumn.NAME,
         store.appends(),
-        (key, value) -> AppendsColumn.decode(Keys.first(exactly(Long.BYTES, key)), value),
-        action);
+        (key, value) -> AppendsColumn.decode(exactly(Long.BYTES, key), value),
+        rows -> rows.forEach(action));
   }
 
   /** {@code sources}, by name. */
@@ -98,13 +106,14 @@ public final class StoreContents implements AutoCloseable {
 
   /** {@code by_source}, by source number and version. */
   public void forEachVersion(Consumer<VersionRow> action) {
-    forEach(
+    forEachBlock(
         BySourceColumn.NAME,
         store.bySource(),
-        (key, value) ->
-            new VersionRow(
-                Keys.first(exactly(2 * Long.BYTES, key)), Keys.second(key), number(value)),
-        action);
+        (source, block) -> {
+          for (int i = 0; i < block.size(); i++) {
+            action.accept(new VersionRow(source, block.start() + i, block.get(i)));
+          }
+        });
   }
 
   /** {@code names}, by kind and value. */
@@ -121,14 +130,14 @@ public final class StoreContents implements AutoCloseable {
 
   /** {@code labels}, by label number and position. */
   public void forEachPosting(Consumer<PostingRow> action) {
-    forEach(
+    forEachBlock(
         LabelsColumn.NAME,
         store.labels(),
-        (key, value) -> {
-          exactly(0, value);
-          return new PostingRow(Keys.first(exactly(2 * Long.BYTES, key)), Keys.second(key));
-        },
-        action);
+        (label, block) -> {
+          for (int i = 0; i < block.size(); i++) {
+            action.accept(new PostingRow(label, block.get(i)));
+          }
+        });
   }
 
   /** {@code latest}, by source number and key. */
@@ -211,12 +220,12 @@ public final class StoreContents implements AutoCloseable {
 
   /** The position of a version of the source with a number; 0 if there is no such version. */
   public long position(long source, long version) {
-    return store.bySource().find(source, version);
+    return lists().versions().find(source, version);
   }
 
   /** Whether a position is in the list of the label with a number. */
   public boolean isListed(long label, long position) {
-    return store.labels().contains(label, position);
+    return lists().labels().floor(label, position) == position;
   }
 
   /**
@@ -259,6 +268,10 @@ public final class StoreContents implements AutoCloseable {
 
   @Override
   public void close() {
+    if (lists != null) {
+      lists.versions().close();
+      lists.labels().close();
+    }
     store.close();
   }
 
@@ -276,6 +289,32 @@ public final class StoreContents implements AutoCloseable {
           }
           action.accept(row);
         });
+  }
+
+  private Lists lists() {
+    if (lists == null) {
+      ListTails.recover(store);
+      lists = new Lists(new VersionReads(store), new LabelReads(store));
+    }
+    return lists;
+  }
+
+  /** Visits the blocks of all lists in order: of each list its rows, then its tail. */
+  private void forEachBlock(String name, ListColumn column, BiConsumer<Long, ListBlock> action) {
+    lists();
+    SortedMap<Long, ListBlock> tails = new TreeMap<>(column.tails());
+    forEach(
+        name,
+        column,
+        (key, value) ->
+            Map.entry(Keys.first(exactly(2 * Long.BYTES, key)), column.decode(key, value)),
+        row -> {
+          SortedMap<Long, ListBlock> before = tails.headMap(row.getKey());
+          before.forEach(action);
+          before.clear();
+          action.accept(row.getKey(), row.getValue());
+        });
+    tails.forEach(action);
   }
 
   private static String named(String column, byte[] key) {

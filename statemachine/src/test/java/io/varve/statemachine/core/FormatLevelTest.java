@@ -45,7 +45,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderProgramStopsAtAnActivatedLog() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       assertEquals(1, log.reader().formatLevel());
       log.apply(ACTIVATION);
       log.apply(ACTIVATION);
@@ -74,7 +74,7 @@ class FormatLevelTest {
 
   @Test
   void nothingNewerIsAppliedBeforeItsActivation() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       assertThrows(
           UnknownCommandException.class, () -> land(log, 2, BROUGHT, append(event("a", "A"))));
     }
@@ -92,7 +92,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderLogReadsOverABroughtTime() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       Appended landed = (Appended) land(log, 1, BROUGHT, append(event("a", "A")));
       assertEquals(TestLog.RECORDED, landed.recordedMicros());
     }
@@ -100,7 +100,7 @@ class FormatLevelTest {
 
   @Test
   void eventsKeepTheTimesThatTheyBringAlong() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       log.apply(ACTIVATION);
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
@@ -124,7 +124,7 @@ class FormatLevelTest {
 
   @Test
   void aTimeThatIsNoneIsRefused() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       log.apply(ACTIVATION);
       for (Timestamp time :
           new Timestamp[] {
@@ -143,7 +143,7 @@ class FormatLevelTest {
 
   @Test
   void whatHasLandedIsAnsweredAgainWhateverTheTimeIsByNow() {
-    try (TestLog log = TestLog.founded(directory)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
       log.apply(ACTIVATION);
       Append named = TestLog.withId(new UUID(1, 2), 0, append(event("a", "A")));
       Append numbered =

@@ -74,9 +74,20 @@ public final class TestLog implements AutoCloseable {
   }
 
   public void found(long dedupWindow, long scopeStepLimit) {
+    found(dedupWindow, scopeStepLimit, options.formatLevel());
+  }
+
+  /** A new log that begins at a format level. */
+  public static TestLog foundedAt(Path directory, int level) {
+    TestLog log = open(directory);
+    log.found(1_000_000, 100_000, level);
+    return log;
+  }
+
+  public void found(long dedupWindow, long scopeStepLimit, int level) {
     apply(
         Command.newBuilder()
-            .setFormat(1)
+            .setFormat(level)
             .setFounding(
                 Founding.newBuilder()
                     .setLogIdentity(IDENTITY)

@@ -9,10 +9,13 @@ import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.LogCore;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.statemachine.store.StoreContents;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A replica made of a {@link LogCore} on disk.
@@ -117,10 +120,19 @@ final class CoreReplica implements Replica {
       StoreAudit.Report report = StoreAudit.run(copy);
       assertThat(report.problems()).as("problems that an audit finds").isEmpty();
       Map<String, Map<String, String>> dump = StoreDump.of(copy);
+      // How lists are cut into rows depends on when they were written; what they hold does not.
+      dump.keySet().removeAll(Set.of("appends", "by_source", "labels"));
+      dump.get("meta").remove("04");
+      List<Record> listed = new ArrayList<>();
+      try (StoreContents contents = StoreContents.open(copy, row -> {})) {
+        contents.forEachAppend(listed::add);
+        contents.forEachVersion(listed::add);
+        contents.forEachPosting(listed::add);
+      }
       if (!withIndex) {
         dump.remove("meta");
       }
-      return List.of(report.head(), report.chainHash(), dump);
+      return List.of(report.head(), report.chainHash(), dump, listed);
     } finally {
       FileTrees.delete(copy);
     }

@@ -6,6 +6,7 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
@@ -35,7 +36,10 @@ class LongHistoryTest {
         CoreReplica steady = new CoreReplica(scratch, options);
         CoreReplica restarting =
             new CoreReplica(scratch, options.withCachedLabels(2).withCachedSources(2))) {
-      Command founding = Notation.founding(Notation.words("founding window=" + WINDOW));
+      Command founding =
+          Notation.founding(Notation.words("founding window=" + WINDOW)).toBuilder()
+              .setFormat(FormatLevel.NEWEST)
+              .build();
       steady.apply(1, 0, founding.toByteString());
       restarting.apply(1, 0, founding.toByteString());
 
@@ -57,7 +61,9 @@ class LongHistoryTest {
       Object state = steady.state(true);
       assertThat(restarting.state(true)).isEqualTo(state);
       assertThat(keptChainHashes(steady)).isEqualTo(head / 1_024);
-      assertThat(rows(steady, "appends")).isLessThan(ENTRIES * APPENDS);
+      assertThat(StoreDump.of(steady.checkpoint()).get("appends").keySet())
+          .isNotEmpty()
+          .allMatch(first -> Long.parseLong(first, 16) > 65_536);
 
       assertRetries(steady, head);
       restarting.restart();
@@ -96,7 +102,7 @@ class LongHistoryTest {
   }
 
   private static long keptChainHashes(CoreReplica replica) {
-    return rows(replica, "meta") - 3L; // Format, state, settings.
+    return rows(replica, "meta") - 4L; // Format, state, settings, how far the lists are written.
   }
 
   private static int rows(CoreReplica replica, String column) {

@@ -14,6 +14,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.model.Plan.Again;
 import io.varve.statemachine.model.Plan.AppendPlan;
 import io.varve.statemachine.model.Plan.Appends;
@@ -97,7 +98,7 @@ final class Planner {
 
   private static Command founding(long dedupWindow, long scopeStepLimit, long identity) {
     return Command.newBuilder()
-        .setFormat(1)
+        .setFormat(FormatLevel.NEWEST)
         .setFounding(
             Founding.newBuilder()
                 .setLogIdentity(bytes(0x1d, identity))

@@ -85,13 +85,13 @@ class BatchTest {
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {
       Batch batch = new Batch();
       store.sources().put(batch, "a", 1);
-      store.bySource().put(batch, 1, 1, 77);
+      store.latest().put(batch, 1, "k", 77);
       assertThat(store.sources().number("a")).isZero();
 
       store.write(batch);
 
       assertThat(store.sources().number("a")).isEqualTo(1);
-      assertThat(store.bySource().position(1, 1)).isEqualTo(77);
+      assertThat(store.latest().find(1, "k")).isEqualTo(77);
     }
   }
 }

@@ -28,10 +28,16 @@ class LabelReadsTest {
       for (int label = 0; label <= LABELS; label++) {
         lists.add(new TreeSet<>());
       }
-      for (int part = 0; part < 3; part++) {
+      for (int part = 0; part < 4; part++) {
         fill(store, random, lists, part);
+        if (part < 3) {
+          Batch batch = new Batch();
+          store.labels().putTails(batch, 1 + 6 * part);
+          store.write(batch);
+          store.labels().forgetTails();
+        }
         if (part < 2) {
-          store.flush(); // Two files and a memtable to merge.
+          store.flush(); // Two files, a memtable and the tails to merge.
         }
       }
       try (LabelReads reads = new LabelReads(store)) {
@@ -55,16 +61,16 @@ class LabelReadsTest {
 
   private static void fill(
       LogStore store, SplittableRandom random, List<NavigableSet<Long>> lists, int part) {
-    Batch batch = new Batch();
-    for (long position = 1L + part; position <= POSITIONS; position += 3) {
+    for (long position = 1L + part * POSITIONS / 4;
+        position <= (part + 1) * POSITIONS / 4;
+        position++) {
       for (int label = 1; label <= LABELS; label++) {
         // Label 1 has nearly every position, label 6 hardly any.
         if (random.nextInt(LABELS + 1) >= label) {
-          store.labels().put(batch, label, position);
+          store.labels().add(label, position);
           lists.get(label).add(position);
         }
       }
     }
-    store.write(batch);
   }
 }

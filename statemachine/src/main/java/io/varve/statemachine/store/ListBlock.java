@@ -1,0 +1,57 @@
+package io.varve.statemachine.store;
+
+import java.util.Arrays;
+
+/**
+ * A stretch of one list's positions: rising, and never empty. One thread may add while others read.
+ */
+final class ListBlock {
+  private final long start;
+  private volatile long[] positions = new long[4];
+  private volatile int size;
+
+  /**
+   * A block of one position.
+   *
+   * @param start its {@linkplain ListColumn place} in the list
+   */
+  ListBlock(long start, long position) {
+    this.start = start;
+    add(position);
+  }
+
+  /** Adds a position above the last. */
+  void add(long position) {
+    int index = size;
+    if (index == positions.length) {
+      positions = Arrays.copyOf(positions, index * 2);
+    }
+    positions[index] = position;
+    size = index + 1;
+  }
+
+  /** The place of its first position. */
+  long start() {
+    return start;
+  }
+
+  int size() {
+    return size;
+  }
+
+  long get(int index) {
+    return positions[index];
+  }
+
+  long first() {
+    return get(0);
+  }
+
+  /** How many of its positions are at or below a bound. */
+  int countUpTo(long bound) {
+    // The size first: an array that is read after it has at least so many.
+    int known = size;
+    int found = Arrays.binarySearch(positions, 0, known, bound);
+    return found >= 0 ? found + 1 : -found - 1;
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.statemachine.store;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+
+/**
+ * A column family of numbered lists of positions. A row holds a block of one list. Its key is the
+ * list's number and the <em>place</em> of the block's first position: what the list is searched by.
+ *
+ * <p>The newest stretch of each list, its <em>tail</em>, is in memory until {@link ListTails} has
+ * it written. One thread adds; any may read, through {@link ListReads}.
+ */
+abstract class ListColumn extends Column {
+  /** Replaced, never cleared: a reader keeps the map that goes with the rows it sees. */
+  private volatile Map<Long, ListBlock> tails = new ConcurrentHashMap<>();
+
+  private long tailPositions;
+  private final ByteWriter value = new ByteWriter(1 << 10);
+
+  ListColumn(RocksDB db, ColumnFamilyHandle handle) {
+    super(db, handle);
+  }
+
+  /** The place of one of a block's positions. */
+  abstract long place(ListBlock block, int index);
+
+  /** Writes what a row's value must say of the block's first position. */
+  abstract void writeFirst(long position, ByteWriter row);
+
+  /** Reads the first position of the block that starts at a place. */
+  abstract long readFirst(long start, ByteReader row);
+
+  /** Adds a position to a list's tail. */
+  final void add(long list, long place, long position) {
+    ListBlock tail = tails.get(list);
+    if (tail == null) {
+      tails.put(list, new ListBlock(place, position));
+    } else {
+      tail.add(position);
+    }
+    tailPositions++;
+  }
+
+  /** By list. They may reach beyond the head, into the entry that is being applied. */
+  final Map<Long, ListBlock> tails() {
+    return tails;
+  }
+
+  final long tailPositions() {
+    return tailPositions;
+  }
+
+  /** Puts all tails into a batch, in key order, in which RocksDB inserts fastest. */
+  final void putTails(Batch batch, int positionsPerRow) {
+    for (long list : listsWithTails()) {
+      ListBlock tail = tails.get(list);
+      for (int from = 0; from < tail.size(); from += positionsPerRow) {
+        put(batch, list, tail, from, Math.min(tail.size(), from + positionsPerRow));
+      }
+    }
+  }
+
+  private long[] listsWithTails() {
+    return tails.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
+  }
+
+  /** To be called once that batch is written. */
+  final void forgetTails() {
+    tails = new ConcurrentHashMap<>();
+    tailPositions = 0;
+  }
+
+  private void put(Batch batch, long list, ListBlock block, int from, int to) {
+    value.clear();
+    writeFirst(block.get(from), value);
+    for (int i = from + 1; i < to; i++) {
+      value.writeVarint(block.get(i) - block.get(i - 1));
+    }
+    ByteWriter key = batch.put(id(), 2 * Long.BYTES);
+    key.writeLong(list);
+    key.writeLong(place(block, from));
+    batch.value(value.size()).write(value.array(), 0, value.size());
+  }
+
+  /** The block in a row. */
+  final ListBlock decode(byte[] key, byte[] row) {
+    ByteReader in = new ByteReader(row);
+    long start = Keys.second(key);
+    long position = readFirst(start, in);
+    ListBlock block = new ListBlock(start, position);
+    while (in.remaining() > 0) {
+      position += in.readVarint();
+      block.add(position);
+    }
+    return block;
+  }
+
+  /** Takes the positions above a bound out of a row. */
+  final void cut(Batch batch, byte[] key, byte[] row, long bound) {
+    ListBlock block = decode(key, row);
+    int staying = block.countUpTo(bound);
+    if (staying == 0) {
+      batch.delete(id(), key);
+    } else if (staying < block.size()) {
+      put(batch, Keys.first(key), block, 0, staying);
+    }
+  }
+}

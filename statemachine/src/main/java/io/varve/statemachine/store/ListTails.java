@@ -1,0 +1,120 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.condition.LabelKind;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.rocksdb.RocksIterator;
+
+/**
+ * Decides when the tails of all lists go from memory to the store, and recovers from the events
+ * those that never got there. For the store's one writer.
+ *
+ * <p>From {@link FormatLevel#BLOCKS} on they gather over many entries, so that one row takes many
+ * positions. Below it every entry writes its own, a row for each position.
+ */
+final class ListTails {
+  /** A search decodes a whole row. */
+  private static final int POSITIONS_PER_ROW = 128;
+
+  private final LogStore store;
+
+  // These two bound the tails' memory, and how long writing them holds apply.
+  private final long maxLists;
+  private final long maxPositions;
+
+  /** Bounds how much a recovery reads. */
+  private final long maxEventBytes;
+
+  private long eventBytes;
+
+  /** Recovers the tails. Their bounds follow the write buffers: 16,384 lists for 64 MiB. */
+  ListTails(LogStore store, StoreOptions options) {
+    this.store = store;
+    this.maxLists = options.writeBufferBytes() / 4_096;
+    this.maxPositions = options.writeBufferBytes() / 256;
+    this.maxEventBytes = options.writeBufferBytes() / 4;
+    this.eventBytes = recover(store);
+  }
+
+  /**
+   * Adds to the tails of a store that was just opened what its rows lack.
+   *
+   * @return how many bytes of events that took
+   */
+  static long recover(LogStore store) {
+    long head = store.state().head();
+    long listed = store.meta().listedUpTo().orElse(head);
+    if (listed >= head) {
+      return 0;
+    }
+    Map<String, Long> sources = new HashMap<>();
+    Map<Label, Long> labels = new HashMap<>();
+    long bytes = 0;
+    try (RocksIterator events = store.events().iterator(store.scanReads())) {
+      for (events.seek(EventsColumn.key(listed + 1)); Column.isValid(events); events.next()) {
+        byte[] record = events.value();
+        bytes += record.length;
+        StoredEvent event = EventCodec.decode(record);
+        long source = sources.computeIfAbsent(event.source(), store.sources()::number);
+        store.bySource().add(source, event.version(), event.position());
+        for (Label label : labels(event)) {
+          store
+              .labels()
+              .add(labels.computeIfAbsent(label, store.names()::number), event.position());
+        }
+      }
+    }
+    return bytes;
+  }
+
+  private static Set<Label> labels(StoredEvent event) {
+    Set<Label> labels = new HashSet<>();
+    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
+    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
+    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
+    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
+    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
+    labels.removeIf(label -> label.value().isEmpty());
+    return labels;
+  }
+
+  /** Writes an entry's batch, and with it the tails if they are due. */
+  void write(Batch entry, int formatLevel, long head) {
+    eventBytes += entry.out().size();
+    ListColumn sources = store.bySource();
+    ListColumn labels = store.labels();
+    if (formatLevel < FormatLevel.BLOCKS
+        || eventBytes >= maxEventBytes
+        || sources.tails().size() + labels.tails().size() >= maxLists
+        || sources.tailPositions() + labels.tailPositions() >= maxPositions) {
+      writeWithTails(entry, formatLevel, head);
+    } else {
+      store.write(entry);
+    }
+  }
+
+  /** Writes the tails now, between two entries. */
+  void writeNow() {
+    if (store.bySource().tailPositions() > 0) {
+      writeWithTails(new Batch(), store.formatLevel(), store.state().head());
+    }
+  }
+
+  private void writeWithTails(Batch batch, int formatLevel, long head) {
+    boolean blocks = formatLevel >= FormatLevel.BLOCKS;
+    store.bySource().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
+    store.labels().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
+    if (blocks) {
+      store.meta().putListedUpTo(batch, head);
+    }
+    store.write(batch);
+    store.bySource().forgetTails();
+    store.labels().forgetTails();
+    eventBytes = 0;
+  }
+}
