@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -19,10 +20,14 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's sender to one follower, with six of its habits changed.
+ * Ratis's sender to one follower, with some of its habits changed.
  *
  * <p>A follower that has everything learns a new commit index at once. Ratis wakes the sender for
- * it, but the sender then finds no entries and sends nothing until the next heartbeat.
+ * it, but the sender then finds no entries and sends nothing until the next heartbeat. Only while
+ * entries follow each other closely is it left to the next one, for {@link #HOLD_NANOS} at most: a
+ * message of its own costs nearly as much as an entry.
+ *
+ * <p>The sender is woken only if it has something to send. Ratis wakes it for every answer.
  *
  * <p>What is asked of the sender while it is busy is done when it is free. Ratis's forgets a
  * heartbeat that is wanted after a message was composed and before it is sent, and a signal that
@@ -59,6 +64,11 @@ final class TrackedAppender extends GrpcLogAppender {
   /** How long the sender waits after it found nothing to send; it is woken earlier if there is. */
   private static final long IDLE_MILLIS = 5;
 
+  /** Entries follow closely if they are sent so soon after the answer to those before. */
+  private static final long CLOSELY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
   private final LogAppenders appenders;
   private final MemberDisk disk;
   private final RatisSnapshots snapshots;
@@ -67,9 +77,14 @@ final class TrackedAppender extends GrpcLogAppender {
   /** An answer is waited for to a message with this call id, or a later one. */
   private final AtomicLong awaitedCallId = new AtomicLong();
 
-  // Of the message that is under way; these are the sender's own.
+  /** Of the message that is under way; the sender's own. */
   private long composedCallId;
-  private long composedCommitIndex;
+
+  /** How far the follower was told that it may apply. If that is lost, heartbeats repeat it. */
+  private volatile long toldCommitIndex = NONE;
+
+  private volatile long heldUntilNanos = System.nanoTime();
+  private volatile long entriesAnsweredNanos = System.nanoTime();
 
   /** The oldest entry that was sent since the follower had last confirmed everything. */
   private long unconfirmedIndex = NONE;
@@ -91,7 +106,7 @@ final class TrackedAppender extends GrpcLogAppender {
     super(
         server,
         new ObservedLeaderState(
-            state, (sender, reply) -> appenders.onReply((TrackedAppender) sender, reply)),
+            state, (sender, reply) -> ((TrackedAppender) sender).answered(reply)),
         follower);
     this.appenders = appenders;
     this.disk = disk;
@@ -105,6 +120,20 @@ final class TrackedAppender extends GrpcLogAppender {
     return wakeUp;
   }
 
+  private void answered(AppendEntriesReplyProto reply) {
+    if (!reply.getIsHearbeat()) {
+      entriesAnsweredNanos = System.nanoTime();
+    }
+    appenders.onReply(this, reply);
+  }
+
+  @Override
+  public void notifyLogAppender() {
+    if (!isRunning() || shouldSendAppendEntries() || owesCommitIndex()) {
+      wakeUp.signal();
+    }
+  }
+
   /** Sends the follower something with this call id or a later one, as soon as may be. */
   void sendFrom(long callId) {
     awaitedCallId.accumulateAndGet(callId, (a, b) -> b - a > 0 ? b : a);
@@ -115,9 +144,8 @@ final class TrackedAppender extends GrpcLogAppender {
   @Override
   protected void resetHeartbeatTrigger() {
     super.resetHeartbeatTrigger();
-    boolean committed = getRaftLog().getLastCommittedIndex() > composedCommitIndex;
-    // Entries that wait will say what is committed.
-    if (awaitedCallId.get() - composedCallId > 0 || (committed && !hasAppendEntries())) {
+
+    if (awaitedCallId.get() - composedCallId > 0) {
       triggerHeartbeat();
     }
   }
@@ -138,10 +166,27 @@ final class TrackedAppender extends GrpcLogAppender {
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
     composedCallId = callId;
-    composedCommitIndex = getRaftLog().getLastCommittedIndex();
+
     AppendEntriesRequestProto request = request(callId, heartbeat);
     idle = request == null;
+    if (request != null) {
+      noteCommitIndex(request);
+    }
     return request;
+  }
+
+  private void noteCommitIndex(AppendEntriesRequestProto request) {
+    int entries = request.getEntriesCount();
+    if (entries > 0) {
+      long now = System.nanoTime();
+      boolean closely = hasPendingDataRequests() || now - entriesAnsweredNanos < CLOSELY_NANOS;
+      heldUntilNanos = closely ? now + HOLD_NANOS : now;
+    }
+    // A heartbeat beside entries names no place in the log, and commits nothing.
+    if (entries > 0 || request.hasPreviousLog()) {
+      toldCommitIndex =
+          Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + entries);
+    }
   }
 
   private @Nullable AppendEntriesRequestProto request(long callId, boolean heartbeat)
@@ -219,8 +264,12 @@ final class TrackedAppender extends GrpcLogAppender {
   /** Called by the sender's own thread, before it waits for something to do. */
   @Override
   public long getWaitTimeMs() {
-    long millis = super.getWaitTimeMs();
-    return idle ? Math.max(millis, IDLE_MILLIS) : millis;
+    long millis = Math.max(super.getWaitTimeMs(), idle ? IDLE_MILLIS : 0);
+    long held = heldUntilNanos - System.nanoTime();
+    // Nobody wakes it when the hold ends.
+    return held > 0 || owesCommitIndex()
+        ? Math.min(millis, 1 + TimeUnit.NANOSECONDS.toMillis(Math.max(0, held)))
+        : millis;
   }
 
   /** Whether the follower has answered within the time after which it would miss its leader. */
@@ -237,7 +286,9 @@ final class TrackedAppender extends GrpcLogAppender {
 
   /** Whether there is nothing to tell the follower but how far it may apply. */
   boolean owesCommitIndex() {
-    return getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()
+    return heldUntilNanos - System.nanoTime() <= 0
+        && Math.max(toldCommitIndex, getFollower().getCommitIndex())
+            < getRaftLog().getLastCommittedIndex()
         && !hasAppendEntries()
         && !hasPendingDataRequests();
   }
