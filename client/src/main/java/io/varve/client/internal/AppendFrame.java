@@ -19,12 +19,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code AppendStreamRequest} as bytes.
+ * One {@code AppendStreamRequest} as bytes, with one append or several.
  *
  * <p>Events and conditions are encoded once, on the caller's thread; sending (again) only adds what
  * belongs to the attempt. Protobuf allows a message's fields to be written one after the other, so
@@ -42,10 +43,25 @@ final class AppendFrame {
 
   private static final int LENGTH_DELIMITED = 2;
 
+  /** As many as a node takes in one message. */
+  private static final int MAX_APPENDS = 256;
+
+  /** A larger append goes alone. */
+  private static final int MAX_BYTES = 256 << 10;
+
   private final byte[] log;
-  private final byte[] body;
-  private final byte[] id;
-  private final int timeoutMillis;
+  private final List<Part> parts = new ArrayList<>();
+  private int size;
+
+  /** One append. Its fields have the same numbers in the request and in a further append. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Part(byte[] body, byte[] id, int timeoutMillis) {
+    int size() {
+      return delimited(body.length + id.length)
+          + CodedOutputStream.computeUInt32Size(
+              AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, timeoutMillis);
+    }
+  }
 
   /**
    * Puts a request together, without copying.
@@ -57,9 +73,24 @@ final class AppendFrame {
    */
   AppendFrame(byte[] log, byte[] body, byte[] id, int timeoutMillis) {
     this.log = log;
-    this.body = body;
-    this.id = id;
-    this.timeoutMillis = timeoutMillis;
+    parts.add(new Part(body, id, timeoutMillis));
+    size = log.length + parts.get(0).size();
+  }
+
+  /** Adds a further append to the same log; false if there is no room for it. */
+  boolean add(byte[] body, byte[] id, int timeoutMillis) {
+    if (parts.size() == MAX_APPENDS || size + body.length > MAX_BYTES) {
+      return false;
+    }
+    Part part = new Part(body, id, timeoutMillis);
+    parts.add(part);
+    size += delimited(part.size());
+    return true;
+  }
+
+  /** The size of a field with so many bytes, whose tag takes one. */
+  private static int delimited(int bytes) {
+    return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
   }
 
   /** Encodes the parts that are the same for every append: the log's name and identity. */
@@ -104,29 +135,26 @@ final class AppendFrame {
   }
 
   int size() {
-    int append = body.length + id.length;
-    return log.length
-        + CodedOutputStream.computeTagSize(AppendStreamRequest.APPEND_FIELD_NUMBER)
-        + CodedOutputStream.computeUInt32SizeNoTag(append)
-        + append
-        + CodedOutputStream.computeUInt32Size(
-            AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, timeoutMillis);
+    return size;
   }
 
   void writeTo(OutputStream to) throws IOException {
-    // The small parts go through one small buffer; the body is handed on as it is.
-    byte[] prefix = new byte[log.length + 8];
-    CodedOutputStream out = CodedOutputStream.newInstance(prefix);
+    CodedOutputStream out =
+        CodedOutputStream.newInstance(to, Math.min(size, CodedOutputStream.DEFAULT_BUFFER_SIZE));
     out.writeRawBytes(log);
-    out.writeTag(AppendStreamRequest.APPEND_FIELD_NUMBER, LENGTH_DELIMITED);
-    out.writeUInt32NoTag(body.length + id.length);
-    to.write(prefix, 0, out.getTotalBytesWritten());
-    to.write(body);
-    byte[] suffix = new byte[id.length + 8];
-    out = CodedOutputStream.newInstance(suffix);
-    out.writeRawBytes(id);
-    out.writeUInt32(AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, timeoutMillis);
-    to.write(suffix, 0, out.getTotalBytesWritten());
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
+      if (i > 0) {
+        out.writeTag(AppendStreamRequest.FURTHER_FIELD_NUMBER, LENGTH_DELIMITED);
+        out.writeUInt32NoTag(part.size());
+      }
+      out.writeTag(AppendStreamRequest.APPEND_FIELD_NUMBER, LENGTH_DELIMITED);
+      out.writeUInt32NoTag(part.body.length + part.id.length);
+      out.writeRawBytes(part.body);
+      out.writeRawBytes(part.id);
+      out.writeUInt32(AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, part.timeoutMillis);
+    }
+    out.flush();
   }
 
   private static final class Marshaller implements MethodDescriptor.Marshaller<AppendFrame> {

@@ -5,7 +5,9 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.varve.proto.features.Feature;
 import io.varve.proto.v1.AppendStreamResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of appends to a node. Belongs to the append thread: its owner hears of everything
@@ -33,6 +35,10 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   private final Owner owner;
   private boolean answeredAny;
   private boolean abandoned;
+  private @Nullable AppendFrame gathered;
+
+  /** Whether the node has announced, with its first answer, that it takes frames. */
+  private volatile boolean frames;
 
   /** Set once gRPC has called from another thread: from then on order needs the task queue. */
   private volatile boolean offThread;
@@ -58,7 +64,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   }
 
   void start() {
-    call.start(this, new Metadata());
+    call.start(this, Feature.announceAll(new Metadata()));
     // Answers are bounded by what was sent.
     call.request(Integer.MAX_VALUE);
   }
@@ -77,8 +83,22 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
     return answeredAny;
   }
 
-  void send(AppendFrame frame) {
-    call.sendMessage(frame);
+  /**
+   * Sends an append, at the next {@link #flush} at the latest. The log stays the same until then.
+   */
+  void send(byte[] log, AppendOp op, int timeoutMillis) {
+    if (gathered == null || !frames || !gathered.add(op.body, op.encodedId, timeoutMillis)) {
+      flush();
+      gathered = new AppendFrame(log, op.body, op.encodedId, timeoutMillis);
+    }
+  }
+
+  void flush() {
+    AppendFrame frame = gathered;
+    gathered = null;
+    if (frame != null) {
+      call.sendMessage(frame);
+    }
   }
 
   /** Ends it from this side; nothing it still says is heard. */
@@ -104,6 +124,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
 
   @Override
   public void onHeaders(Metadata headers) {
+    frames = Feature.FRAMES.isAnnouncedIn(headers);
     nodes.learn(headers);
   }
 
@@ -117,9 +138,9 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   }
 
   private void heard(AppendStreamResponse message) {
-    if (!abandoned) {
+    for (int i = 0; i <= message.getFurtherCount() && !abandoned; i++) {
       answeredAny = true;
-      owner.answered(message);
+      owner.answered(i == 0 ? message : message.getFurther(i - 1));
     }
   }
 

@@ -313,6 +313,7 @@ final class Appender implements AppendStream.Owner {
       return;
     }
     long now = clock.nanoTime();
+    byte[] logOfAll = encodedLog();
     AppendOp op;
     while ((op = line.next()) != null) {
       if (!stillWanted(op, now)) {
@@ -333,8 +334,9 @@ final class Appender implements AppendStream.Owner {
         tickAt(now + SUSPECT_NANOS);
       }
       line.sent(op);
-      to.send(new AppendFrame(encodedLog(), op.body, op.encodedId, millis));
+      to.send(logOfAll, op, millis);
     }
+    to.flush();
   }
 
   private byte[] encodedLog() {

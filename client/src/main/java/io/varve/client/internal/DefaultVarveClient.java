@@ -70,6 +70,7 @@ public final class DefaultVarveClient implements VarveClient {
   private final Nodes nodes;
   private final Completions completions;
   private final Unary unary;
+  private final ReadBatches batches;
   private final PointCalls calls;
   private final Appender appender;
   private final HeadReads headReads;
@@ -95,7 +96,8 @@ public final class DefaultVarveClient implements VarveClient {
     this.nodes = new Nodes(targets, transport, settings.learnAddresses());
     this.completions = new Completions(settings.executor());
     this.unary = new Unary(nodes, transport, settings.retry(), completions);
-    this.calls = new PointCalls(unary, log, settings.deadline());
+    this.batches = new ReadBatches(nodes, transport, completions);
+    this.calls = new PointCalls(unary, batches, log, settings.deadline());
     this.appender = new Appender(nodes, log, transport, completions, settings);
     this.headReads =
         new HeadReads(
@@ -332,16 +334,20 @@ public final class DefaultVarveClient implements VarveClient {
     }
     requireOpen();
     return isWide(options)
-        ? MergedPage.read(options, headOfWide(options), this::readPage)
-        : readPage(options, ReadCall.NONE);
+        ? MergedPage.read(
+            options,
+            headOfWide(options),
+            (part, head) -> readPage(part, head, part.deadline().orElse(settings.deadline())))
+        : calls.events(options, left -> readPage(options, ReadCall.NONE, left));
   }
 
-  private CompletableFuture<EventsPage> readPage(ReadOptions options, long head) {
+  private CompletableFuture<EventsPage> readPage(
+      ReadOptions options, long head, Duration deadline) {
     CollectedRead collected = new CollectedRead(completions, options);
     CompletableFuture<EventsPage> future = collected.future();
     ReadCall call = readCall(options, head, collected);
     CompletableFuture<Void> unused = call.head().thenAccept(collected::head);
-    failInTime(future, options.deadline().orElse(settings.deadline()), "the read was not complete");
+    failInTime(future, deadline, "the read was not complete");
     AutoCloseable closeable =
         () -> completions.fail(future, new ClientClosedException("the client was closed"));
     open.add(closeable);
@@ -555,6 +561,7 @@ public final class DefaultVarveClient implements VarveClient {
       return;
     }
     appender.close();
+    batches.close();
     unary.close();
     for (AutoCloseable stream : open) {
       try {

@@ -5,12 +5,14 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.varve.client.ClientClosedException;
 import io.varve.client.OverloadedException;
+import io.varve.proto.features.Feature;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,7 @@ final class Nodes {
   private final Map<Address, ManagedChannel> control = new HashMap<>();
   private final Map<Address, Deque<ManagedChannel>> idle = new HashMap<>();
   private final Map<Address, Failures> failures = new HashMap<>();
+  private final Set<Address> takingBatches = new HashSet<>();
   private int streams;
   private boolean closed;
   private Address current;
@@ -216,6 +219,7 @@ final class Nodes {
           named.stream().flatMap(one -> parse(one).stream()).findFirst().orElse(targets.get(0));
     }
     failures.keySet().retainAll(members);
+    takingBatches.retainAll(members);
   }
 
   /** Learns from an answer's headers or trailers; returns the leader they name. */
@@ -240,6 +244,20 @@ final class Nodes {
     Optional<Address> parsed = parse(named);
     parsed.ifPresent(this::leader);
     return parsed;
+  }
+
+  /** Learns from an answer's headers what the node that gave it knows. */
+  synchronized void learnFeatures(Address address, Metadata headers) {
+    if (Feature.READ_BATCH.isAnnouncedIn(headers)) {
+      takingBatches.add(address);
+    } else {
+      takingBatches.remove(address);
+    }
+  }
+
+  /** Whether a node's last answer announced that it takes batches of reads. */
+  synchronized boolean takesBatches(Address address) {
+    return takingBatches.contains(address);
   }
 
   /** Heeds the newest membership only: a node that was cut off tells of an older one. */

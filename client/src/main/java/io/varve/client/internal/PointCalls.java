@@ -4,6 +4,7 @@ import io.varve.client.AppendId;
 import io.varve.client.AppendLookup;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterDescription;
+import io.varve.client.EventsPage;
 import io.varve.client.Head;
 import io.varve.client.InternalException;
 import io.varve.client.LatestOptions;
@@ -12,6 +13,7 @@ import io.varve.client.ListSourcesOptions;
 import io.varve.client.NodeReport;
 import io.varve.client.OriginProgress;
 import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -23,17 +25,22 @@ import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.SmallRead;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The calls with one answer, in the client's terms. What an answer tells of the log is learned.
@@ -41,12 +48,17 @@ import java.util.concurrent.CompletableFuture;
  */
 final class PointCalls {
 
+  /** As many events as a node puts into one message. */
+  private static final int SMALL_READ = 256;
+
   private final Unary unary;
+  private final ReadBatches batches;
   private final LogState log;
   private final Duration deadline;
 
   /** Calls that have so long each, unless their options say otherwise. */
-  PointCalls(Unary unary, LogState log, Duration deadline) {
+  PointCalls(Unary unary, ReadBatches batches, LogState log, Duration deadline) {
+    this.batches = batches;
     this.unary = unary;
     this.log = log;
     this.deadline = deadline;
@@ -112,22 +124,58 @@ final class PointCalls {
   CompletableFuture<SourceState> source(String source, ReadConsistency consistency) {
     Objects.requireNonNull(source, "source");
     Objects.requireNonNull(consistency, "consistency");
-    return unary.call(
-        LogServiceGrpc.getGetSourceMethod(),
+    Supplier<GetSourceRequest> request =
         () ->
             GetSourceRequest.newBuilder()
                 .setLog(log.name())
                 .setLogIdentity(log.identity())
                 .setSource(source)
                 .setConsistency(Convert.consistency(consistency))
-                .build(),
+                .build();
+    Function<GetSourceResponse, SourceState> convert =
         response -> {
           log.learn(response.getLogIdentity(), response.getHead());
           return new SourceState(
               source, response.getVersion(), response.getLastPosition(), response.getHead());
+        };
+    return batches.read(
+        SmallRead.newBuilder().setSource(request.get()).build(),
+        consistency,
+        deadline,
+        answer -> convert.apply(answer.getSource()),
+        left ->
+            unary.call(
+                LogServiceGrpc.getGetSourceMethod(),
+                request,
+                convert,
+                !consistency.answersLocally(),
+                left));
+  }
+
+  /**
+   * A page of events, in one answer if it is small.
+   *
+   * @param streamed reads it by a stream of its own, within a time
+   */
+  CompletableFuture<EventsPage> events(
+      ReadOptions options, Function<Duration, CompletableFuture<EventsPage>> streamed) {
+    Duration time = options.deadline().orElse(deadline);
+    if (options.limit() > SMALL_READ || options.filter().isPresent()) {
+      return streamed.apply(time);
+    }
+    return batches.read(
+        SmallRead.newBuilder().setEvents(ReadCall.whole(log, options)).build(),
+        options.consistency(),
+        time,
+        answer -> {
+          ReadResponse response = answer.getEvents();
+          log.learn(response.getLogIdentity(), response.getHead());
+          return CollectedRead.page(
+              options,
+              response.getEventsList().stream().map(Convert::event).toList(),
+              response.getHead());
         },
-        !consistency.answersLocally(),
-        deadline);
+        streamed);
   }
 
   /** A page of the newest events of a source's keys. */

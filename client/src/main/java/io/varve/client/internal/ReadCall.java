@@ -62,19 +62,29 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     return headFuture;
   }
 
-  @Override
-  ReadRequest request() {
+  /** The request for all that the options say. */
+  static ReadRequest.Builder whole(LogState log, ReadOptions options) {
     ReadRequest.Builder request =
         ReadRequest.newBuilder()
             .setLog(log.name())
             .setLogIdentity(log.identity())
-            .setBackward(options.backward());
+            .setBackward(options.backward())
+            .setLimit(options.limit())
+            .setConsistency(Convert.consistency(options.consistency()));
     options.source().ifPresent(request::setSource);
     options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));
+    options.fromPosition().ifPresent(request::setFromPosition);
+    options.fromVersion().ifPresent(request::setFromVersion);
+    return request;
+  }
+
+  @Override
+  ReadRequest request() {
+    ReadRequest.Builder request = whole(log, options);
     if (options.limit() > 0) {
       request.setLimit(options.limit() - received);
     }
-    ReadConsistency.Builder consistency = Convert.consistency(options.consistency()).toBuilder();
+    ReadConsistency.Builder consistency = request.getConsistency().toBuilder();
     if (head != NONE) {
       // A node that takes over must have applied as far as the read reaches.
       consistency.setAtLeast(Math.max(consistency.getAtLeast(), head));
@@ -82,8 +92,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     request.setConsistency(consistency);
     int step = options.backward() ? -1 : 1;
     if (lastPosition == NONE) {
-      options.fromPosition().ifPresent(request::setFromPosition);
-      options.fromVersion().ifPresent(request::setFromVersion);
+
       if (options.backward() && head != NONE && options.fromVersion().isEmpty()) {
         request.setFromPosition(Math.min(head, options.fromPosition().orElse(head)));
       }

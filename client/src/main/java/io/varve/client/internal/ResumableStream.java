@@ -268,6 +268,7 @@ abstract class ResumableStream<Q, R> {
 
     @Override
     public void onHeaders(Metadata headers) {
+      nodes.learnFeatures(address, headers);
       nodes.learn(headers);
     }
 

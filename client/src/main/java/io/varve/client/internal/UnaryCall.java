@@ -66,6 +66,7 @@ final class UnaryCall {
 
     @Override
     public void onHeaders(Metadata headers) {
+      nodes.learnFeatures(address, headers);
       leader = nodes.learn(headers);
     }
 

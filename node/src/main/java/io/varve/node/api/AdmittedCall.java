@@ -12,7 +12,6 @@ import io.varve.node.security.Grant;
 import io.varve.node.security.Permissions;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
-import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -92,9 +91,9 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   }
 
   /** Why one append of a stream is refused, if it is. */
-  Optional<Error> check(AppendStreamRequest request) {
+  Optional<Error> check(Append append) {
     try {
-      return Permissions.check(grant.get(), request);
+      return Permissions.check(grant.get(), append);
     } catch (StatusRuntimeException e) {
       return Optional.of(
           Errors.of(

@@ -3,16 +3,22 @@ package io.varve.node.api;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.wire.Errors;
+import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.FurtherAppend;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** One AppendStream call. Takes no more appends than its bounds allow until some are answered. */
 final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
@@ -24,6 +30,16 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   /** How many bytes of them. */
   private static final long MAX_UNANSWERED_BYTES = 16L << 20;
 
+  /** How many appends one message may hold. */
+  private static final int MAX_FRAME = 256;
+
+  // How many messages may come after the decision to slow a stream.
+  private static final int SINGLES_AHEAD = 128;
+  private static final int FRAMES_AHEAD = 16;
+
+  /** A message takes no further answer once it has so many bytes. */
+  private static final int ANSWER_BYTES = 64 << 10;
+
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
   private final LogGate gate;
   private final boolean fromGateway = GatewayCallers.isGateway();
@@ -31,7 +47,15 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   private final InboundWindow window;
   private final AppendSession session;
 
+  private final boolean frames;
+
+  /** Why the stream takes no more, and ends with an error once everything before is answered. */
+  private volatile @Nullable Error broken;
+
+  // Only whoever answers.
   private boolean headersSent;
+  private final List<AppendStreamResponse> answers = new ArrayList<>();
+  private int answerBytes;
 
   private AppendStreamCall(
       ServerCall<AppendStreamRequest, AppendStreamResponse> call,
@@ -40,11 +64,19 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
       AppendRouter router) {
     this.call = call;
     this.gate = gate;
+    this.frames = Feature.FRAMES.isAnnouncedIn(headers);
     this.window =
-        new InboundWindow(MAX_UNANSWERED, MAX_UNANSWERED_BYTES, call::isReady, call::request);
+        new InboundWindow(
+            frames ? FRAMES_AHEAD : SINGLES_AHEAD,
+            MAX_UNANSWERED,
+            MAX_UNANSWERED_BYTES,
+            call::isReady,
+            call::request);
     this.session =
         router.open(
-            this, headers.containsKey(Forwarding.FORWARDED), InboundWindow.largest(MAX_UNANSWERED));
+            this,
+            headers.containsKey(Forwarding.FORWARDED),
+            MAX_UNANSWERED + (frames ? FRAMES_AHEAD * MAX_FRAME : SINGLES_AHEAD));
   }
 
   static ServerCall.Listener<AppendStreamRequest> start(
@@ -59,25 +91,44 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   @Override
   public void onMessage(AppendStreamRequest request) {
+    int further = request.getFurtherCount();
+    if (broken == null && further >= (frames ? MAX_FRAME : 1)) {
+      String limit =
+          frames
+              ? "the limit is " + (MAX_FRAME - 1)
+              : "that needs the header varve-features: frames";
+      broken = Errors.invalid("further", "further has " + further + " appends; " + limit);
+      session.finish();
+    }
+    if (broken != null) {
+      return;
+    }
+    session.together(
+        () -> {
+          long bytes = take(request, request.getAppend(), request.getTimeoutMillis());
+          for (FurtherAppend next : request.getFurtherList()) {
+            bytes += take(request, next.getAppend(), next.getTimeoutMillis());
+          }
+          window.arrived(1 + further, bytes);
+        });
+  }
+
+  /** Returns how many bytes are held until the append is answered. */
+  private int take(AppendStreamRequest request, Append sent, int timeoutMillis) {
     Optional<Error> error =
         caller
-            .flatMap(known -> known.check(request))
+            .flatMap(known -> known.check(sent))
             .or(
                 () ->
                     gate.checkAppend(
-                        request.getLog(),
-                        request.getLogIdentity(),
-                        request.getAppend(),
-                        fromGateway));
+                        request.getLog(), request.getLogIdentity(), sent, fromGateway));
     if (error.isPresent()) {
-      window.arrived(0);
       session.refuse(error.get());
-    } else {
-      Append append =
-          caller.isPresent() ? caller.get().attributed(request.getAppend()) : request.getAppend();
-      window.arrived(append.getSerializedSize());
-      session.append(append, CallDeadline.ofStreamed(request.getTimeoutMillis()));
+      return 0;
     }
+    Append append = caller.isPresent() ? caller.get().attributed(sent) : sent;
+    session.append(append, CallDeadline.ofStreamed(timeoutMillis));
+    return append.getSerializedSize();
   }
 
   @Override
@@ -97,34 +148,50 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   @Override
   public void answer(AppendStreamResponse response, int appendBytes) {
-    if (call.isCancelled()) {
-      return;
+    answers.add(response);
+    answerBytes += response.getSerializedSize();
+    if (!frames || answerBytes >= ANSWER_BYTES) {
+      flush();
     }
-    if (!headersSent) {
-      headersSent = true;
-      call.sendHeaders(new Metadata());
-    }
-    call.sendMessage(response);
     window.answered(appendBytes);
   }
 
   @Override
-  public void ended() {
-    if (!call.isCancelled()) {
-      call.close(Status.OK, new Metadata());
+  public void flush() {
+    if (!answers.isEmpty() && !call.isCancelled()) {
+      if (!headersSent) {
+        headersSent = true;
+        call.sendHeaders(new Metadata());
+      }
+      AppendStreamResponse first = answers.get(0);
+      call.sendMessage(
+          answers.size() == 1
+              ? first
+              : first.toBuilder().addAllFurther(answers.subList(1, answers.size())).build());
     }
+    answers.clear();
+    answerBytes = 0;
+  }
+
+  @Override
+  public void ended() {
+    Error error = broken;
+    close(error == null ? Status.OK.asRuntimeException() : Statuses.of(error));
   }
 
   @Override
   public void failed() {
+    close(
+        Statuses.of(
+            Errors.of(
+                ErrorCode.ERROR_CODE_INTERNAL,
+                "a fault of the server; what was not answered is unknown")));
+  }
+
+  private void close(StatusRuntimeException end) {
     if (!call.isCancelled()) {
-      var status =
-          Statuses.of(
-              Errors.of(
-                  ErrorCode.ERROR_CODE_INTERNAL,
-                  "a fault of the server; what was not answered is unknown"));
-      Metadata trailers = status.getTrailers();
-      call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
+      Metadata trailers = end.getTrailers();
+      call.close(end.getStatus(), trailers == null ? new Metadata() : trailers);
     }
   }
 }

@@ -8,10 +8,12 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.varve.node.cluster.Administration;
 import io.varve.node.routing.AppendRouter;
+import io.varve.proto.features.Feature;
 
 /**
- * Tells callers who leads and where the members are, in the headers and trailers of every answer.
- * On one connection, HTTP/2 sends what stays the same as one byte.
+ * Tells callers who leads and where the members are, in the headers and trailers of every answer,
+ * and in its headers which features this node has. On one connection, HTTP/2 sends what stays the
+ * same as one byte.
  */
 final class ClusterHeaders implements ServerInterceptor {
 
@@ -45,7 +47,7 @@ final class ClusterHeaders implements ServerInterceptor {
           @Override
           public void sendHeaders(Metadata answerHeaders) {
             tell(answerHeaders);
-            super.sendHeaders(answerHeaders);
+            super.sendHeaders(Feature.announceAll(answerHeaders));
           }
 
           @Override

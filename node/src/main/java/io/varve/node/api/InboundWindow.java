@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
- * Decides how many more messages a stream may send: as long as its unanswered ones are few and
+ * Decides how many more messages a stream may send: as long as its unanswered appends are few and
  * small enough, and it takes its answers.
  *
  * <p>Messages are asked for as others arrive, on the transport's own thread, where asking is cheap;
@@ -15,10 +15,7 @@ import java.util.function.IntConsumer;
 final class InboundWindow {
 
   /** How many messages a stream may send ahead of a decision to stop it. */
-  private static final int AHEAD = 128;
-
-  /** Messages are asked for in portions. */
-  private static final int PORTION = 32;
+  private final int ahead;
 
   private final int maxUnanswered;
   private final long maxBytes;
@@ -30,27 +27,27 @@ final class InboundWindow {
   private volatile boolean stopped;
 
   InboundWindow(
-      int maxUnanswered, long maxBytes, BooleanSupplier takesAnswers, IntConsumer request) {
+      int ahead,
+      int maxUnanswered,
+      long maxBytes,
+      BooleanSupplier takesAnswers,
+      IntConsumer request) {
+    this.ahead = ahead;
     this.maxUnanswered = maxUnanswered;
     this.maxBytes = maxBytes;
     this.takesAnswers = takesAnswers;
     this.request = request;
   }
 
-  /** The most messages that can be unanswered with these bounds. */
-  static int largest(int maxUnanswered) {
-    return maxUnanswered + AHEAD;
-  }
-
-  /** A message came; a part of it stays here until it is answered. */
-  void arrived(int size) {
+  /** A message came with so many appends, of which so many bytes stay until they are answered. */
+  void arrived(int appends, long size) {
     asked.decrementAndGet();
-    unanswered.incrementAndGet();
+    unanswered.addAndGet(appends);
     bytes.addAndGet(size);
     askForMore();
   }
 
-  /** A message was answered. */
+  /** An append was answered. */
   void answered(int size) {
     unanswered.decrementAndGet();
     bytes.addAndGet(-size);
@@ -62,8 +59,9 @@ final class InboundWindow {
   /** Asks for more messages if there is room. */
   void askForMore() {
     int outstanding = asked.get();
-    int more = AHEAD - outstanding;
-    if (more < PORTION) {
+    int more = ahead - outstanding;
+    // In portions.
+    if (more < ahead / 4) {
       return;
     }
     if (!hasRoom()) {
@@ -73,7 +71,7 @@ final class InboundWindow {
       }
     }
     stopped = false;
-    if (asked.compareAndSet(outstanding, AHEAD)) {
+    if (asked.compareAndSet(outstanding, ahead)) {
       request.accept(more);
     } else {
       stopped = true; // another asked or a message came: whoever is next looks again

@@ -27,6 +27,8 @@ import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
 import io.varve.proto.v1.ReadRequest;
@@ -115,6 +117,18 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
     } else {
       reads.read(request, sink(responses), CallDeadline.ofCurrentCall());
     }
+  }
+
+  @Override
+  public void readBatch(ReadBatchRequest request, StreamObserver<ReadBatchResponse> responses) {
+    answer(
+        Optional.empty(),
+        () ->
+            reads.batch(
+                request,
+                (log, identity) -> gate.checkRead(log, identity).isEmpty(),
+                CallDeadline.ofCurrentCall()),
+        responses);
   }
 
   @Override

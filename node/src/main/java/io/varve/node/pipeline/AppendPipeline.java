@@ -72,10 +72,12 @@ public final class AppendPipeline implements AutoCloseable {
     if (closeByNanos != null) {
       batcher.giveBack(append, CLOSED);
     } else if (batcher.submit(append)) {
-      doorbell.ringForArrival();
       if (stopped) {
         batcher.giveBack(append, CLOSED);
       }
+    }
+    if (!append.isFollowed()) {
+      doorbell.ringForArrival();
     }
   }
 

@@ -243,11 +243,13 @@ final class Batcher {
       if (outcomes == null) {
         throw new IllegalStateException("a settled entry has neither outcomes nor a failure");
       }
+      int from = answeredOfFirst;
       while (left > 0 && answeredOfFirst < appends.size()) {
         answer(appends.get(answeredOfFirst), new Decided(outcomes.get(answeredOfFirst)), now);
         answeredOfFirst++;
         left--;
       }
+      appends.subList(from, answeredOfFirst).forEach(PendingAppend::afterDecisions);
       if (answeredOfFirst == appends.size()) {
         toAnswer.remove();
         answeredOfFirst = 0;

@@ -61,6 +61,17 @@ public abstract class PendingAppend {
   protected abstract void answered(PipelineAnswer answer);
 
   /**
+   * Called once its entry is decided and its neighbours there have their answers too, for those who
+   * pass answers on together. Must be short and must not block or throw.
+   */
+  protected void afterDecisions() {}
+
+  /** Whether another append is certain to be submitted at once, and will wake the pipeline. */
+  protected boolean isFollowed() {
+    return false;
+  }
+
+  /**
    * Takes the append back if nothing of it has left the pipeline yet.
    *
    * @return true if it was taken back: it was certainly not appended, and {@link #answered} will

@@ -196,6 +196,10 @@ abstract class EventStream<T> extends Serial {
       return events.size() >= maxEvents || bytes >= maxBytes;
     }
 
+    int bytes() {
+      return bytes;
+    }
+
     boolean isEmpty() {
       return events.isEmpty();
     }

@@ -1,7 +1,10 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
 import io.varve.node.wire.Events;
+import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
@@ -20,7 +23,34 @@ final class FiniteRead extends EventStream<ReadResponse> {
    * @param limit at most this many events; 0 = all
    * @param first opens the cursor at the start
    */
-  record Range(Selection selection, Direction direction, long limit, Supplier<EventCursor> first) {}
+  record Range(Selection selection, Direction direction, long limit, Supplier<EventCursor> first) {
+    /** What a request asks for; throws an {@link ErrorException} if it is malformed. */
+    static Range of(ReadRequest request, Selections selections, LogReader reader) {
+      Selection selection = selections.of(request);
+      Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
+      long limit = Positions.checked(request.getLimit(), "limit");
+      Supplier<EventCursor> first =
+          switch (request.getStartCase()) {
+            case FROM_VERSION -> {
+              if (!(selection instanceof Selection.OneSource one)) {
+                throw new ErrorException(
+                    Errors.invalid("from_version", "from_version needs a source to be selected"));
+              }
+              long version = Positions.checked(request.getFromVersion(), "from_version");
+              yield () -> reader.source(one.source(), version, direction);
+            }
+            case FROM_POSITION -> {
+              long position = Positions.checked(request.getFromPosition(), "from_position");
+              yield () -> selection.open(reader, position, direction);
+            }
+            case START_NOT_SET -> {
+              long start = direction == Direction.FORWARD ? 1 : Long.MAX_VALUE;
+              yield () -> selection.open(reader, start, direction);
+            }
+          };
+      return new Range(selection, direction, limit, first);
+    }
+  }
 
   private final Range range;
   private final LogReader reader;

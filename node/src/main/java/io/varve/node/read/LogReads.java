@@ -21,15 +21,15 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.Set;
@@ -42,6 +42,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -73,6 +74,7 @@ public final class LogReads implements AutoCloseable {
   private final Selections selections;
   private final PointReads points;
   private final PageReads pages;
+  private final BatchReads batches;
   private final Set<OpenCall> calls = ConcurrentHashMap.newKeySet();
   private final Set<EventStream<?>> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
@@ -99,6 +101,7 @@ public final class LogReads implements AutoCloseable {
     this.selections = new Selections(validator);
     this.points = new PointReads(reader, logIdentity);
     this.pages = new PageReads(reader, validator, logIdentity);
+    this.batches = new BatchReads(reader, selections, points, logIdentity, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, reader, window);
     every(IDLE, () -> restIdleStreams(IDLE.toNanos()));
     // Clients take a node for cut off that is silent for two seconds though the log has moved on.
@@ -234,12 +237,28 @@ public final class LogReads implements AutoCloseable {
         () -> points.chainHash(request.getPosition(), nodeId));
   }
 
+  /**
+   * Many small reads.
+   *
+   * @param isThisLog whether a log's name and identity are those of this one
+   */
+  public CompletableFuture<ReadBatchResponse> batch(
+      ReadBatchRequest request, BiPredicate<String, ByteString> isThisLog, long deadlineNanos) {
+    return answer(
+        () -> freshness.reached(BatchReads.consistency(request), deadlineNanos),
+        () -> {
+          ReadBatchResponse response = batches.answer(request, isThisLog);
+          response.getAnswersList().forEach(answer -> metrics.sent(answer.getEvents()));
+          return response;
+        });
+  }
+
   /** Sends the events that exist. */
   public void read(ReadRequest request, MessageSink<ReadResponse> caller, long deadlineNanos) {
     MessageSink<ReadResponse> sink = new CountedSink<>(caller, metrics::sent);
     FiniteRead.Range range;
     try {
-      range = range(request);
+      range = FiniteRead.Range.of(request, selections, reader);
     } catch (ErrorException e) {
       sink.failed(e.error());
       return;
@@ -311,32 +330,6 @@ public final class LogReads implements AutoCloseable {
   /** How many streams have a cursor open. */
   public long openCursors() {
     return streams.stream().filter(EventStream::holdsCursor).count();
-  }
-
-  private FiniteRead.Range range(ReadRequest request) {
-    Selection selection = selections.of(request);
-    Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
-    long limit = Positions.checked(request.getLimit(), "limit");
-    Supplier<EventCursor> first =
-        switch (request.getStartCase()) {
-          case FROM_VERSION -> {
-            if (!(selection instanceof Selection.OneSource one)) {
-              throw new ErrorException(
-                  Errors.invalid("from_version", "from_version needs a source to be selected"));
-            }
-            long version = Positions.checked(request.getFromVersion(), "from_version");
-            yield () -> reader.source(one.source(), version, direction);
-          }
-          case FROM_POSITION -> {
-            long position = Positions.checked(request.getFromPosition(), "from_position");
-            yield () -> selection.open(reader, position, direction);
-          }
-          case START_NOT_SET -> {
-            long start = direction == Direction.FORWARD ? 1 : Long.MAX_VALUE;
-            yield () -> selection.open(reader, start, direction);
-          }
-        };
-    return new FiniteRead.Range(selection, direction, limit, first);
   }
 
   /**

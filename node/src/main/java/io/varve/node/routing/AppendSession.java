@@ -44,6 +44,9 @@ public final class AppendSession implements Routes.Results {
      */
     void answer(AppendStreamResponse response, int appendBytes);
 
+    /** No further answer follows at once: those that were gathered should go out. */
+    default void flush() {}
+
     /** The last answer was given: the caller finished, or an outcome is unknown. */
     void ended();
 
@@ -72,6 +75,9 @@ public final class AppendSession implements Routes.Results {
   private volatile boolean cancelled;
   private volatile boolean ticked;
   private volatile boolean returned;
+
+  // Only the caller.
+  private boolean gathering;
 
   // Confined to the thread at work.
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
@@ -111,6 +117,17 @@ public final class AppendSession implements Routes.Results {
     arrive(new Slot(node.answers().error(error), 0));
   }
 
+  /** Hands over together what {@code calls} appends, so that it can become one entry. */
+  public void together(Runnable calls) {
+    gathering = true;
+    try {
+      calls.run();
+    } finally {
+      gathering = false;
+      work();
+    }
+  }
+
   /** The caller sends no more. */
   public void finish() {
     finishing = true;
@@ -125,7 +142,9 @@ public final class AppendSession implements Routes.Results {
 
   private void arrive(Slot slot) {
     arrivals.add(slot);
-    work();
+    if (!gathering) {
+      work();
+    }
   }
 
   @Override
@@ -134,6 +153,11 @@ public final class AppendSession implements Routes.Results {
     if (result instanceof Returned) {
       returned = true;
     }
+    work();
+  }
+
+  @Override
+  public void decisionsCame() {
     work();
   }
 
@@ -189,6 +213,7 @@ public final class AppendSession implements Routes.Results {
     }
     handOver();
     answerInOrder();
+    sink.flush();
     if (!ended && last && slots.isEmpty()) {
       end();
     }
@@ -217,9 +242,11 @@ public final class AppendSession implements Routes.Results {
       }
       route = found.get();
     }
-    Slot slot;
-    while (!returned && (slot = toHandOver.poll()) != null) {
-      route.send(slot);
+    boolean more = !returned;
+    while (more) {
+      Slot slot = toHandOver.remove();
+      more = !returned && !toHandOver.isEmpty();
+      route.send(slot, more);
     }
   }
 
@@ -355,6 +382,7 @@ public final class AppendSession implements Routes.Results {
       route.finish();
     }
     whenEnded.accept(this);
+    sink.flush();
     sink.ended();
   }
 

@@ -86,7 +86,7 @@ final class ForwardStream implements Route, Slot.Attempt {
   }
 
   @Override
-  public void send(Slot slot) {
+  public void send(Slot slot, boolean followed) {
     slot.handedTo(this);
     if (closed) {
       context.results().resultCame(slot, neverSent());

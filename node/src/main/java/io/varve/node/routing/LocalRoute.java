@@ -24,8 +24,8 @@ final class LocalRoute implements Route {
   }
 
   @Override
-  public void send(Slot slot) {
-    LocalAttempt attempt = new LocalAttempt(slot);
+  public void send(Slot slot, boolean followed) {
+    LocalAttempt attempt = new LocalAttempt(slot, followed);
     slot.handedTo(attempt);
     pipeline.accept(attempt);
   }
@@ -48,15 +48,31 @@ final class LocalRoute implements Route {
   private final class LocalAttempt extends PendingAppend implements Slot.Attempt {
 
     private final Slot slot;
+    private final boolean followed;
 
-    LocalAttempt(Slot slot) {
+    LocalAttempt(Slot slot, boolean followed) {
       super(slot.append(), slot.deadlineNanos());
       this.slot = slot;
+      this.followed = followed;
+    }
+
+    @Override
+    protected boolean isFollowed() {
+      return followed;
     }
 
     @Override
     protected void answered(PipelineAnswer answer) {
-      results.resultCame(slot, answers.of(answer));
+      if (answer instanceof PipelineAnswer.Decided) {
+        slot.setResult(answers.of(answer));
+      } else {
+        results.resultCame(slot, answers.of(answer));
+      }
+    }
+
+    @Override
+    protected void afterDecisions() {
+      results.decisionsCame();
     }
   }
 }

@@ -3,8 +3,12 @@ package io.varve.node.routing;
 /** Where a session hands its appends, in order. Used by one thread at a time. */
 interface Route {
 
-  /** Hands an append over; its result comes through the slot. Never blocks. */
-  void send(Slot slot);
+  /**
+   * Hands an append over; its result comes through the slot. Never blocks.
+   *
+   * @param followed whether another is certain to be sent at once
+   */
+  void send(Slot slot, boolean followed);
 
   /** Whether this still leads to the leader, as far as this node knows. */
   boolean leadsToLeader();

@@ -15,6 +15,9 @@ final class Routes {
   interface Results {
     /** An attempt is over. Called on whatever thread learnt it. */
     void resultCame(Slot slot, AppendResult result);
+
+    /** Slots were given what the log has decided. */
+    void decisionsCame();
   }
 
   private final String nodeId;

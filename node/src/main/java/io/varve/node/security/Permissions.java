@@ -5,7 +5,6 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
-import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.Error;
@@ -18,6 +17,7 @@ import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.ListSourcesRequest;
+import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
@@ -40,8 +40,8 @@ public final class Permissions {
 
   /** Why a request of the API is refused, if it is. */
   public static Optional<Error> check(Grant grant, Object request) {
-    if (request instanceof AppendStreamRequest streamed) {
-      return append(grant, streamed.getAppend());
+    if (request instanceof Append streamed) {
+      return append(grant, streamed);
     } else if (request instanceof AppendRequest single) {
       return append(grant, single.getAppend());
     } else if (request instanceof GetAppendRequest) {
@@ -50,6 +50,11 @@ public final class Permissions {
       return read.hasFilter()
           ? read(grant, read.getFilter())
           : read(grant, read.getSource(), "source");
+    } else if (request instanceof ReadBatchRequest batch) {
+      return batch.getReadsList().stream()
+          .flatMap(
+              one -> check(grant, one.hasSource() ? one.getSource() : one.getEvents()).stream())
+          .findFirst();
     } else if (request instanceof SubscribeRequest follow) {
       return follow.hasFilter()
           ? read(grant, follow.getFilter())
@@ -118,6 +123,9 @@ public final class Permissions {
   }
 
   private static Optional<Error> filter(Grant grant, Filter filter, String field) {
+    if (grant.covers("")) {
+      return Optional.empty();
+    }
     if (filter.hasBroad() && filter.getBroad().getAnyOfCount() == 0) {
       return source(grant, "", field);
     }

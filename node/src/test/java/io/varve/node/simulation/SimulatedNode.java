@@ -13,6 +13,8 @@ import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.proto.features.Feature;
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -195,10 +197,14 @@ public final class SimulatedNode {
     private final class Stream implements SimulatedNetwork.Inbound, AppendSession.Sink {
       private final SimulatedNetwork.Outbound answers;
       private final AppendSession session;
+      private final boolean frames;
       private boolean headersSent;
+      private AppendStreamResponse.@Nullable Builder gathered;
 
       Stream(Metadata headers, SimulatedNetwork.Outbound answers) {
         this.answers = answers;
+        // The first member is of a release that knows no frames.
+        this.frames = Feature.FRAMES.isAnnouncedIn(headers) && !id.equals(members.get(0));
         this.session = router.open(this, headers.containsKey(Forwarding.FORWARDED), 1_024);
       }
 
@@ -213,9 +219,19 @@ public final class SimulatedNode {
         } catch (InvalidProtocolBufferException e) {
           throw new UncheckedIOException(e);
         }
-        session.append(
-            parsed.getAppend(),
-            time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(parsed.getTimeoutMillis()));
+        session.together(
+            () -> {
+              take(parsed.getAppend(), parsed.getTimeoutMillis());
+              if (frames) {
+                parsed
+                    .getFurtherList()
+                    .forEach(next -> take(next.getAppend(), next.getTimeoutMillis()));
+              }
+            });
+      }
+
+      private void take(Append append, int millis) {
+        session.append(append, time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
       }
 
       @Override
@@ -236,9 +252,24 @@ public final class SimulatedNode {
       public void answer(AppendStreamResponse response, int appendBytes) {
         if (!headersSent) {
           headersSent = true;
-          answers.headers(namingTheLeader());
+          answers.headers(frames ? Feature.announceAll(namingTheLeader()) : namingTheLeader());
         }
-        answers.message(response.toByteArray());
+        if (gathered == null) {
+          gathered = response.toBuilder();
+        } else {
+          gathered.addFurther(response);
+        }
+        if (!frames) {
+          flush();
+        }
+      }
+
+      @Override
+      public void flush() {
+        if (gathered != null) {
+          answers.message(gathered.build().toByteArray());
+          gathered = null;
+        }
       }
 
       @Override

@@ -1,0 +1,38 @@
+package io.varve.proto.features;
+
+import io.grpc.Metadata;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A part of the API that older releases lack. It is used only with those who announce it. */
+public enum Feature {
+  /** Several appends, or their answers, in one message of a stream. */
+  FRAMES("frames"),
+  /** The method ReadBatch. */
+  READ_BATCH("read-batch");
+
+  private static final Metadata.Key<String> HEADER =
+      Metadata.Key.of("varve-features", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final String ALL =
+      Stream.of(values()).map(feature -> feature.word).collect(Collectors.joining(","));
+
+  private final String word;
+
+  Feature(String word) {
+    this.word = word;
+  }
+
+  /** Adds to headers that their sender knows all of these, and returns them. */
+  public static Metadata announceAll(Metadata headers) {
+    headers.put(HEADER, ALL);
+    return headers;
+  }
+
+  /** Whether the sender of these headers knows this feature. */
+  public boolean isAnnouncedIn(Metadata headers) {
+    String listed = headers.get(HEADER);
+    return listed != null
+        && Stream.of(listed.split(",", -1)).map(String::strip).anyMatch(word::equals);
+  }
+}
