@@ -17,6 +17,7 @@ import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.varve.node.cluster.FreePorts;
+import io.varve.proto.features.Feature;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Appended;
@@ -47,6 +48,8 @@ import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
+import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
 import io.varve.proto.v1.ReadRequest;
@@ -62,12 +65,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -136,6 +141,7 @@ final class FakeNode implements AutoCloseable {
   final AtomicInteger streams = new AtomicInteger();
   final AtomicInteger openStreams = new AtomicInteger();
   final AtomicInteger reads = new AtomicInteger();
+  final AtomicInteger batchCalls = new AtomicInteger();
   final AtomicInteger subscriptions = new AtomicInteger();
   final AtomicInteger unaryCalls = new AtomicInteger();
   final List<ReadRequest> readRequests = Collections.synchronizedList(new ArrayList<>());
@@ -163,6 +169,9 @@ final class FakeNode implements AutoCloseable {
 
   /** Unary calls, reads and subscriptions get no answer at all. */
   volatile boolean silent;
+
+  /** Answers batches of reads; null = the node announces no features. */
+  volatile @Nullable BiConsumer<ReadBatchRequest, StreamObserver<ReadBatchResponse>> batches;
 
   /** Events in one response. */
   volatile int batch = 10;
@@ -275,6 +284,9 @@ final class FakeNode implements AutoCloseable {
           new SimpleForwardingServerCall<Q, R>(call) {
             @Override
             public void sendHeaders(Metadata sent) {
+              if (batches != null) {
+                Feature.announceAll(sent);
+              }
               name(sent);
               super.sendHeaders(sent);
             }
@@ -480,6 +492,12 @@ final class FakeNode implements AutoCloseable {
       streams.incrementAndGet();
       openStreams.incrementAndGet();
       return new AppendStream(to);
+    }
+
+    @Override
+    public void readBatch(ReadBatchRequest request, StreamObserver<ReadBatchResponse> to) {
+      batchCalls.incrementAndGet();
+      Objects.requireNonNullElse(batches, super::readBatch).accept(request, to);
     }
 
     @Override

@@ -181,8 +181,15 @@ final class Batcher {
     }
   }
 
+  /**
+   * Beside another entry, only one that is at least as large: an entry costs as much as a hundred
+   * appends, and small ones would take the processors from those who could fill the next.
+   */
   private boolean mayHandOver() {
-    return inFlight.size() < options.maxInFlight();
+    InFlightEntry last = inFlight.peekLast();
+    return last == null
+        || (hearsArrivals()
+            && (queue.size() >= last.appends().size() || queue.bytes() >= last.bytes()));
   }
 
   private void handOverWhatHasQueued() {
@@ -294,9 +301,9 @@ final class Batcher {
     return failure.getMessage() == null ? failure.toString() : failure.getMessage();
   }
 
-  /** Whether a further append could be handed over now. */
+  /** Whether further appends could be handed over now, if enough come. */
   boolean hearsArrivals() {
-    return mayHandOver();
+    return inFlight.size() < options.maxInFlight();
   }
 
   /** Whether a turn now would do something. */

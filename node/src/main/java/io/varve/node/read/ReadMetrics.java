@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
+import io.varve.node.wire.Events;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.LogReader;
@@ -103,7 +104,7 @@ final class ReadMetrics {
   /** A subscription sent something. */
   void sent(SubscribeResponse message) {
     if (message.hasBatch()) {
-      subscribed.inc(message.getBatch().getEventsCount());
+      subscribed.inc(Events.count(message.getBatch()));
     }
   }
 }

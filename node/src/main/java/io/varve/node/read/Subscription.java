@@ -108,6 +108,14 @@ final class Subscription extends EventStream<SubscribeResponse> {
   }
 
   private void catchUp(EventCursor cursor) {
+    if (selection instanceof Selection.WholeLog) {
+      List<ByteString> encoded = cursor.nextEncoded(options.batchEvents(), options.batchBytes());
+      if (!encoded.isEmpty()) {
+        upTo += encoded.size();
+        tell(notice().setBatch(Events.batchOfEncoded(encoded)).build());
+        return;
+      }
+    }
     Batch batch = batch();
     boolean exhausted = false;
     int leftOut = 0;

@@ -1,7 +1,11 @@
 package io.varve.node.wire;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.StoredEvent;
+import java.util.List;
 
 /** Stored events as messages. */
 public final class Events {
@@ -32,5 +36,27 @@ public final class Events {
             .setClientSequence(event.clientSequence());
     event.occurred().ifPresent(message::setOccurred);
     return message.build();
+  }
+
+  /** A batch of events that are encoded already. Only its receiver sees them as its events. */
+  public static EventBatch batchOfEncoded(List<ByteString> events) {
+    UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
+    events.forEach(field::addLengthDelimited);
+    return EventBatch.newBuilder()
+        .setUnknownFields(
+            UnknownFieldSet.newBuilder()
+                .addField(EventBatch.EVENTS_FIELD_NUMBER, field.build())
+                .build())
+        .build();
+  }
+
+  /** How many events the receiver of a batch gets. */
+  public static int count(EventBatch batch) {
+    return batch.getEventsCount()
+        + batch
+            .getUnknownFields()
+            .getField(EventBatch.EVENTS_FIELD_NUMBER)
+            .getLengthDelimitedList()
+            .size();
   }
 }

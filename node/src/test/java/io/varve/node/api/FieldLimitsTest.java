@@ -21,6 +21,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.FurtherAppend;
 import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
@@ -32,6 +33,7 @@ import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
+import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -232,6 +234,12 @@ class FieldLimitsTest {
     RULES.put("AppendRequest.append", refuses(bad(UNSET)));
     RULES.put("AppendStreamRequest.append", refuses(bad(UNSET)));
     RULES.put("AppendStreamRequest.timeout_millis", free());
+    RULES.put(
+        "AppendStreamRequest.further",
+        refuses(bad(List.of(FurtherAppend.getDefaultInstance()), "varve-features")));
+    RULES.put(
+        "ReadBatchRequest.reads",
+        refuses(bad(Collections.nCopies(257, SmallRead.getDefaultInstance()), "256", "257")));
     RULES.put("GetAppendRequest.append_id", refuses(bad(UNSET, "16").at(".id")));
     RULES.put("ReadRequest.source", requiredName());
     RULES.put("ReadRequest.filter", refuses(bad(Filter.getDefaultInstance()).at(".any_of")));
@@ -374,7 +382,9 @@ class FieldLimitsTest {
       List<FieldDescriptor> at = new ArrayList<>(path);
       at.add(field);
       found.add(at);
-      if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+      // These hold other requests, and refuse each by itself: BatchesApiTest.
+      if (!Set.of("further", "reads").contains(field.getName())
+          && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
           && field.getMessageType().getFile().getPackage().startsWith("varve.")) {
         walk(field.getMessageType(), at, found);
       }

@@ -399,4 +399,17 @@ class AppendPipelineTest {
     assertThat(handedOver.answer()).isInstanceOf(Decided.class);
     closer.join();
   }
+
+  @Test
+  void besideAnEntryGoesOnlyOneThatIsAsLarge() throws Exception {
+    Batcher batcher = new Batcher(raft, options.withMaxInFlight(2), new Metrics(), () -> {});
+    for (String name : List.of("a", "b", "c", "d")) {
+      batcher.submit(TestAppend.named(name));
+      if (!name.equals("a")) {
+        batcher.turn();
+      }
+    }
+    assertThat(raft.take().names()).containsExactly("a", "b");
+    assertThat(raft.take().names()).containsExactly("c", "d");
+  }
 }

@@ -153,7 +153,9 @@ class ManySubscriptionsTest {
     }
 
     @Override
-    public void next(SubscribeResponse message) {
+    public void next(SubscribeResponse sent) {
+      SubscribeResponse message =
+          sent.getBatch().getEventsCount() > 0 ? sent : PacedSink.asReceived(sent);
       for (RecordedEvent event : message.getBatch().getEventsList()) {
         if (event.getPosition() != last + 1) {
           faults.incrementAndGet();

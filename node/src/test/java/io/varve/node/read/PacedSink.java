@@ -1,5 +1,7 @@
 package io.varve.node.read;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
 import io.varve.proto.v1.Error;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +63,7 @@ final class PacedSink<T> implements MessageSink<T> {
     if (!unlimited && credit.getAndDecrement() <= 0) {
       throw new AssertionError("a message that the caller was not ready for");
     }
-    messages.add(message);
+    messages.add(asReceived(message));
   }
 
   @Override
@@ -108,5 +110,16 @@ final class PacedSink<T> implements MessageSink<T> {
 
   boolean isEnded() {
     return end.isDone();
+  }
+
+  /** A message as its receiver reads it. */
+  @SuppressWarnings("unchecked") // a message's parser makes its type
+  static <T> T asReceived(T message) {
+    MessageLite sent = (MessageLite) message;
+    try {
+      return (T) sent.getParserForType().parseFrom(sent.toByteString());
+    } catch (InvalidProtocolBufferException e) {
+      throw new AssertionError(e);
+    }
   }
 }

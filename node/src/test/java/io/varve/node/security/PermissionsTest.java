@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import io.varve.proto.v1.AppendStreamRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,10 @@ class PermissionsTest {
           read | a/ | Read | filter {any_of {source: "a/1"} any_of {types: "T"}} | filter
           read | a/ | Read | filter {any_of {source: "a/1"} broad {except_types: "T"}} | filter
           read | a/ | Subscribe | filter {broad {any_of {source: "b"}}} | filter
+          read       | a/ | ReadBatch    | reads {events {source: "a/1"}} reads {source {source: "a/2"}} |
+          read       | a/ | ReadBatch    | reads {events {source: "a/1"}} reads {events {limit: 1}} | source
+          read       | a/ | ReadBatch    | reads {source {source: "b"}} | source
+          append     |    | ReadBatch    | reads {events {source: "a"}} | -
           read | a/ | ReadLatest | source: "b" | source
           read | a/ | GetSource | source: "b" | source
           read | a/ | ListSources | prefix: "a" | prefix
@@ -64,7 +69,11 @@ class PermissionsTest {
             text, Class.forName("io.varve.proto.v1." + call + "Request").asSubclass(Message.class));
 
     assertThat(
-            Permissions.check(grant, request)
+            Permissions.check(
+                    grant,
+                    request instanceof AppendStreamRequest streamed
+                        ? streamed.getAppend()
+                        : request)
                 .map(error -> error.getField().isEmpty() ? "-" : error.getField()))
         .isEqualTo(Optional.ofNullable(refused));
   }

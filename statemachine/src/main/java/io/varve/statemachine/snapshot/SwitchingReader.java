@@ -276,6 +276,11 @@ final class SwitchingReader implements LogReader, AutoCloseable {
     }
 
     @Override
+    public List<ByteString> nextEncoded(int mostEvents, int mostBytes) {
+      return telling(generation, () -> cursor.nextEncoded(mostEvents, mostBytes));
+    }
+
+    @Override
     public boolean look() {
       return telling(generation, cursor::look);
     }

@@ -92,7 +92,13 @@ final class ByteReader {
     at += length;
   }
 
-  private int readLength() {
+  void copyTo(ByteWriter target, int length) {
+    require(length);
+    target.write(bytes, at, length);
+    at += length;
+  }
+
+  int readLength() {
     long length = readVarint();
     if (length < 0 || length > remaining()) {
       throw new StoreException("a length of " + length + " runs past the end");

@@ -201,7 +201,14 @@ final class EventCodec {
     return in.offset();
   }
 
-  private static void readFormat(ByteReader in) {
+  static void requirePosition(long position, long inRecord) {
+    if (inRecord != position) {
+      throw new StoreException(
+          "the event at position " + position + " says it stands at " + inRecord);
+    }
+  }
+
+  static void readFormat(ByteReader in) {
     int format = in.readByte();
     if (format != FORMAT) {
       throw new StoreException("an event record has format " + format + ", not " + FORMAT);

@@ -1,8 +1,11 @@
 package io.varve.statemachine.store;
 
+import com.google.protobuf.ByteString;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
@@ -36,12 +39,26 @@ final class LogCursor extends StoreCursor {
     }
 
     StoredEvent event = EventCodec.decode(record());
-    if (event.position() != position) {
-      throw new StoreException(
-          "the event at position " + position + " says it stands at " + event.position());
-    }
+    EventCodec.requirePosition(position, event.position());
     position += direction == Direction.FORWARD ? 1 : -1;
     return Optional.of(event);
+  }
+
+  @Override
+  public List<ByteString> nextEncoded(int mostEvents, int mostBytes) {
+    requireOpen();
+    List<ByteString> messages = new ArrayList<>();
+    for (int bytes = 0;
+        messages.size() < mostEvents
+            && bytes < mostBytes
+            && position >= 1
+            && position <= head(); ) {
+      ByteString message = EventMessage.of(record(), position);
+      messages.add(message);
+      bytes += message.size();
+      position += direction == Direction.FORWARD ? 1 : -1;
+    }
+    return messages;
   }
 
   private byte[] record() {

@@ -40,7 +40,7 @@ abstract class StoreCursor implements EventCursor {
     return ended || search();
   }
 
-  private void requireOpen() {
+  final void requireOpen() {
     if (closed) {
       throw new IllegalStateException("the cursor is closed");
     }

@@ -176,25 +176,30 @@ public final class AppendStructure {
   }
 
   private static Optional<Refused> check(Condition condition, int index) {
-    String path = "append.conditions[" + index + "]";
+
     return switch (condition.getKindCase()) {
-      case EXPECTED_VERSION -> check(condition.getExpectedVersion(), path + ".expected_version");
+      case EXPECTED_VERSION -> check(condition.getExpectedVersion(), index);
       case CONCURRENCY_SCOPE ->
-          check(condition.getConcurrencyScope().getFilter(), path + ".concurrency_scope.filter");
+          check(
+              condition.getConcurrencyScope().getFilter(),
+              conditionField(index, ".concurrency_scope.filter"));
       case KIND_NOT_SET ->
-          refused(path, "neither an expected version nor a concurrency scope is set");
+          refused(
+              conditionField(index, ""),
+              "neither an expected version nor a concurrency scope is set");
     };
   }
 
-  private static Optional<Refused> check(ExpectedVersion expected, String path) {
+  private static Optional<Refused> check(ExpectedVersion expected, int index) {
     if (expected.getSource().isEmpty()) {
-      return refused(path + ".source", "an expected version needs a source");
+      return refused(
+          conditionField(index, ".expected_version.source"), "an expected version needs a source");
     }
     return switch (expected.getExpectedCase()) {
       case EXACTLY ->
           expected.getExactly() < 0
               ? refused(
-                  path + ".exactly",
+                  conditionField(index, ".expected_version.exactly"),
                   "a version is at most "
                       + Long.MAX_VALUE
                       + ", not "
@@ -205,12 +210,18 @@ public final class AppendStructure {
                   || expected.getExistence() == Existence.EXISTENCE_MUST_NOT_EXIST
               ? Optional.empty()
               : refused(
-                  path + ".existence",
+                  conditionField(index, ".expected_version.existence"),
                   "existence must be MUST_EXIST or MUST_NOT_EXIST, not "
                       + expected.getExistenceValue());
       case EXPECTED_NOT_SET ->
-          refused(path, "neither an exact version nor an existence is expected");
+          refused(
+              conditionField(index, ".expected_version"),
+              "neither an exact version nor an existence is expected");
     };
+  }
+
+  private static String conditionField(int index, String field) {
+    return "append.conditions[" + index + "]" + field;
   }
 
   private static String eventField(int index, String field) {

@@ -221,7 +221,7 @@ class LogCoreTest {
 
     assertThatThrownBy(() -> log.core().apply(1, 10, newer))
         .isInstanceOf(UnknownCommandException.class)
-        .hasMessageContaining("format 3");
+        .hasMessageContaining("format " + (FormatLevel.NEWEST + 1));
     assertThatThrownBy(() -> log.append(append(event("a", "T"))))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> log.core().checkpoint(directory.resolve("c")))

@@ -240,9 +240,10 @@ class RottenStoreTest {
   void aCompactionThatMeetsDamageStopsTheWriter() throws Exception {
     String labels = table("labels");
     Path copy = copy(labels);
-    BitFlip.at(copy.resolve(labels), 80_000);
+    BitFlip.at(copy.resolve(labels), 800);
     Append more = append(TestLog.event("s1", "T1", "t0", "t1", "t2", "all"));
-    try (TestLog log = TestLog.open(copy, OPTIONS)) {
+    // With these, every other entry writes the lists.
+    try (TestLog log = TestLog.open(copy, OPTIONS.withWriteBufferBytes(1 << 20))) {
       assertThatThrownBy(
               () -> {
                 while (!Thread.interrupted()) {

@@ -1,0 +1,90 @@
+package io.varve.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.stub.StreamObserver;
+import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
+import io.varve.proto.v1.SmallAnswer;
+import io.varve.proto.v1.SmallRead;
+import io.varve.testing.Eventually;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Small reads go in batches to nodes that take them, and alone whenever a batch does not help. */
+class SmallReadsTest extends ScriptedClusterTest {
+  private final FakeNode node = leader("n1");
+  private final VarveClient client = client(node);
+
+  private void announce() {
+    appended(client.appendAsync(AppendRequest.of(List.of(event("a", "1")), List.of())));
+    node.batches = SmallReadsTest::lengths;
+    // An answer from before may still be on its way.
+    Eventually.holds("a first batch", () -> version("a") == 1 && node.batchCalls.get() > 0);
+  }
+
+  private long version(String source) {
+    return client.source(source, ReadConsistency.linearizable()).version();
+  }
+
+  /** Says of each source that its version is the length of its name, and leaves events out. */
+  private static void lengths(ReadBatchRequest request, StreamObserver<ReadBatchResponse> to) {
+    ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
+    for (SmallRead read : request.getReadsList()) {
+      SmallAnswer.Builder answer = response.addAnswersBuilder();
+      if (read.hasSource()) {
+        answer.getSourceBuilder().setVersion(read.getSource().getSource().length());
+      }
+    }
+    to.onNext(response.build());
+    to.onCompleted();
+  }
+
+  @Test
+  void aNodeThatAnnouncesNothingGetsNoBatch() {
+    assertThat(version("a") + version("a")).isZero();
+    assertThat(node.batchCalls).hasValue(0);
+  }
+
+  @Test
+  void everyReadGetsItsOwnAnswer() {
+    announce();
+    List<CompletableFuture<SourceState>> reads =
+        IntStream.rangeClosed(1, 300)
+            .mapToObj(
+                length -> client.sourceAsync("s".repeat(length), ReadConsistency.linearizable()))
+            .toList();
+
+    assertThat(reads)
+        .allSatisfy(read -> assertThat(get(read).version()).isEqualTo(get(read).source().length()));
+  }
+
+  @Test
+  void whatIsLeftOutIsReadAlone() {
+    announce();
+    assertThat(get(client.readAsync(ReadOptions.builder().limit(1).build()))).hasSize(1);
+    assertThat(node.reads).hasValue(1);
+  }
+
+  @Test
+  void aNodeThatWentBackToAnOlderReleaseStillServes() {
+    announce();
+    node.batches = null;
+    assertThat(version("none")).isZero();
+  }
+
+  @Test
+  void aBatchWithoutAnAnswerIsGivenUpInTimeOrFailsWhenTheClientCloses() {
+    announce();
+    node.batches = (request, to) -> {};
+    assertThat(version("none")).isZero();
+
+    node.silent = true;
+    CompletableFuture<SourceState> waiting =
+        client.sourceAsync("a", ReadConsistency.linearizable());
+    client.close();
+    assertThat(failure(waiting)).isInstanceOf(ClientClosedException.class);
+  }
+}
