@@ -30,6 +30,9 @@ final class PushEndpoint implements Endpoint {
   private static final Pattern EVENT = Pattern.compile("append\\.events\\[(\\d{1,9})\\](.*)");
   private static final Pattern VOID = Pattern.compile("append\\.origin\\.voids\\[(\\d{1,9})\\]");
 
+  /** So many characters are read sooner than they are handed to another thread. */
+  private static final int SMALL_BODY = 2_048;
+
   private final Cluster cluster;
   private final Workers parsing;
   private final AppendMetrics metrics;
@@ -44,7 +47,11 @@ final class PushEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     return exchange
         .json()
-        .thenCompose(json -> parsing.run(() -> read(exchange, json)))
+        .thenCompose(
+            json ->
+                json.length() <= SMALL_BODY
+                    ? CompletableFuture.completedFuture(read(exchange, json))
+                    : parsing.run(() -> read(exchange, json)))
         .thenCompose(run -> push(exchange.caller(), run));
   }
 

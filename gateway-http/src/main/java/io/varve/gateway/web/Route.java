@@ -1,5 +1,6 @@
 package io.varve.gateway.web;
 
+import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
@@ -7,6 +8,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import java.util.HashMap;
 import java.util.List;
@@ -49,6 +51,15 @@ final class Route implements HttpService {
     Map<HttpMethod, Operation> all = new HashMap<>(operations);
     all.put(HttpMethod.HEAD, get);
     return Map.copyOf(all);
+  }
+
+  /** An answer that is no stream goes out in one write, with its headers. */
+  @Override
+  public ExchangeType exchangeType(RoutingContext routing) {
+    Operation operation = operations.get(routing.method());
+    return operation == null || operation.streams()
+        ? ExchangeType.BIDI_STREAMING
+        : ExchangeType.REQUEST_STREAMING;
   }
 
   @Override
