@@ -2,7 +2,8 @@ package io.varve.cli;
 
 import io.varve.cli.gateway.GatewayException;
 import io.varve.cli.load.GatewayBench;
-import io.varve.cli.load.GatewayMeasurement;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.Timing;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -83,7 +84,7 @@ final class BenchGatewayCommand implements Callable<Integer> {
     BenchLoadCommand.range("--size", size, 0, MAX_PAYLOAD_BYTES);
     BenchLoadCommand.range("--events-per-append", eventsPerAppend, 1, MAX_EVENTS);
     BenchLoadCommand.range("--followers", followers, 0, MAX_CLIENTS);
-    times.check();
+    Timing timing = times.timing();
     if ((long) size * eventsPerAppend > MAX_RUN_BYTES) {
       throw new UsageException(
           "--size times --events-per-append must be at most " + MAX_RUN_BYTES + " bytes");
@@ -95,41 +96,32 @@ final class BenchGatewayCommand implements Callable<Integer> {
             size,
             eventsPerAppend,
             followers,
-            times.warmup(),
-            times.measured(),
+            timing,
             globals.deadline(),
             UUID.randomUUID().toString().substring(0, 8));
     Output output = new Output(console, globals.json());
-    GatewayMeasurement measured;
+    LoadResult measured;
     try {
       measured = GatewayBench.run(globals.http(console.environment()), plan);
     } catch (GatewayException e) {
       throw GatewayAddress.failure(e);
     }
     output.result(
-        out -> {
-          LoadReport.write(out, "gateway", inFlight, size, measured.pushes());
-          out.writeNumberField("delivery_p50_us", measured.deliveryP50Micros());
-          out.writeNumberField("delivery_p99_us", measured.deliveryP99Micros());
-        },
-        LoadReport.text(text(measured), measured.pushes()));
+        out -> LoadReport.write(out, "gateway", inFlight, size, measured),
+        LoadReport.text(text(measured), measured));
     output.flush();
     return ExitCode.DONE.code();
   }
 
-  private String text(GatewayMeasurement measured) {
+  private String text(LoadResult measured) {
     return String.format(
         Locale.ROOT,
-        "%,d pushes/s (%,d events/s) of %d × %d bytes, %d in flight%n"
-            + "%,d deliveries/s to %d followers, ms: p50 %.2f  p99 %.2f",
-        Math.round(measured.pushes().operationsPerSecond()),
-        Math.round(measured.pushes().eventsPerSecond()),
+        "%,d pushes/s (%,d events/s) of %d × %d bytes, %d in flight%s",
+        Math.round(measured.operations().operationsPerSecond()),
+        Math.round(measured.operations().eventsPerSecond()),
         eventsPerAppend,
         size,
         inFlight,
-        Math.round(measured.deliveriesPerSecond()),
-        followers,
-        measured.deliveryP50Micros() / 1e3,
-        measured.deliveryP99Micros() / 1e3);
+        LoadReport.deliveries(measured, followers + " followers"));
   }
 }

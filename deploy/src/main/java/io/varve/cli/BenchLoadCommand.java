@@ -1,8 +1,8 @@
 package io.varve.cli;
 
-import io.varve.cli.load.Measurement;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.Timing;
 import io.varve.client.VarveClient;
-import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
 /** What every {@code varve bench} scenario takes, and how it tells what it measured. */
@@ -25,32 +25,28 @@ abstract class BenchLoadCommand extends ClientCommand {
   /** Bytes of a payload; 0 where the log decides. */
   abstract int size();
 
-  abstract Measurement measure(VarveClient client) throws InterruptedException;
+  abstract LoadResult measure(VarveClient client) throws InterruptedException;
 
   /** The first line for people. */
-  abstract String text(Measurement measured);
+  abstract String text(LoadResult measured);
 
   @Override
   void check() {
     range("--in-flight", inFlight(), 1, MAX_IN_FLIGHT);
-    times.check();
+    timing();
   }
 
   @Override
   final ExitCode run(VarveClient client, Output output) throws InterruptedException {
-    Measurement measured = measure(client);
+    LoadResult measured = measure(client);
     output.result(
         out -> LoadReport.write(out, scenario(), inFlight(), size(), measured),
         LoadReport.text(text(measured), measured));
     return ExitCode.DONE;
   }
 
-  final Duration warmup() {
-    return times.warmup();
-  }
-
-  final Duration measured() {
-    return times.measured();
+  final Timing timing() {
+    return times.timing();
   }
 
   static void range(String option, int value, int least, int most) {

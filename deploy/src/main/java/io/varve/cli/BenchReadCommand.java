@@ -1,9 +1,13 @@
 package io.varve.cli;
 
-import io.varve.cli.load.Measurement;
+import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.ReadBench;
+import io.varve.client.ListSourcesOptions;
+import io.varve.client.Paged;
 import io.varve.client.ReadConsistency;
+import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
+import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,6 +21,7 @@ import picocli.CommandLine.Option;
       "position of the log, which must not be empty."
     })
 final class BenchReadCommand extends BenchLoadCommand {
+  private static final int MOST_SOURCES = 10_000;
 
   @Option(
       names = "--in-flight",
@@ -29,6 +34,11 @@ final class BenchReadCommand extends BenchLoadCommand {
       names = "--local",
       description = "Let nodes answer from what they have applied; without it, linearizable.")
   private boolean local;
+
+  @Option(
+      names = "--versions",
+      description = "Read the versions of random sources instead of events.")
+  private boolean versions;
 
   BenchReadCommand(GlobalOptions globals, Console console) {
     super(globals, console);
@@ -50,28 +60,30 @@ final class BenchReadCommand extends BenchLoadCommand {
   }
 
   @Override
-  Measurement measure(VarveClient client) throws InterruptedException {
+  LoadResult measure(VarveClient client) throws InterruptedException {
     long head = client.head().position();
     if (head == 0) {
       throw new CommandException(
           ExitCode.REFUSED, "EMPTY_LOG", "the log is empty: 'varve bench append' fills it", "");
     }
-    return ReadBench.run(
-        client,
-        inFlight,
-        local ? ReadConsistency.local() : ReadConsistency.linearizable(),
-        head,
-        warmup(),
-        measured());
+    ReadConsistency consistency = local ? ReadConsistency.local() : ReadConsistency.linearizable();
+    if (!versions) {
+      return ReadBench.events(client, inFlight, consistency, head, timing());
+    }
+    try (Paged<SourceState> all = client.listSources(ListSourcesOptions.builder().build())) {
+      List<String> sources = all.stream().limit(MOST_SOURCES).map(SourceState::source).toList();
+      return ReadBench.versions(client, inFlight, consistency, sources, timing());
+    }
   }
 
   @Override
-  String text(Measurement measured) {
+  String text(LoadResult measured) {
     return String.format(
         Locale.ROOT,
-        "%,d %s reads/s of one event, %d in flight",
-        Math.round(measured.operationsPerSecond()),
+        "%,d %s reads/s of %s, %d in flight",
+        Math.round(measured.operations().operationsPerSecond()),
         local ? "local" : "linearizable",
+        versions ? "a version" : "one event",
         inFlight);
   }
 }

@@ -1,6 +1,6 @@
 package io.varve.cli;
 
-import io.varve.cli.load.Measurement;
+import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.SubscribeBench;
 import io.varve.client.VarveClient;
 import java.util.Locale;
@@ -44,17 +44,17 @@ final class BenchSubscribeCommand extends BenchLoadCommand {
   }
 
   @Override
-  Measurement measure(VarveClient client) throws InterruptedException {
-    return SubscribeBench.run(client, inFlight, warmup(), measured());
+  LoadResult measure(VarveClient client) throws InterruptedException {
+    return SubscribeBench.run(client, inFlight, timing());
   }
 
   @Override
-  String text(Measurement measured) {
+  String text(LoadResult measured) {
     return String.format(
         Locale.ROOT,
         "%,d events/s to %d subscriptions that catch up, %.2f catch-ups/s",
-        Math.round(measured.eventsPerSecond()),
+        Math.round(measured.operations().eventsPerSecond()),
         inFlight,
-        measured.operationsPerSecond());
+        measured.operations().operationsPerSecond());
   }
 }

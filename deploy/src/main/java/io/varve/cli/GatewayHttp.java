@@ -26,6 +26,10 @@ final class GatewayHttp {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
+
+            // Nothing here waits, and a hand-over for each piece of an answer would bound a
+            // benchmark.
+            .executor(Runnable::run)
             .connectTimeout(CONNECT_TIMEOUT);
     tls.map(GatewayHttp::context).ifPresent(builder::sslContext);
     return builder.build();

@@ -3,6 +3,7 @@ package io.varve.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -96,7 +97,7 @@ class BenchAppendCommandTest {
     assertThat(event.get("type").asText()).isNotEmpty();
     assertThat(event.get("sourceType").asText()).isEqualTo("Bench");
     assertThat(event.get("tags")).hasSize(1);
-    assertThat(java.util.Base64.getDecoder().decode(event.get("dataBase64").asText())).hasSize(64);
+    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asText())).hasSize(64);
   }
 
   @Test
@@ -107,6 +108,44 @@ class BenchAppendCommandTest {
         .contains(" appends/s (")
         .contains("latency ms: p50 ")
         .contains("errors 0, conflicts 0");
+  }
+
+  @Test
+  void aPacedLoadOnOneSourceWithSubscribers(Cli cli) {
+    JsonNode answer =
+        cli.run(
+                ("bench append --json --seconds 3 --warmup 0 --rate 50 --spread hot --sources 1 --conditional-share 0"
+                        + " --tags 3 --size 10 --max-size 20 --subscribers 2")
+                    .split(" ", -1))
+            .onlyJson();
+
+    assertThat(answer.get("ops_per_s").asLong()).isBetween(1L, 75L);
+    assertThat(answer.get("conflicts").asLong() + answer.get("errors").asLong()).isZero();
+    assertThat(answer.has("delivery_p50_us")).isTrue();
+    JsonNode event = cli.run("read", "--json", "--backward", "--limit", "1").onlyJson();
+    assertThat(event.get("tags")).hasSize(3);
+    assertThat(Base64.getDecoder().decode(event.get("dataBase64").asText())).hasSizeBetween(10, 20);
+    JsonNode versions =
+        cli.run("bench read --versions --json --in-flight 4 --seconds 2 --warmup 0".split(" ", -1))
+            .onlyJson();
+    assertThat(versions.get("ops_per_s").asLong()).isPositive();
+    assertThat(versions.get("errors").asLong()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--rate, -1",
+    "--warmup, soon",
+    "--spread, wide",
+    "--conditional-share, 101",
+    "--max-size, 5",
+    "--tags, 33",
+    "--subscribers, 257"
+  })
+  void aWrongValueIsNamed(String flag, String value, Cli cli) {
+    Cli.Result result = cli.run("bench", "append", flag, value);
+    assertThat(result.exit()).isEqualTo(2);
+    assertThat(result.err()).contains(flag, "must be");
   }
 
   private static long head(Cli cli) {

@@ -8,156 +8,161 @@ import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Random;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.IntFunction;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed loop of appends: every slot has exactly one under way and owns its sources. Latency is
- * from issue to reply.
+ * A load of appends. A conditional one expects the newest version that any answer has told of, so
+ * slots that share a source conflict.
  *
  * <p>Before measuring, every source gets its first event, so that conditions name existing ones.
  */
 public final class AppendBench {
 
-  private static final int POOL_BYTES = 1 << 20;
+  private static final int CREATE_BYTES_PER_APPEND = 1 << 20;
   private static final int CREATE_EVENTS_PER_APPEND = 128;
   private static final int CREATE_IN_FLIGHT = 16;
 
   private final VarveClient client;
   private final Plan plan;
-  private final byte[] pool;
+
+  private final String prefix;
+  private final AtomicLongArray versions;
   private final List<Appends> writers = new ArrayList<>();
   private final Meter meter = new Meter();
-  private final ClosedLoop loop;
+  private final Slots loop;
+  private Optional<Deliveries> deliveries = Optional.empty();
 
   /**
    * What to do.
    *
    * @param inFlight slots, each with one append under way
-   * @param payloadBytes of each event's payload, random
+   * @param payloadBytes of each event's payload, random, at least
+   * @param mostPayloadBytes and at most; every size between is as likely
+   * @param tags of each event
    * @param eventsPerAppend events of one append, all to one source
-   * @param warmup runs before measuring begins
-   * @param measured how long is measured
-   * @param conditional whether appends expect their source's exact version
-   * @param sources in all; every slot owns an equal share, at least one
+   * @param conditionalShare of the appends that expect their source's exact version, 0 to 1
+   * @param sources in all; if slots own theirs, at least one for each
+   * @param subscribers how many follow the log meanwhile
    * @param run tells the sources of this run from those of others
    */
   public record Plan(
       int inFlight,
       int payloadBytes,
+      int mostPayloadBytes,
+      int tags,
       int eventsPerAppend,
-      Duration warmup,
-      Duration measured,
-      boolean conditional,
+      Timing timing,
+      double conditionalShare,
       int sources,
+      Spread spread,
+      int subscribers,
       String run) {}
 
   private AppendBench(VarveClient client, Plan plan) {
     this.client = client;
     this.plan = plan;
-    this.pool = new byte[POOL_BYTES + plan.payloadBytes()];
-    new Random(1).nextBytes(pool);
-    int share = plan.sources() / plan.inFlight();
+
+    this.prefix = "bench-" + plan.run() + "-";
+    this.versions = new AtomicLongArray(plan.sources());
+    IntFunction<IntSupplier> sources = plan.spread().over(plan.sources(), plan.inFlight());
     for (int slot = 0; slot < plan.inFlight(); slot++) {
-      writers.add(new Appends(slot, share));
+      writers.add(new Appends(slot, sources.apply(slot)));
     }
-    this.loop = new ClosedLoop(plan.inFlight(), writers::get);
+    this.loop = new Slots(plan.inFlight(), plan.timing(), writers::get);
   }
 
   /**
    * Runs it.
    *
+   * @param following makes the subscribers' client, if there are any; it is closed here
    * @throws InterruptedException if the thread was interrupted; what is under way runs out by
    *     itself
    */
-  public static Measurement run(VarveClient client, Plan plan) throws InterruptedException {
+  public static LoadResult run(VarveClient client, Supplier<VarveClient> following, Plan plan)
+      throws InterruptedException {
     AppendBench bench = new AppendBench(client, plan);
     bench.createSources();
-    return bench.measure();
+    if (plan.subscribers() == 0) {
+      return bench.loop.run(bench.meter, Optional.empty());
+    }
+    try (VarveClient other = following.get();
+        Deliveries subscribers = new Deliveries(other, plan.subscribers(), bench.prefix)) {
+      bench.deliveries = Optional.of(subscribers);
+      return bench.loop.run(bench.meter, Optional.of(subscribers.meter()));
+    }
   }
 
   private void createSources() {
-    OrderedAppends appends = new OrderedAppends(client, CREATE_IN_FLIGHT);
-    List<CompletableFuture<AppendResult>> results = new ArrayList<>();
+    OrderedAppends appends =
+        new OrderedAppends(client, Math.min(CREATE_IN_FLIGHT, plan.inFlight()));
+    List<CompletableFuture<Void>> results = new ArrayList<>();
     List<NewEvent> events = new ArrayList<>();
-    for (Appends writer : writers) {
-      for (int source = 0; source < writer.names.length; source++) {
-        events.add(writer.event(source));
-        writer.versions[source] = 1;
-        if (events.size() == CREATE_EVENTS_PER_APPEND) {
-          results.add(appends.append(AppendRequest.of(events, List.of())));
-          events.clear();
-        }
+    for (int source = 0; source < plan.sources(); source++) {
+      events.add(writers.get(source % writers.size()).event(prefix + source));
+      versions.set(source, 1);
+      if (events.size() == CREATE_EVENTS_PER_APPEND
+          || events.size() * plan.mostPayloadBytes() >= CREATE_BYTES_PER_APPEND
+          || source == plan.sources() - 1) {
+        results.add(appends.append(AppendRequest.of(events, List.of())).thenAccept(result -> {}));
+        events.clear();
       }
-    }
-    if (!events.isEmpty()) {
-      results.add(appends.append(AppendRequest.of(events, List.of())));
     }
     results.forEach(CompletableFuture::join);
   }
 
-  private Measurement measure() throws InterruptedException {
-    try {
-      loop.start();
-      return meter.measure(plan.warmup(), plan.measured());
-    } finally {
-      loop.stop();
-    }
-  }
-
   /** One slot's appends. */
-  private final class Appends implements ClosedLoop.Work {
-    private final String tag;
-    private final String[] names;
-    private final long[] versions;
-    private int turn;
-    private int offset;
-    private long issued;
+  private final class Appends implements Slots.Work {
+    private final List<String> tags;
+    private final IntSupplier sources;
+    private final SplittableRandom random;
 
-    Appends(int number, int sources) {
-      tag = "slot:" + number;
-      names = new String[sources];
-      versions = new long[sources];
-      for (int source = 0; source < sources; source++) {
-        names[source] = "bench-" + plan.run() + "-" + number + "-" + source;
-      }
-      offset = number * plan.payloadBytes();
+    Appends(int number, IntSupplier sources) {
+      this.tags =
+          IntStream.range(0, plan.tags())
+              .mapToObj(i -> "slot:" + number + (i == 0 ? "" : "/" + i))
+              .toList();
+      this.sources = sources;
+      this.random = new SplittableRandom(~number);
     }
 
     @Override
-    public void issue(ClosedLoop.Slot slot) {
-      int source = turn;
-      turn = turn + 1 == names.length ? 0 : turn + 1;
+    public void issue(Slots.Slot slot) {
+      int source = sources.getAsInt();
+      String name = prefix + source;
       AppendRequest.Builder append = AppendRequest.builder();
       for (int i = 0; i < plan.eventsPerAppend(); i++) {
-        append.event(event(source));
+        append.event(event(name));
       }
-      if (plan.conditional()) {
-        append.expectVersion(names[source], versions[source]);
+      if (random.nextDouble() < plan.conditionalShare()) {
+        append.expectVersion(name, versions.get(source));
       }
-      AppendRequest request = append.build();
-      issued = System.nanoTime();
       var unused =
           client
-              .appendAsync(request)
-              .whenComplete((result, failure) -> answer(slot, source, result));
+              .appendAsync(append.build())
+              .whenComplete((result, failure) -> answer(slot, source, name, result));
     }
 
     /** Without a result it failed. */
-    private void answer(ClosedLoop.Slot slot, int source, @Nullable AppendResult result) {
-      if (result instanceof Appended) {
-        meter.succeeded(issued);
+    private void answer(Slots.Slot slot, int source, String name, @Nullable AppendResult result) {
+      if (result instanceof Appended appended) {
+        deliveries.ifPresent(subscribers -> subscribers.acknowledged(appended));
+        meter.succeeded(slot.begunNanos());
         meter.events(plan.eventsPerAppend());
-        versions[source] += plan.eventsPerAppend();
+        versions.set(source, appended.versions().get(name));
         slot.done();
       } else if (result instanceof Conflict conflict) {
         meter.conflict();
-        versions[source] = conflict.failed().get(0).foundVersion();
+        versions.set(source, conflict.failed().get(0).foundVersion());
         slot.done();
       } else {
         meter.error();
@@ -166,31 +171,32 @@ public final class AppendBench {
     }
 
     /** After a failure nobody knows the version: asks until there is an answer. */
-    private void recover(ClosedLoop.Slot slot, int source) {
-      if (loop.stopped()) {
+    private void recover(Slots.Slot slot, int source) {
+      if (slot.isStopped()) {
         slot.done();
         return;
       }
       var unused =
           client
-              .sourceAsync(names[source], ReadConsistency.linearizable())
+              .sourceAsync(prefix + source, ReadConsistency.linearizable())
               .whenComplete(
                   (state, failure) -> {
                     if (state == null) {
                       slot.failed(() -> recover(slot, source));
                     } else {
-                      versions[source] = state.version();
+                      versions.set(source, state.version());
                       slot.done();
                     }
                   });
     }
 
-    private NewEvent event(int source) {
-      offset = (offset + plan.payloadBytes()) % POOL_BYTES;
-      byte[] payload = Arrays.copyOfRange(pool, offset, offset + plan.payloadBytes());
-      return NewEvent.builder(names[source], "Measured")
+    private NewEvent event(String source) {
+      int size = random.nextInt(plan.payloadBytes(), plan.mostPayloadBytes() + 1);
+      byte[] payload = new byte[size];
+      random.nextBytes(payload);
+      return NewEvent.builder(source, "Measured")
           .sourceType("Bench")
-          .tag(tag)
+          .tags(tags)
           .data(Bytes.wrap(payload))
           .contentType("application/octet-stream")
           .build();

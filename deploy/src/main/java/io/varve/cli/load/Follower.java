@@ -109,6 +109,8 @@ final class Follower {
     private String id = "";
     private String data = "";
     private boolean told;
+    private String recordedText = "";
+    private Instant recorded = Instant.EPOCH;
 
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
@@ -152,7 +154,12 @@ final class Follower {
     private void event() {
       // Behind it stands only what this load has named: it cannot be within a payload.
       int from = data.lastIndexOf(RECORDED) + RECORDED.length();
-      Instant recorded = Instant.parse(data.substring(from, data.indexOf('"', from)));
+      String time = data.substring(from, data.indexOf('"', from));
+      // The events of an entry share their time, and parsing it costs more than all the rest.
+      if (!time.equals(recordedText)) {
+        recordedText = time;
+        recorded = Instant.parse(time);
+      }
       meter.took(ChronoUnit.MICROS.between(recorded, Instant.now()));
       long next = Long.parseLong(id);
       if (next <= position) {

@@ -12,17 +12,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A closed loop of pushes over HTTP: every slot is a client of its own with a buffer, has exactly
- * one run under way, and sends the same run again until it has landed. Latency is from issue to
- * answer. Meanwhile followers receive every event, each over a stream of its own.
+ * A load of pushes over HTTP: every slot is a client of its own with a buffer, has exactly one run
+ * under way, and sends the same run again until it has landed. Latency is from issue to answer.
+ * Meanwhile followers receive every event, each over a stream of its own.
  */
 public final class GatewayBench {
 
@@ -39,7 +39,6 @@ public final class GatewayBench {
   private final byte[] pool;
   private final Meter pushes = new Meter();
   private final Meter deliveries = new Meter();
-  private volatile boolean stopped;
 
   /**
    * What to do.
@@ -49,8 +48,6 @@ public final class GatewayBench {
    * @param payloadBytes of each event's payload, random
    * @param eventsPerPush events of one run, all to one source
    * @param followers streams that receive every event; 0 or more
-   * @param warmup runs before measuring begins
-   * @param measured how long is measured
    * @param deadline how long a push may take
    * @param run tells the sources of this run from those of others
    */
@@ -60,8 +57,7 @@ public final class GatewayBench {
       int payloadBytes,
       int eventsPerPush,
       int followers,
-      Duration warmup,
-      Duration measured,
+      Timing timing,
       Duration deadline,
       String run) {}
 
@@ -81,13 +77,13 @@ public final class GatewayBench {
    * @throws InterruptedException if the thread was interrupted; what is under way runs out by
    *     itself
    */
-  public static GatewayMeasurement run(HttpClient http, Plan plan) throws InterruptedException {
+  public static LoadResult run(HttpClient http, Plan plan) throws InterruptedException {
     byte[] pool = new byte[POOL_BYTES + plan.payloadBytes()];
     new Random(1).nextBytes(pool);
     return new GatewayBench(http, plan, pool).measure();
   }
 
-  private GatewayMeasurement measure() throws InterruptedException {
+  private LoadResult measure() throws InterruptedException {
     List<Follower> followers = new ArrayList<>();
     List<Pushes> pushers = new ArrayList<>();
     for (int i = 0; i < plan.followers(); i++) {
@@ -99,41 +95,11 @@ public final class GatewayBench {
     try {
       together(pushers, Pushes::register);
       together(followers, Follower::start);
-      return push(new ClosedLoop(plan.inFlight(), pushers::get));
+      return new Slots(plan.inFlight(), plan.timing(), pushers::get)
+          .run(pushes, Optional.of(deliveries));
     } finally {
       followers.forEach(Follower::stop);
     }
-  }
-
-  private GatewayMeasurement push(ClosedLoop loop) throws InterruptedException {
-    try {
-      loop.start();
-      TimeUnit.NANOSECONDS.sleep(plan.warmup().toNanos());
-      Meter.Window pushing = pushes.begin();
-      Meter.Window delivering = deliveries.begin();
-      TimeUnit.NANOSECONDS.sleep(plan.measured().toNanos());
-      return measurement(pushing.end(), delivering.end());
-    } finally {
-      stopped = true;
-      loop.stop();
-    }
-  }
-
-  /** What went wrong with streams counts as what went wrong with pushes does. */
-  private static GatewayMeasurement measurement(Measurement pushed, Measurement delivered) {
-    return new GatewayMeasurement(
-        new Measurement(
-            pushed.operationsPerSecond(),
-            pushed.eventsPerSecond(),
-            pushed.p50Micros(),
-            pushed.p99Micros(),
-            pushed.p999Micros(),
-            pushed.maxMicros(),
-            pushed.errors() + delivered.errors(),
-            pushed.conflicts()),
-        delivered.operationsPerSecond(),
-        delivered.p50Micros(),
-        delivered.p99Micros());
   }
 
   private GatewayClient client() {
@@ -170,7 +136,7 @@ public final class GatewayBench {
   }
 
   /** One client's pushes. */
-  private final class Pushes implements ClosedLoop.Work {
+  private final class Pushes implements Slots.Work {
     private final GatewayClient client;
     private final int number;
     private int offset;
@@ -180,7 +146,6 @@ public final class GatewayBench {
     private String body = "";
 
     private long next = 1;
-    private long issued;
 
     Pushes(int number, GatewayClient client) {
       this.client = client;
@@ -214,22 +179,22 @@ public final class GatewayBench {
     }
 
     @Override
-    public void issue(ClosedLoop.Slot slot) {
+    public void issue(Slots.Slot slot) {
       body = body();
       push(slot);
     }
 
-    private void push(ClosedLoop.Slot slot) {
-      issued = System.nanoTime();
+    private void push(Slots.Slot slot) {
+
       var unused =
           client.post("/v1/push", body).whenComplete((answer, failure) -> answer(slot, answer));
     }
 
     /** Without an answer it failed. */
-    private void answer(ClosedLoop.Slot slot, @Nullable HttpResponse<String> answer) {
+    private void answer(Slots.Slot slot, @Nullable HttpResponse<String> answer) {
       long last = next + plan.eventsPerPush() - 1;
       if (answer != null && answer.statusCode() == 200 && landedThrough(answer) == last) {
-        pushes.succeeded(issued);
+        pushes.succeeded(slot.begunNanos());
         pushes.events(plan.eventsPerPush());
         next = last + 1;
         slot.done();
@@ -238,7 +203,7 @@ public final class GatewayBench {
       pushes.error();
       slot.failed(
           () -> {
-            if (stopped) {
+            if (slot.isStopped()) {
               slot.done();
             } else {
               push(slot);

@@ -1,6 +1,9 @@
 package io.varve.cli.load;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
@@ -42,21 +45,28 @@ final class Meter {
     errors.increment();
   }
 
-  /** Lets the load run for a while, then measures it. */
-  Measurement measure(Duration warmup, Duration measured) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(warmup.toNanos());
+  /** Lets the load warm up, then measures it, and in the same time its deliveries. */
+  LoadResult measure(Timing timing, Optional<Meter> deliveries) throws InterruptedException {
+    List<Measurement> warmUp = new ArrayList<>();
+    TimeUnit.NANOSECONDS.sleep(timing.warmup().orElse(Duration.ZERO).toNanos());
+    while (timing.warmup().isEmpty() && !WarmUp.isOver(warmUp)) {
+      Window second = begin();
+      TimeUnit.SECONDS.sleep(1);
+      warmUp.add(second.end());
+    }
     Window window = begin();
-    TimeUnit.NANOSECONDS.sleep(measured.toNanos());
-    return window.end();
+    Optional<Window> delivering = deliveries.map(Meter::begin);
+    TimeUnit.NANOSECONDS.sleep(timing.measured().toNanos());
+    return new LoadResult(window.end(), delivering.map(Window::end), List.copyOf(warmUp));
   }
 
   /** Begins to measure. One at a time. */
-  Window begin() {
+  private Window begin() {
     return new Window();
   }
 
   /** What is counted from its begin to its end. */
-  final class Window {
+  private final class Window {
     private final Histogram before = latencies.getIntervalHistogram();
     private final long operationsBefore = operations.sum();
     private final long eventsBefore = events.sum();

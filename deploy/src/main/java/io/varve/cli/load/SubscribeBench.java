@@ -5,7 +5,7 @@ import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
-import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Subscriptions that catch up from the first event, again and again: every slot follows the log
@@ -25,29 +25,21 @@ public final class SubscribeBench {
    * Runs it.
    *
    * @param inFlight slots, each with one subscription
-   * @param warmup runs before measuring begins
-   * @param measured how long is measured
    * @throws InterruptedException if the thread was interrupted
    */
-  public static Measurement run(
-      VarveClient client, int inFlight, Duration warmup, Duration measured)
+  public static LoadResult run(VarveClient client, int inFlight, Timing timing)
       throws InterruptedException {
     SubscribeBench bench = new SubscribeBench(client);
-    ClosedLoop loop = new ClosedLoop(inFlight, number -> bench.new CatchUps());
-    try {
-      loop.start();
-      return bench.meter.measure(warmup, measured);
-    } finally {
-      loop.stop();
-    }
+    return new Slots(inFlight, timing, number -> bench.new CatchUps())
+        .run(bench.meter, Optional.empty());
   }
 
   /** One slot's subscriptions. */
-  private final class CatchUps implements ClosedLoop.Work {
+  private final class CatchUps implements Slots.Work {
 
     @Override
-    public void issue(ClosedLoop.Slot slot) {
-      CatchUp catchUp = new CatchUp();
+    public void issue(Slots.Slot slot) {
+      CatchUp catchUp = new CatchUp(slot.begunNanos());
       Subscription subscription = client.subscribe(SubscribeOptions.wholeLog(), catchUp);
       catchUp.end =
           () -> {
@@ -70,7 +62,7 @@ public final class SubscribeBench {
 
   /** From the first event to the head. Called by one thread at a time. */
   private final class CatchUp implements SubscriptionListener {
-    private final long begun = System.nanoTime();
+    private final long begun;
     private long position;
     private boolean over;
 
@@ -79,6 +71,10 @@ public final class SubscribeBench {
 
     private boolean known;
     private Runnable end = () -> {};
+
+    CatchUp(long begunNanos) {
+      this.begun = begunNanos;
+    }
 
     @Override
     public void onEvent(Event event) {

@@ -1,0 +1,151 @@
+package io.varve.cli.load;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
+
+/**
+ * Slots that each have at most one operation under way. In a closed loop the next operation is
+ * issued where the answer to the last one arrives. Paced, one thread issues each when it is due, or
+ * as soon after that as a slot is free.
+ */
+final class Slots {
+
+  /** After a failure a slot waits this long, so that a lost cluster is not flooded. */
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
+
+  private static final Duration STOP_DEADLINE = Duration.ofSeconds(20);
+
+  private final List<Slot> slots = new ArrayList<>();
+  private final BlockingQueue<Slot> idle = new LinkedBlockingQueue<>();
+  private final Timing timing;
+  private volatile boolean stopped;
+
+  /** What slots do. */
+  interface Work {
+
+    /** Issues the next operation; calls {@link Slot#done()} or {@link Slot#failed} afterwards. */
+    void issue(Slot slot);
+  }
+
+  Slots(int slots, Timing timing, IntFunction<Work> work) {
+    this.timing = timing;
+    for (int i = 0; i < slots; i++) {
+      this.slots.add(new Slot(work.apply(i)));
+    }
+  }
+
+  /** Runs the load for as long as it is warmed up and measured. */
+  LoadResult run(Meter meter, Optional<Meter> deliveries) throws InterruptedException {
+    Thread pacer = new Thread(this::pace, "varve-bench-pacer");
+    try {
+      slots.forEach(Slot::next);
+      if (timing.rate() > 0) {
+        pacer.start();
+      }
+      return meter.measure(timing, deliveries);
+    } finally {
+      stopped = true;
+      pacer.interrupt();
+      pacer.join();
+      awaitAnswers();
+    }
+  }
+
+  private void pace() {
+    long start = System.nanoTime();
+    try {
+      for (long issued = 0; !stopped; issued++) {
+        long due = start + (long) (issued * 1e9 / timing.rate());
+        // Java 17 rounds a sleep up to milliseconds.
+        while (due - System.nanoTime() > 0 && !stopped) {
+          LockSupport.parkNanos(due - System.nanoTime());
+        }
+        Slot slot = idle.take();
+        slot.begunNanos = due;
+        slot.work.issue(slot);
+      }
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** What hangs for longer is reported by nobody: the measurement is over. */
+  private void awaitAnswers() throws InterruptedException {
+    long end = System.nanoTime() + STOP_DEADLINE.toNanos();
+    for (int i = 0; i < slots.size(); i++) {
+      var unused = idle.poll(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  /** One operation under way, again and again. */
+  final class Slot {
+    private final Work work;
+
+    /** Guarded by this: an answer may arrive before the call that asked for it has returned. */
+    private boolean issuing;
+
+    private boolean answered;
+
+    private long begunNanos;
+
+    private Slot(Work work) {
+      this.work = work;
+    }
+
+    /** From when the operation's latency counts, on the {@link System#nanoTime()} scale. */
+    long begunNanos() {
+      return begunNanos;
+    }
+
+    /** Whether the load is over, so that nothing should be tried again. */
+    boolean isStopped() {
+      return stopped;
+    }
+
+    /** A loop and not a recursion when answers arrive at once. */
+    private void next() {
+      boolean again;
+      do {
+        if (stopped || timing.rate() > 0) {
+          idle.add(this);
+          return;
+        }
+        synchronized (this) {
+          issuing = true;
+          answered = false;
+        }
+        begunNanos = System.nanoTime();
+        work.issue(this);
+        synchronized (this) {
+          issuing = false;
+          again = answered;
+        }
+      } while (again);
+    }
+
+    /** The operation is over. */
+    void done() {
+      synchronized (this) {
+        if (issuing) {
+          answered = true;
+          return;
+        }
+      }
+      next();
+    }
+
+    /** The operation failed: after a pause, does something else first. */
+    void failed(Runnable then) {
+      CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS)
+          .execute(then);
+    }
+  }
+}
