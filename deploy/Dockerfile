@@ -25,6 +25,10 @@ COPY target/packages-parts/varve/lib /opt/varve/lib
 COPY target/varve/varve image/healthcheck /opt/varve/
 RUN ln -s /opt/varve/varve /usr/local/bin/varve
 
+# Caches of loaded classes, for this image's Java. --build-arg PREPARE=false makes a smaller image that starts more slowly.
+ARG PREPARE=true
+RUN if [ "$PREPARE" = true ]; then varve prepare; fi
+
 # For a shell in a node's container.
 ENV VARVE_TARGET=127.0.0.1:4520
 

@@ -6,6 +6,7 @@ import io.varve.client.json.JsonSyntaxException;
 import io.varve.client.json.ResultJson;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
+      "'varve prepare' makes every later start faster; run it once after unpacking.",
+      "",
       "Exit codes: 0 done, 1 refused or invalid, 2 usage, 3 conflict,",
       "4 unavailable or deadline, 5 outcome unknown."
     })
@@ -45,12 +48,18 @@ public final class Varve implements Callable<Integer> {
 
   /** Runs a command and exits with its code. */
   public static void main(String[] args) {
-    NameCache.shorten();
-    SLF4JBridgeHandler.removeHandlersForRootLogger();
-    SLF4JBridgeHandler.install();
+    setUpProcess();
     Lifetime.OfProcess lifetime = new Lifetime.OfProcess();
     int code = run(Console.system(lifetime), args);
     lifetime.exit(code);
+  }
+
+  static void setUpProcess() {
+    NameCache.shorten();
+    // No flag is of these types, which picocli would load for every command.
+    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+    SLF4JBridgeHandler.removeHandlersForRootLogger();
+    SLF4JBridgeHandler.install();
   }
 
   /** Runs a command and returns its exit code. */
@@ -63,7 +72,7 @@ public final class Varve implements Callable<Integer> {
       return ExitCode.USAGE.code();
     }
     Varve varve = new Varve();
-    CommandLine line = varve.commandLine(console);
+    CommandLine line = varve.commandLine(console, args);
     int code = line.execute(args);
     console.out().flush();
     console.err().flush();
@@ -75,57 +84,9 @@ public final class Varve implements Callable<Integer> {
     throw new ParameterException(spec.commandLine(), "a command is missing");
   }
 
-  private CommandLine commandLine(Console console) {
+  private CommandLine commandLine(Console console, String... args) {
     CommandLine line = new CommandLine(this);
-    line.addSubcommand(new DemoCommand(globals, console))
-        .addSubcommand(new NodeCommand(console))
-        .addSubcommand(new GatewayCommand(console))
-        .addSubcommand(new AppendCommand(globals, console))
-        .addSubcommand(new ReadCommand(globals, console))
-        .addSubcommand(new TailCommand(globals, console))
-        .addSubcommand(new SourceCommand(globals, console))
-        .addSubcommand(new HeadCommand(globals, console))
-        .addSubcommand(new LatestCommand(globals, console))
-        .addSubcommand(new ImportCommand(globals, console))
-        .addSubcommand(new ExportCommand(globals, console))
-        .addSubcommand(new VerifyCommand(globals, console))
-        .addSubcommand(new InspectCommand(globals, console))
-        .addSubcommand(new DoctorCommand(globals, console))
-        .addSubcommand(
-            new CommandLine(new BackupCommand(globals, console))
-                .addSubcommand(new BackupListCommand(globals, console))
-                .addSubcommand(new BackupVerifyCommand(globals, console)))
-        .addSubcommand(new RestoreCommand(globals, console))
-        .addSubcommand(new CertsCommand(globals, console))
-        .addSubcommand(
-            new CommandLine(new AccessCommand())
-                .addSubcommand(new AccessCreateCommand(globals, console))
-                .addSubcommand(new AccessListCommand(globals, console))
-                .addSubcommand(new AccessRevokeCommand(globals, console)))
-        .addSubcommand(
-            new CommandLine(new ClusterCommand())
-                .addSubcommand(new ClusterDescribeCommand(globals, console))
-                .addSubcommand(new ClusterAddCommand(globals, console))
-                .addSubcommand(new ClusterRemoveCommand(globals, console))
-                .addSubcommand(new ClusterReplaceCommand(globals, console))
-                .addSubcommand(new ClusterPromoteCommand(globals, console))
-                .addSubcommand(new ClusterTransferLeaderCommand(globals, console))
-                .addSubcommand(new ClusterActivateCommand(globals, console)))
-        .addSubcommand(
-            new CommandLine(new TokenCommand())
-                .addSubcommand(new TokenGetCommand(globals, console))
-                .addSubcommand(new TokenKeygenCommand(globals, console))
-                .addSubcommand(new TokenRegisterCommand(globals, console))
-                .addSubcommand(new TokenGrantCommand(globals, console))
-                .addSubcommand(new TokenRevokeCommand(globals, console))
-                .addSubcommand(new TokenListCommand(globals, console)))
-        .addSubcommand(
-            new CommandLine(new BenchCommand())
-                .addSubcommand(new BenchAppendCommand(globals, console))
-                .addSubcommand(new BenchReadCommand(globals, console))
-                .addSubcommand(new BenchSubscribeCommand(globals, console))
-                .addSubcommand(new BenchGatewayCommand(globals, console)))
-        .addSubcommand(new CompletionCommand(console));
+    Subcommands.addTo(line, List.of(args), globals, console);
     line.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     line.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     line.setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF));

@@ -163,7 +163,7 @@ class LauncherTest {
         """);
     script(
         jdk.resolve("bin/java"),
-        "until [ \"$1\" = io.varve.cli.Varve ]; do shift; done; shift",
+        "until [ \"$1\" = io.varve.cli.Varve ]; do shift || exit; done; shift",
         "exec '" + System.getProperty("java.home") + "/bin/java' '" + program + "' \"$@\"");
   }
 
@@ -179,6 +179,24 @@ class LauncherTest {
 
     assertThat(run.err).isEmpty();
     assertThat(run.lines()).contains(distribution.toRealPath() + "/lib/*");
+  }
+
+  @Test
+  void cachesAreUsedWhileTheyFitTheJarsAndTheJava() throws Exception {
+    Path lib = Files.createDirectories(tree.resolve("deploy/target/varve/lib")).toRealPath();
+    Path jar = Files.writeString(lib.resolve("varve-node-1.jar"), "");
+    String archive = "-XX:SharedArchiveFile=" + lib + "/cache/java-17/";
+    assertThat(run("head").lines()).contains(archive + "commands");
+    assertThat(run("node").lines()).contains(archive + "servers");
+
+    environment.put("JAVA_HOME", jdk("newer", "25.0.1").toString());
+    assertThat(run("head").out).doesNotContain("/cache/");
+    assertThat(run("prepare").out).startsWith("prepared for Java 25");
+    assertThat(run("head").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/commands");
+
+    // A package gives its files the time at which it was built.
+    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+    assertThat(run("head").out).doesNotContain("/cache/").contains(lib + "/*");
   }
 
   @Test
@@ -206,13 +224,22 @@ class LauncherTest {
   }
 
   @Test
-  void aNodeCollectsGarbageInParallelUnlessTheUserChoosesOtherwise() throws Exception {
+  void aSmallNodeCollectsGarbageInParallelUnlessTheUserChoosesOtherwise() throws Exception {
     assertThat(run("node", "--config", "x").lines()).contains("-XX:+UseParallelGC", "-Xmn1m");
 
     environment.put("VARVE_JAVA_OPTS", "-XX:+UseG1GC");
 
     assertThat(run("node", "--config", "x").lines())
         .contains("-XX:+UseG1GC", "-Xmxnodem")
+        .doesNotContain("-XX:+UseParallelGC", "-Xmn1m");
+  }
+
+  @Test
+  void aNodeWithAGigabyteOfHeapCollectsInShortPauses() throws Exception {
+    Path java = jdk.resolve("bin/java");
+    Files.writeString(java, Files.readString(java).replace("${!#}", "1024"));
+    assertThat(run("node").lines())
+        .contains("-XX:+UseG1GC", "-Xmn64m")
         .doesNotContain("-XX:+UseParallelGC", "-Xmn1m");
   }
 

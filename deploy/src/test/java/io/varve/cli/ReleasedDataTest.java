@@ -95,7 +95,7 @@ class ReleasedDataTest {
     String page = Files.readString(PAGE);
     nodes.get(2).stop();
     nodes.get(2).result().join();
-    String waits = "format level 1; level 2 waits for node-3";
+    String waits = "format level 1; level 3 waits for node-3";
     assertThat(page).contains("    " + waits + "\n");
     Eventually.holds(
         () -> "the description to say " + waits,
@@ -109,8 +109,8 @@ class ReleasedDataTest {
 
     nodes.set(2, new Cli().start("node", "--config", configuration(ports, 2).toString()));
     awaitReady(nodes.get(2));
-    assertThat(cli.run(activate).out()).isEqualTo("format level 2 is active\n");
-    assertThat(cli.run("cluster", "describe").lines()).contains("format level 2");
+    assertThat(cli.run(activate).out()).isEqualTo("format level 3 is active\n");
+    assertThat(cli.run("cluster", "describe").lines()).contains("format level 3");
   }
 
   private static void awaitReady(Cli.Running node) {

@@ -126,9 +126,9 @@ class RollingUpgradeTest {
     try (VarveClient client = DeviceLoad.client(cluster)) {
       assertThat(client.describe().formatLevel()).isEqualTo(1);
       assertThat(client.describe().activationWaitsFor()).isEmpty();
-      assertThat(client.admin().activate()).isEqualTo(2);
+      assertThat(client.admin().activate()).isEqualTo(3);
       Eventually.holds(
-          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 2);
+          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 3);
     }
   }
 
@@ -139,7 +139,7 @@ class RollingUpgradeTest {
     Eventually.holds(
         "the old release to give up", LIMIT, () -> !node.alive(), () -> node.logTail(40));
     assertThat(node.logSinceStart())
-        .anyMatch(line -> line.contains("the store has format 2; this version of Varve reads 1"));
+        .anyMatch(line -> line.contains("the store has format 3; this version of Varve reads 1"));
     Release.THIS.install(node);
     node.start();
     cluster.awaitReady();

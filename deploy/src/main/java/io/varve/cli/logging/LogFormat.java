@@ -2,7 +2,7 @@ package io.varve.cli.logging;
 
 import java.util.Locale;
 
-/** How log lines are written; {@code logback.xml} includes the part of that name. */
+/** How log lines are written. */
 public enum LogFormat {
   /** For people. */
   TEXT,
@@ -32,5 +32,9 @@ public enum LogFormat {
   /** Chooses it for this process. Without effect once something has been logged. */
   public void choose() {
     System.setProperty(PROPERTY, name().toLowerCase(Locale.ROOT));
+  }
+
+  static LogFormat chosen() {
+    return parse(System.getProperty(PROPERTY, ""));
   }
 }

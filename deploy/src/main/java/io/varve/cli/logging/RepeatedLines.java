@@ -57,8 +57,7 @@ public final class RepeatedLines extends TurboFilter {
     }
   }
 
-  /** As logback makes it. */
-  public RepeatedLines() {
+  RepeatedLines() {
     this(System::nanoTime);
   }
 

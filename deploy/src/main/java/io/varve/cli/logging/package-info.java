@@ -1,4 +1,4 @@
-/** What {@code logback.xml} is made of beside logback's own parts. */
+/** How the program logs. */
 @NullMarked
 package io.varve.cli.logging;
 

@@ -1,0 +1,111 @@
+package io.varve.cli;
+
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * The commands of {@code varve}. Only those that the arguments name are built: reading the flags of
+ * all takes longer than most of them run, and loads classes of the servers.
+ */
+final class Subcommands {
+  /** In the order of the help. */
+  private static final List<Class<?>> ALL =
+      List.of(
+          DemoCommand.class,
+          NodeCommand.class,
+          GatewayCommand.class,
+          AppendCommand.class,
+          ReadCommand.class,
+          TailCommand.class,
+          SourceCommand.class,
+          HeadCommand.class,
+          LatestCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
+          VerifyCommand.class,
+          InspectCommand.class,
+          DoctorCommand.class,
+          BackupCommand.class,
+          RestoreCommand.class,
+          CertsCommand.class,
+          AccessCommand.class,
+          ClusterCommand.class,
+          TokenCommand.class,
+          BenchCommand.class,
+          CompletionCommand.class);
+
+  private Subcommands() {}
+
+  /** Adds them all; of those that are not named, only what the help says. */
+  static void addTo(
+      CommandLine line, List<String> arguments, GlobalOptions globals, Console console) {
+    for (Class<?> type : ALL) {
+      Command command = type.getAnnotation(Command.class);
+      if (arguments.contains(command.name()) || arguments.contains("completion")) {
+        line.addSubcommand(build(command.name(), globals, console));
+      } else {
+        CommandSpec listed = CommandSpec.create().name(command.name());
+        listed.usageMessage().description(command.description());
+        line.addSubcommand(listed);
+      }
+    }
+  }
+
+  private static Object build(String name, GlobalOptions globals, Console console) {
+    return switch (name) {
+      case "demo" -> new DemoCommand(globals, console);
+      case "node" -> new NodeCommand(console);
+      case "gateway" -> new GatewayCommand(console);
+      case "append" -> new AppendCommand(globals, console);
+      case "read" -> new ReadCommand(globals, console);
+      case "tail" -> new TailCommand(globals, console);
+      case "source" -> new SourceCommand(globals, console);
+      case "head" -> new HeadCommand(globals, console);
+      case "latest" -> new LatestCommand(globals, console);
+      case "import" -> new ImportCommand(globals, console);
+      case "export" -> new ExportCommand(globals, console);
+      case "verify" -> new VerifyCommand(globals, console);
+      case "inspect" -> new InspectCommand(globals, console);
+      case "doctor" -> new DoctorCommand(globals, console);
+      case "backup" ->
+          new CommandLine(new BackupCommand(globals, console))
+              .addSubcommand(new BackupListCommand(globals, console))
+              .addSubcommand(new BackupVerifyCommand(globals, console));
+      case "restore" -> new RestoreCommand(globals, console);
+      case "certs" -> new CertsCommand(globals, console);
+      case "access" ->
+          new CommandLine(new AccessCommand())
+              .addSubcommand(new AccessCreateCommand(globals, console))
+              .addSubcommand(new AccessListCommand(globals, console))
+              .addSubcommand(new AccessRevokeCommand(globals, console));
+      case "cluster" ->
+          new CommandLine(new ClusterCommand())
+              .addSubcommand(new ClusterDescribeCommand(globals, console))
+              .addSubcommand(new ClusterAddCommand(globals, console))
+              .addSubcommand(new ClusterRemoveCommand(globals, console))
+              .addSubcommand(new ClusterReplaceCommand(globals, console))
+              .addSubcommand(new ClusterPromoteCommand(globals, console))
+              .addSubcommand(new ClusterTransferLeaderCommand(globals, console))
+              .addSubcommand(new ClusterActivateCommand(globals, console));
+      case "token" ->
+          new CommandLine(new TokenCommand())
+              .addSubcommand(new TokenGetCommand(globals, console))
+              .addSubcommand(new TokenKeygenCommand(globals, console))
+              .addSubcommand(new TokenRegisterCommand(globals, console))
+              .addSubcommand(new TokenGrantCommand(globals, console))
+              .addSubcommand(new TokenRevokeCommand(globals, console))
+              .addSubcommand(new TokenListCommand(globals, console));
+      case "bench" ->
+          new CommandLine(new BenchCommand())
+              .addSubcommand(new BenchAppendCommand(globals, console))
+              .addSubcommand(new BenchReadCommand(globals, console))
+              .addSubcommand(new BenchSubscribeCommand(globals, console))
+              .addSubcommand(new BenchGatewayCommand(globals, console));
+      case "completion" -> new CompletionCommand(console);
+
+      default -> throw new IllegalArgumentException(name);
+    };
+  }
+}

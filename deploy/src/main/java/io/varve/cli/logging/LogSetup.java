@@ -1,0 +1,94 @@
+package io.varve.cli.logging;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.jul.LevelChangePropagator;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import net.logstash.logback.encoder.LogstashEncoder;
+import net.logstash.logback.fieldnames.LogstashFieldNames;
+
+/**
+ * Configures logging: in code, since reading XML would be a quarter of a short command's time. A
+ * file named by {@code logback.configurationFile} takes its place. Made by logback, as a service.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+  @Override
+  public ExecutionStatus configure(LoggerContext loggers) {
+    if (System.getProperty("logback.configurationFile") != null
+        || LogSetup.class.getResource("/logback-test.xml") != null) {
+      return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+    configure(loggers, LogFormat.chosen());
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  static void configure(LoggerContext loggers, LogFormat format) {
+    RepeatedLines repeated = new RepeatedLines();
+    repeated.setContext(loggers);
+    repeated.start();
+    loggers.addTurboFilter(repeated);
+
+    // Lines from java.util.logging are dropped where they arise, not after a detour.
+    LevelChangePropagator levels = new LevelChangePropagator();
+    levels.setContext(loggers);
+    levels.start();
+    loggers.addListener(levels);
+
+    Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    root.addAppender(standardError(loggers, format == LogFormat.JSON ? json() : text()));
+    root.setLevel(level("varve.log.level", "WARN"));
+    // Ratis speaks a lot of what is normal in an election.
+    loggers.getLogger("org.apache.ratis").setLevel(level("varve.log.ratis", "ERROR"));
+    // A stack trace several times a second while a peer's name is unknown; the node says it once.
+    String channels = "io.grpc.internal.ManagedChannelImpl";
+    loggers.getLogger(channels).setLevel(Level.ERROR);
+    loggers.getLogger("org.apache.ratis.thirdparty." + channels).setLevel(Level.ERROR);
+  }
+
+  /** The launcher sets the property by command; the environment overrides it. */
+  private static Level level(String property, String otherwise) {
+    return Level.toLevel(
+        System.getenv().getOrDefault("VARVE_LOG_LEVEL", System.getProperty(property, otherwise)));
+  }
+
+  /** Standard output is for results. */
+  private static ConsoleAppender<ILoggingEvent> standardError(
+      LoggerContext loggers, Encoder<ILoggingEvent> encoder) {
+    encoder.setContext(loggers);
+    encoder.start();
+    ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+    appender.setContext(loggers);
+    appender.setName("stderr");
+    appender.setTarget("System.err");
+    appender.setEncoder(encoder);
+    appender.start();
+    return appender;
+  }
+
+  private static Encoder<ILoggingEvent> text() {
+    PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{20} %msg%n");
+    return encoder;
+  }
+
+  private static Encoder<ILoggingEvent> json() {
+    LogstashFieldNames names = new LogstashFieldNames();
+    names.setTimestamp("time");
+    names.setLogger("logger");
+    names.setThread("thread");
+    names.setStackTrace("stack");
+    names.setLevelValue(LogstashFieldNames.IGNORE_FIELD_INDICATOR);
+    names.setVersion(LogstashFieldNames.IGNORE_FIELD_INDICATOR);
+    LogstashEncoder encoder = new LogstashEncoder();
+    encoder.setTimeZone("UTC");
+    encoder.setIncludeContext(false);
+    encoder.setFieldNames(names);
+    return encoder;
+  }
+}
