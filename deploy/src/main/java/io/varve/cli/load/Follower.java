@@ -3,9 +3,11 @@ package io.varve.cli.load;
 import io.varve.cli.gateway.GatewayAnswers;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
@@ -74,8 +76,7 @@ final class Follower {
                 path + "&after=" + after,
                 head ->
                     head.statusCode() == 200
-                        ? HttpResponse.BodySubscribers.fromLineSubscriber(
-                            new Lines(), lines -> "", StandardCharsets.UTF_8, "\n")
+                        ? HttpResponse.BodySubscribers.fromSubscriber(new Lines(), lines -> "")
                         : HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8))
             .whenComplete(
                 (answer, failure) -> {
@@ -104,7 +105,8 @@ final class Follower {
   }
 
   /** One stream's lines. Called by one thread at a time. */
-  private final class Lines implements Flow.Subscriber<String> {
+  private final class Lines implements Flow.Subscriber<List<ByteBuffer>> {
+    private final StringBuilder text = new StringBuilder();
     private String type = "";
     private String id = "";
     private String data = "";
@@ -122,8 +124,24 @@ final class Follower {
       }
     }
 
+    /** The JDK's own way to split lines costs more than the gateway spends on sending them. */
     @Override
-    public void onNext(String line) {
+    public void onNext(List<ByteBuffer> pieces) {
+      for (ByteBuffer piece : pieces) {
+        byte[] bytes = new byte[piece.remaining()];
+        piece.get(bytes);
+        // All that is read here is ASCII.
+        text.append(new String(bytes, StandardCharsets.ISO_8859_1));
+      }
+      int from = 0;
+      for (int end = text.indexOf("\n"); end >= 0; end = text.indexOf("\n", from)) {
+        line(text.substring(from, end));
+        from = end + 1;
+      }
+      text.delete(0, from);
+    }
+
+    private void line(String line) {
       if (line.isEmpty()) {
         message();
       } else if (line.startsWith("data: ")) {

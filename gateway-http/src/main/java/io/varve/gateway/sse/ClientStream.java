@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,12 @@ final class ClientStream {
     ENDED
   }
 
+  /**
+   * Live events that come so soon after a write gather for the next: a write costs as much as
+   * dozens of them, for every stream.
+   */
+  private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private final StreamContext streams;
   private final Fetcher fetcher;
   private final LogHistory history;
@@ -60,6 +67,8 @@ final class ClientStream {
   private boolean wantsCaughtUp = true;
   private long liveBehind = Long.MAX_VALUE;
   private boolean scheduled;
+  private boolean gathering;
+  private long writtenNanos = System.nanoTime() - GATHER_NANOS;
   private long endingNanos;
   private int typicalBytes = CatchUp.TYPICAL_BYTES;
 
@@ -202,10 +211,33 @@ final class ClientStream {
       } else {
         add(frame);
         upTo = frame.position();
+        if (gathers()) {
+          return true;
+        }
       }
     }
     schedule();
     return isLive();
+  }
+
+  /** Whether what waits may wait for more; then it is certain to be written soon. */
+  private boolean gathers() {
+    long left = writtenNanos + GATHER_NANOS - System.nanoTime();
+    if (left <= 0 || queue.bytes() > streams.memory().share() / 4) {
+      return false;
+    }
+    if (!gathering) {
+      gathering = true;
+      var unused = loop.schedule(this::gathered, left, TimeUnit.NANOSECONDS);
+    }
+    return true;
+  }
+
+  private void gathered() {
+    synchronized (this) {
+      gathering = false;
+    }
+    drain();
   }
 
   /** The feed has caught up with the log. */
@@ -384,6 +416,9 @@ final class ClientStream {
     synchronized (this) {
       scheduled = false;
       taken = queue.take();
+      if (!taken.isEmpty()) {
+        writtenNanos = System.nanoTime();
+      }
       live = liveBehind;
       if (mode == Mode.ENDING && queue.isEmpty()) {
         mode = Mode.ENDED;
