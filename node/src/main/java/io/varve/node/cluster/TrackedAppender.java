@@ -144,7 +144,6 @@ final class TrackedAppender extends GrpcLogAppender {
   @Override
   protected void resetHeartbeatTrigger() {
     super.resetHeartbeatTrigger();
-
     if (awaitedCallId.get() - composedCallId > 0) {
       triggerHeartbeat();
     }
@@ -166,7 +165,6 @@ final class TrackedAppender extends GrpcLogAppender {
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
     composedCallId = callId;
-
     AppendEntriesRequestProto request = request(callId, heartbeat);
     idle = request == null;
     if (request != null) {

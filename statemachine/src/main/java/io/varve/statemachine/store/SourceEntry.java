@@ -1,6 +1,5 @@
 package io.varve.statemachine.store;
 
-
 /** What the writer knows of one source: its number, and its newest event. */
 final class SourceEntry {
 

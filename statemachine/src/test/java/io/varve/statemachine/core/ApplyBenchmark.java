@@ -1,7 +1,6 @@
 package io.varve.statemachine.core;
 
 import com.google.protobuf.ByteString;
-import com.sun.management.OperatingSystemMXBean;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -10,9 +9,7 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogReader;
-import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -22,98 +19,123 @@ import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /**
- * What one append costs in apply, and one event in a scan; run by hand. Appends have one event of
- * 128 bytes with a source type, an event type and one tag, an append id and an exact expected
- * version; 512 of them make an entry.
+ * How the cost of an append in apply grows; run by hand. Unless a curve varies it, an append has
+ * one event of 128 random bytes with three labels, an append id, and an exact expected version of
+ * one of 8,192 sources. 256 of them make an entry.
  *
- * <p>Arguments, all optional: appends (1,000,000), sources (10,000), tags (10,000).
+ * <p>Prints a line for each point: curve, x, and the median, least and most microseconds of the
+ * applying thread. The points of a curve take turns.
  */
-public final class ApplyBenchmark {
+public final class ApplyBenchmark implements AutoCloseable {
+  private static final int APPENDS_PER_ENTRY = 256;
+  private static final int SOURCES = 8_192;
+  private static final int ROUNDS = 7;
 
-  private static final int APPENDS_PER_ENTRY = 512;
-  private static final int ROUNDS = 10;
+  /** About as many as lie between two writings of the lists. */
+  private static final int MEASURED = 50_000;
 
   private final SplittableRandom random = new SplittableRandom(42);
-  private final ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-  private final OperatingSystemMXBean process =
-      ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
-  private final int sources;
-  private final int tags;
+  private final Path directory;
+  private final LogCore core;
+  private final Shape shape;
   private final long[] versions;
+  private int created;
   private long index;
 
-  private ApplyBenchmark(int sources, int tags) {
-    this.sources = sources;
-    this.tags = tags;
-    this.versions = new long[sources];
+  private record Shape(int level, int events, int sources, int labels, int payload) {}
+
+  private ApplyBenchmark(Shape shape) throws IOException {
+    this.shape = shape;
+    this.versions = new long[shape.sources];
+    this.directory = Files.createTempDirectory("apply-benchmark");
+    this.core = LogCore.open(directory, StoreOptions.defaults());
+    core.apply(1, ++index, founding());
+    apply(Math.max(shape.events, shape.sources));
   }
 
   /** Runs it and prints the figures. */
   public static void main(String[] arguments) throws IOException {
-    int appends = argument(arguments, 0, 1_000_000);
-    Path directory = Files.createTempDirectory("apply-benchmark");
-    try (LogCore core = LogCore.open(directory, StoreOptions.defaults())) {
-      new ApplyBenchmark(argument(arguments, 1, 10_000), argument(arguments, 2, 10_000))
-          .run(core, appends);
-    } finally {
-      FileTrees.delete(directory);
+    int level = FormatLevel.NEWEST;
+    curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), FormatLevel.FIRST, level);
+    curve(
+        "events",
+        x -> new Shape(level, x, SOURCES, 3, 128),
+        10_000,
+        100_000,
+        1_000_000,
+        10_000_000);
+    curve("sources", x -> new Shape(level, 0, x, 3, 128), 100, 10_000, 100_000, 1_000_000);
+    curve("labels", x -> new Shape(level, 0, SOURCES, x, 128), 3, 10, 30);
+    curve("payload", x -> new Shape(level, 0, SOURCES, 3, x), 16, 128, 1_024, 4_096);
+  }
+
+  private static void curve(String name, IntFunction<Shape> shapes, int... points)
+      throws IOException {
+    ApplyBenchmark[] logs = new ApplyBenchmark[points.length];
+    double[][] micros = new double[points.length][ROUNDS];
+    for (int i = 0; i < points.length; i++) {
+      logs[i] = new ApplyBenchmark(shapes.apply(points[i]));
     }
-  }
-
-  private static int argument(String[] arguments, int at, int otherwise) {
-    return arguments.length > at ? Integer.parseInt(arguments[at]) : otherwise;
-  }
-
-  private void run(LogCore core, int appends) {
-    core.apply(1, ++index, founding());
-    for (int round = 1; round <= ROUNDS; round++) {
-      int perRound = appends / ROUNDS;
-      long cpu = 0;
-      long wall = 0;
-      long worst = 0;
-      int applied = 0;
-      long othersBefore = process.getProcessCpuTime() - threads.getCurrentThreadCpuTime();
-      while (applied < perRound) {
-        ByteString entry = entry(core.reader().head());
-        long cpuBefore = threads.getCurrentThreadCpuTime();
-        long before = System.nanoTime();
-        List<Outcome> outcomes = core.apply(1, ++index, entry);
-        long took = System.nanoTime() - before;
-        wall += took;
-        worst = Math.max(worst, took);
-        cpu += threads.getCurrentThreadCpuTime() - cpuBefore;
-        for (Outcome outcome : outcomes) {
-          if (!(outcome instanceof Outcome.Appended)) {
-            throw new IllegalStateException(outcome.toString());
-          }
+    for (int round = 0; round < ROUNDS; round++) {
+      for (int i = 0; i < points.length; i++) {
+        micros[i][round] = logs[i].apply(MEASURED);
+        if (name.equals("events") && points[i] < ROUNDS * MEASURED) {
+          // Measuring has made it another size.
+          logs[i].close();
+          logs[i] = new ApplyBenchmark(shapes.apply(points[i]));
         }
-        applied += outcomes.size();
       }
-      long others = process.getProcessCpuTime() - threads.getCurrentThreadCpuTime() - othersBefore;
-      System.out.printf(
-          "apply: %.2f us CPU, %.2f us wall per append; slowest entry %.1f ms;"
-              + " other threads %.2f us CPU%n",
-          cpu / 1e3 / applied, wall / 1e3 / applied, worst / 1e6, others / 1e3 / applied);
     }
-    for (int round = 0; round < 3; round++) {
-      scan(core.reader());
+    for (int i = 0; i < points.length; i++) {
+      Arrays.sort(micros[i]);
+      System.out.printf(
+          Locale.ROOT,
+          "%s %d %.2f %.2f %.2f # %d bytes an event%n",
+          name,
+          points[i],
+          micros[i][ROUNDS / 2],
+          micros[i][0],
+          micros[i][ROUNDS - 1],
+          logs[i].bytesPerEvent());
+      logs[i].close();
     }
   }
 
-  private void scan(LogReader reader) {
-    long before = System.nanoTime();
-    long events = 0;
-    try (EventCursor cursor = reader.log(1, Direction.FORWARD)) {
-      while (cursor.next().isPresent()) {
-        events++;
+  /** Returns the microseconds of processor time that each took. */
+  private double apply(int appends) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long nanos = 0;
+    int applied = 0;
+    for (; applied < appends; applied += APPENDS_PER_ENTRY) {
+      ByteString entry = entry(core.reader().head());
+      long before = threads.getCurrentThreadCpuTime();
+      List<Outcome> outcomes = core.apply(1, ++index, entry);
+      nanos += threads.getCurrentThreadCpuTime() - before;
+      if (!outcomes.stream().allMatch(Outcome.Appended.class::isInstance)) {
+        throw new IllegalStateException(outcomes.toString());
       }
     }
-    double seconds = (System.nanoTime() - before) / 1e9;
-    System.out.printf("scan: %,.0f events/s%n", events / seconds);
+    return nanos / 1e3 / applied;
+  }
+
+  /** In the store's tables, merged as far as RocksDB has done so by itself. */
+  private long bytesPerEvent() {
+    core.flush();
+    return core.reader().statistics().sstBytes() / core.reader().head();
+  }
+
+  @Override
+  public void close() {
+    core.close();
+    FileTrees.delete(directory);
   }
 
   private ByteString entry(long head) {
@@ -128,7 +150,7 @@ public final class ApplyBenchmark {
   }
 
   private Append append(long head) {
-    int source = random.nextInt(sources);
+    int source = created < shape.sources ? created++ : random.nextInt(shape.sources);
     String name = "customer-" + source;
     return Append.newBuilder()
         .addEvents(
@@ -136,8 +158,11 @@ public final class ApplyBenchmark {
                 .setSource(name)
                 .setType("PaymentProcessed")
                 .setSourceType("Customer")
-                .addTags("order:" + random.nextInt(tags))
-                .setData(bytes(128)))
+                .addAllTags(
+                    IntStream.range(2, shape.labels)
+                        .mapToObj(tag -> "tag" + tag + ":" + source % 256)
+                        .toList())
+                .setData(bytes(shape.payload)))
         .addConditions(
             Condition.newBuilder()
                 .setExpectedVersion(
@@ -154,9 +179,9 @@ public final class ApplyBenchmark {
     return ByteString.copyFrom(buffer.flip());
   }
 
-  private static ByteString founding() {
+  private ByteString founding() {
     return Command.newBuilder()
-        .setFormat(1)
+        .setFormat(shape.level)
         .setFounding(
             Founding.newBuilder()
                 .setLogIdentity(ByteString.copyFrom(new byte[16]))
