@@ -107,6 +107,7 @@ class BankUnderLeaderKillsTest {
       }
       Eventually.holds(
           "the run to be over", LIMIT.plus(RUN), () -> System.nanoTime() - begin >= RUN.toNanos());
+      Eventually.holds("enough transfers", LIMIT, () -> acknowledged.size() > 100);
       over.set(true);
       for (Future<?> future : writing) {
         future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);

@@ -14,8 +14,8 @@ import net.logstash.logback.encoder.LogstashEncoder;
 import net.logstash.logback.fieldnames.LogstashFieldNames;
 
 /**
- * Configures logging: in code, since reading XML would be a quarter of a short command's time. A
- * file named by {@code logback.configurationFile} takes its place. Made by logback, as a service.
+ * Configures logging: in code, since reading XML would delay every command. A file named by {@code
+ * logback.configurationFile} takes its place. Made by logback, as a service.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
   @Override

@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
 public final class ApplyBenchmark implements AutoCloseable {
   private static final int APPENDS_PER_ENTRY = 256;
   private static final int SOURCES = 8_192;
-  private static final int ROUNDS = 7;
+  private static final int ROUNDS = 5;
 
   /** About as many as lie between two writings of the lists. */
   private static final int MEASURED = 50_000;
