@@ -194,8 +194,9 @@ class LauncherTest {
     assertThat(run("prepare").out).startsWith("prepared for Java 25");
     assertThat(run("head").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/commands");
 
-    // A package gives its files the time at which it was built.
-    Files.setLastModifiedTime(jar, FileTime.fromMillis(1_000_000));
+    // The jars of all builds have the same time.
+    FileTime time = Files.getLastModifiedTime(jar);
+    Files.setLastModifiedTime(Files.writeString(jar, "newer"), time);
     assertThat(run("head").out).doesNotContain("/cache/").contains(lib + "/*");
   }
 
