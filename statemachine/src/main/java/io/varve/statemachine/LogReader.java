@@ -36,6 +36,12 @@ public interface LogReader {
   /** The source's version; 0 = it does not exist. */
   long version(String source);
 
+  /**
+   * The source's version with the position of that event, in one lookup; both 0 if it does not
+   * exist.
+   */
+  SourcePage.ListedSource newest(String source);
+
   /** The event at a position, or empty beyond the head. */
   Optional<StoredEvent> event(long position);
 

@@ -17,6 +17,7 @@ import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceResponse;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
+import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -56,14 +57,13 @@ final class PointReads {
 
   GetSourceResponse source(String source) {
     long head = reader.head();
-    long version = reader.version(source);
-    long lastPosition = version == 0 ? 0 : reader.position(source, version).orElseThrow();
+    ListedSource newest = reader.newest(source);
     // If the version is from after the first look at the head, it holds exactly at its own event.
     return GetSourceResponse.newBuilder()
         .setLogIdentity(logIdentity.get())
-        .setHead(Math.max(head, lastPosition))
-        .setVersion(version)
-        .setLastPosition(lastPosition)
+        .setHead(Math.max(head, newest.lastPosition()))
+        .setVersion(newest.version())
+        .setLastPosition(newest.lastPosition())
         .build();
   }
 

@@ -65,7 +65,12 @@ final class CoreReader implements LogReader {
 
   @Override
   public long version(String source) {
-    return log.version(source, head());
+    return newest(source).version();
+  }
+
+  @Override
+  public SourcePage.ListedSource newest(String source) {
+    return log.newest(source, head());
   }
 
   @Override

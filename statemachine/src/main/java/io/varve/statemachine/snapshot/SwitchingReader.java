@@ -140,6 +140,11 @@ final class SwitchingReader implements LogReader, AutoCloseable {
   }
 
   @Override
+  public SourcePage.ListedSource newest(String source) {
+    return read(reader -> reader.newest(source));
+  }
+
+  @Override
   public Optional<StoredEvent> event(long position) {
     return read(reader -> reader.event(position));
   }

@@ -1,5 +1,10 @@
 package io.varve.statemachine.store;
 
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * What is remembered of an append with an id, beside its events.
  *
@@ -16,5 +21,15 @@ public record AppendRow(
   /** The position of its last event. */
   public long lastPosition() {
     return firstPosition + count - 1;
+  }
+
+  /** The one with this first position, among appends in the log's order. */
+  static Optional<AppendRow> startingAt(long firstPosition, List<AppendRow> appends) {
+    int found =
+        Collections.binarySearch(
+            appends,
+            new AppendRow(firstPosition, 0, 0, 0, 0, 0),
+            Comparator.comparingLong(AppendRow::firstPosition));
+    return found < 0 ? Optional.empty() : Optional.of(appends.get(found));
   }
 }

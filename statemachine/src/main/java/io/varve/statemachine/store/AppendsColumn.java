@@ -69,9 +69,7 @@ final class AppendsColumn extends Column {
   }
 
   Optional<AppendRow> find(long firstPosition, ReadOptions options) {
-    return lastRowUpTo(firstPosition, options).stream()
-        .filter(append -> append.firstPosition() == firstPosition)
-        .findFirst();
+    return AppendRow.startingAt(firstPosition, lastRowUpTo(firstPosition, options));
   }
 
   /** The appends of the last row that begins at or below a position, without those above it. */

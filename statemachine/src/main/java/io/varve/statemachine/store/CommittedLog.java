@@ -32,12 +32,14 @@ public final class CommittedLog {
     this.store = store;
   }
 
-  /** The version of a source as of a head; 0 = it does not exist there. */
-  public long version(String source, long head) {
+  /** A source's version at a head, and the position of that event; both 0 if it had none. */
+  public ListedSource newest(String source, long head) {
     return reading(
         () -> {
           try (VersionReads versions = new VersionReads(store)) {
-            return versions.version(store.sources().number(source), head);
+            long number = store.sources().number(source);
+            long version = versions.version(number, head);
+            return new ListedSource(source, version, versions.find(number, version));
           }
         });
   }
@@ -63,7 +65,7 @@ public final class CommittedLog {
 
   /** What is remembered of the append whose first event is at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
-    return reading(() -> store.appends().find(firstPosition, store.scanReads()));
+    return reading(() -> store.appends().find(firstPosition, store.listReads()));
   }
 
   /** What is remembered of every append that begins above a position, in log order. */

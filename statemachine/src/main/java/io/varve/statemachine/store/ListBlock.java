@@ -7,7 +7,7 @@ import java.util.Arrays;
  */
 final class ListBlock {
   private final long start;
-  private volatile long[] positions = new long[4];
+  private volatile long[] positions;
   private volatile int size;
 
   /**
@@ -16,8 +16,14 @@ final class ListBlock {
    * @param start its {@linkplain ListColumn place} in the list
    */
   ListBlock(long start, long position) {
+    this(start, new long[] {position, 0}, 1);
+  }
+
+  /** A block of the first {@code size} positions of an array, which it keeps. */
+  ListBlock(long start, long[] positions, int size) {
     this.start = start;
-    add(position);
+    this.positions = positions;
+    this.size = size;
   }
 
   /** Adds a position above the last. */

@@ -89,12 +89,15 @@ abstract class ListColumn extends Column {
     ByteReader in = new ByteReader(row);
     long start = Keys.second(key);
     long position = readFirst(start, in);
-    ListBlock block = new ListBlock(start, position);
+    // Each further position takes a byte at least.
+    long[] positions = new long[1 + in.remaining()];
+    positions[0] = position;
+    int size = 1;
     while (in.remaining() > 0) {
       position += in.readVarint();
-      block.add(position);
+      positions[size++] = position;
     }
-    return block;
+    return new ListBlock(start, positions, size);
   }
 
   /** Takes the positions above a bound out of a row. */

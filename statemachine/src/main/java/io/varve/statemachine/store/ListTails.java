@@ -35,7 +35,7 @@ final class ListTails {
   /** Recovers the tails. Their bounds follow the write buffers: 16,384 lists for 64 MiB. */
   ListTails(LogStore store, StoreOptions options) {
     this.store = store;
-    this.maxLists = options.writeBufferBytes() / 4_096;
+    this.maxLists = options.writeBufferBytes() / 1_024;
     this.maxPositions = options.writeBufferBytes() / 256;
     this.maxEventBytes = options.writeBufferBytes() / 4;
     this.eventBytes = recover(store);

@@ -422,7 +422,10 @@ public final class LogStore implements AutoCloseable {
     return meta;
   }
 
-  /** For reading within one list of a {@link ColumnOptions#listed} column family. */
+  /**
+   * For reading a few rows, which are cached. In a {@link ColumnOptions#listed} column family it
+   * stays within one list.
+   */
   ReadOptions listReads() {
     return listReads;
   }

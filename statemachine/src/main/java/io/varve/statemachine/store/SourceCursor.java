@@ -15,7 +15,8 @@ final class SourceCursor extends StoreCursor {
   /** The version that comes next. */
   private long version;
 
-  private boolean started;
+  /** The version at the head; negative until the first step. */
+  private long newest = -1;
 
   /**
    * @param source the source's number; 0 if it does not exist
@@ -32,15 +33,14 @@ final class SourceCursor extends StoreCursor {
   @Override
   Optional<StoredEvent> advance() {
     boolean forward = direction == Direction.FORWARD;
-    if (!started) {
-      started = true;
-      version =
-          forward ? Math.max(1, version) : Math.min(version, versions.version(source, head()));
+    if (newest < 0) {
+      newest = versions.version(source, head());
+      version = forward ? Math.max(1, version) : Math.min(version, newest);
     }
-    long position = versions.find(source, version);
-    if (position == 0 || position > head()) {
+    if (version < 1 || version > newest) {
       return Optional.empty();
     }
+    long position = versions.position(source, version);
     version += forward ? 1 : -1;
     return Optional.of(EventCodec.decode(events.get(position)));
   }

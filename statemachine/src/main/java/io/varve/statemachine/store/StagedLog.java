@@ -218,8 +218,8 @@ public final class StagedLog implements LogView, AutoCloseable {
   /** What is remembered of the append whose first event is at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
     return stagedEvents.contains(firstPosition)
-        ? stagedAppends.stream().filter(row -> row.firstPosition() == firstPosition).findFirst()
-        : store.appends().find(firstPosition, store.scanReads());
+        ? AppendRow.startingAt(firstPosition, stagedAppends)
+        : store.appends().find(firstPosition, store.listReads());
   }
 
   /** An origin, of which nothing may have landed. */

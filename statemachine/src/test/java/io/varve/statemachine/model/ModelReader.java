@@ -56,6 +56,12 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public SourcePage.ListedSource newest(String source) {
+    long version = version(source);
+    return new SourcePage.ListedSource(source, version, position(source, version).orElse(0L));
+  }
+
+  @Override
   public Optional<StoredEvent> event(long position) {
     return model.events().stream().filter(event -> event.position() == position).findFirst();
   }

@@ -67,6 +67,7 @@ final class Reads {
     for (String source : List.of("a", "b", "c", "d", "never-used")) {
       long version = reader.version(source);
       answers.put("version of " + source, version);
+      answers.put("newest of " + source, reader.newest(source));
       for (long v = 0; v <= version + 1; v++) {
         answers.put("position of " + source + "@" + v, reader.position(source, v));
       }

@@ -12,6 +12,9 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.EmptyStoreException;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.audit.StoreAudit.Report;
@@ -38,6 +41,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sound store has no problem, and no damage goes unseen. */
 class StoreAuditTest {
@@ -145,6 +150,45 @@ class StoreAuditTest {
 
     assertThat(report.problems()).hasSize(StoreAudit.MOST_PROBLEMS);
     assertThat(report.problemCount()).isGreaterThan(EVENTS);
+  }
+
+  @Test
+  void aReadOfASourceFailsAtAMissingVersion() {
+    Path copy = SCRATCH.copy(sound);
+    try (RawStore raw = RawStore.open(copy, false)) {
+      raw.delete("by_source", key(1, 2));
+    }
+
+    try (LogCore core = LogCore.open(copy, CoreReplica.SMALL);
+        EventCursor source =
+            core.reader()
+                .source(
+                    core.reader().event(1).orElseThrow().source(),
+                    1,
+                    LogReader.Direction.FORWARD)) {
+      assertThat(source.next()).isPresent();
+      assertThatThrownBy(source::next).hasMessageContaining("has no version 2");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"by_source", "labels"})
+  void aWrongPositionWithinABlockIsFound(String column) {
+    Path store = SCRATCH.fresh("blocks");
+    try (LogCore core = LogCore.open(store, CoreReplica.SMALL)) {
+      core.apply(1, 0, founding().toBuilder().setFormat(FormatLevel.BLOCKS).build().toByteString());
+      for (int entry = 0; entry < 20; entry++) {
+        core.apply(1, entry + 1, appends(entry * EVENTS_PER_APPEND).toByteString());
+      }
+    }
+    assertThat(StoreAudit.run(store).problems()).isEmpty();
+
+    try (RawStore raw = RawStore.open(store, false)) {
+      alterValue(raw, column, key(1, 1), block -> block[block.length - 1]++);
+    }
+
+    assertThat(StoreAudit.run(store).problems())
+        .anyMatch(problem -> problem.startsWith(column + " 1, "));
   }
 
   @TestFactory
