@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.stub.StreamObserver;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.testing.Eventually;
@@ -86,5 +87,25 @@ class SmallReadsTest extends ScriptedClusterTest {
         client.sourceAsync("a", ReadConsistency.linearizable());
     client.close();
     assertThat(failure(waiting)).isInstanceOf(ClientClosedException.class);
+  }
+
+  @Test
+  void eventsWithAGapAreNotHandedOn() {
+    announce();
+    node.batches =
+        (request, to) -> {
+          ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
+          response
+              .addAnswersBuilder()
+              .getEventsBuilder()
+              .setHead(3)
+              .addEvents(RecordedEvent.newBuilder().setPosition(1))
+              .addEvents(RecordedEvent.newBuilder().setPosition(3));
+          to.onNext(response.build());
+          to.onCompleted();
+        };
+
+    assertThat(failure(client.readAsync(ReadOptions.builder().limit(2).build())))
+        .hasMessageContaining("position 3 after 1");
   }
 }

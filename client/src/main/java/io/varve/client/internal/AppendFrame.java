@@ -8,6 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.varve.client.Condition;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
+import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.AppendStreamRequest;
@@ -43,9 +44,6 @@ final class AppendFrame {
 
   private static final int LENGTH_DELIMITED = 2;
 
-  /** As many as a node takes in one message. */
-  private static final int MAX_APPENDS = 256;
-
   /** A larger append goes alone. */
   private static final int MAX_BYTES = 256 << 10;
 
@@ -79,7 +77,7 @@ final class AppendFrame {
 
   /** Adds a further append to the same log; false if there is no room for it. */
   boolean add(byte[] body, byte[] id, int timeoutMillis) {
-    if (parts.size() == MAX_APPENDS || size + body.length > MAX_BYTES) {
+    if (parts.size() == Feature.MAX_FRAME_APPENDS || size + body.length > MAX_BYTES) {
       return false;
     }
     Part part = new Part(body, id, timeoutMillis);

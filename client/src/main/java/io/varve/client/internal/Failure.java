@@ -48,6 +48,13 @@ record Failure(
     return new Failure(new UnavailableException(message, null), true, false, Duration.ZERO);
   }
 
+  /**
+   * Whether the next attempt should go to another node. One that is merely busy keeps its callers.
+   */
+  boolean blamesNode() {
+    return retriable && !(exception instanceof OverloadedException);
+  }
+
   /** From an error within a stream. */
   static Failure of(Error error) {
     Duration retryAfter =

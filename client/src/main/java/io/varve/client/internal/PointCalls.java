@@ -169,6 +169,7 @@ final class PointCalls {
         time,
         answer -> {
           ReadResponse response = answer.getEvents();
+          ReadCall.checkOrder(options, ReadCall.NONE, response.getEventsList());
           log.learn(response.getLogIdentity(), response.getHead());
           return CollectedRead.page(
               options,

@@ -2,7 +2,6 @@ package io.varve.client.internal;
 
 import io.grpc.Metadata;
 import io.varve.client.ClientClosedException;
-import io.varve.client.OverloadedException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.UnimplementedException;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -197,7 +196,7 @@ final class ReadBatches {
       if (failure.exception() instanceof UnimplementedException) {
         // It has gone back to an older release.
         nodes.learnFeatures(node, new Metadata());
-      } else if (failure.retriable() && !(failure.exception() instanceof OverloadedException)) {
+      } else if (failure.blamesNode()) {
         nodes.failed(node);
       }
       answered(ReadBatchResponse.getDefaultInstance(), leader);

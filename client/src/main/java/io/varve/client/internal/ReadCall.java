@@ -124,7 +124,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     }
     boolean buffered = false;
     if (!events.isEmpty()) {
-      checkOrder(events);
+      checkOrder(options, lastPosition, events);
       RecordedEvent last = events.get(events.size() - 1);
       lastPosition = last.getPosition();
       lastVersion = last.getVersion();
@@ -142,7 +142,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   }
 
   /** What a node may never get wrong is checked rather than handed on. */
-  private void checkOrder(List<RecordedEvent> events) {
+  static void checkOrder(ReadOptions options, long lastPosition, List<RecordedEvent> events) {
     boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
     long before = lastPosition;
     for (RecordedEvent event : events) {

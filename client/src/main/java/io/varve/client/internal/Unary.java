@@ -3,7 +3,6 @@ package io.varve.client.internal;
 import io.grpc.MethodDescriptor;
 import io.varve.client.ClientClosedException;
 import io.varve.client.DeadlineExceededException;
-import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
@@ -125,9 +124,7 @@ final class Unary {
     @Override
     public void failed(Failure failure, Optional<Address> leader) {
       last = failure.exception();
-      if (address != null
-          && failure.retriable()
-          && !(failure.exception() instanceof OverloadedException)) {
+      if (address != null && failure.blamesNode()) {
         nodes.failed(address);
       }
       if (!failure.retriable() || backoff.failures() + 1 >= policy.maxAttempts()) {

@@ -30,9 +30,6 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   /** How many bytes of them. */
   private static final long MAX_UNANSWERED_BYTES = 16L << 20;
 
-  /** How many appends one message may hold. */
-  private static final int MAX_FRAME = 256;
-
   // How many messages may come after the decision to slow a stream.
   private static final int SINGLES_AHEAD = 128;
   private static final int FRAMES_AHEAD = 16;
@@ -76,7 +73,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
         router.open(
             this,
             headers.containsKey(Forwarding.FORWARDED),
-            MAX_UNANSWERED + (frames ? FRAMES_AHEAD * MAX_FRAME : SINGLES_AHEAD));
+            MAX_UNANSWERED + (frames ? FRAMES_AHEAD * Feature.MAX_FRAME_APPENDS : SINGLES_AHEAD));
   }
 
   static ServerCall.Listener<AppendStreamRequest> start(
@@ -92,10 +89,10 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   @Override
   public void onMessage(AppendStreamRequest request) {
     int further = request.getFurtherCount();
-    if (broken == null && further >= (frames ? MAX_FRAME : 1)) {
+    if (broken == null && further >= (frames ? Feature.MAX_FRAME_APPENDS : 1)) {
       String limit =
           frames
-              ? "the limit is " + (MAX_FRAME - 1)
+              ? "the limit is " + (Feature.MAX_FRAME_APPENDS - 1)
               : "that needs the header varve-features: frames";
       broken = Errors.invalid("further", "further has " + further + " appends; " + limit);
       session.finish();

@@ -11,6 +11,9 @@ public enum Feature {
   /** The method ReadBatch. */
   READ_BATCH("read-batch");
 
+  /** How many appends one frame may hold. */
+  public static final int MAX_FRAME_APPENDS = 256;
+
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("varve-features", Metadata.ASCII_STRING_MARSHALLER);
 
