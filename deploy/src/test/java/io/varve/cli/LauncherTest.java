@@ -192,7 +192,9 @@ class LauncherTest {
     environment.put("JAVA_HOME", jdk("newer", "25.0.1").toString());
     assertThat(run("head").out).doesNotContain("/cache/");
     assertThat(run("prepare").out).startsWith("prepared for Java 25");
-    assertThat(run("head").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/commands");
+    assertThat(run("node").lines()).contains("-XX:AOTCache=" + lib + "/cache/java-25/servers");
+    assertThat(run("head").lines())
+        .contains("-XX:SharedArchiveFile=" + lib + "/cache/java-25/commands");
 
     // The jars of all builds have the same time.
     FileTime time = Files.getLastModifiedTime(jar);
