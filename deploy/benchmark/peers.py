@@ -2,31 +2,10 @@
 import contextlib
 import json
 import os
-import signal
-import socket
 import subprocess
 import time
 
-
-class Load:
-    """A peer's load client. It is suspended between its turns, so that it stays warm."""
-
-    def __init__(self, process, runs):
-        self.process, self.runs = process, runs
-        self.result()  # of its warm-up
-        process.send_signal(signal.SIGSTOP)
-
-    def result(self):
-        return json.loads(next(line for line in self.process.stdout if line.startswith("{")))
-
-    def turn(self):
-        self.process.send_signal(signal.SIGCONT)
-        self.result()  # of the run that was suspended
-        results = [self.result() for _ in range(self.runs)]
-        self.process.send_signal(signal.SIGSTOP)
-        if any(result["err"] for result in results):
-            raise RuntimeError(f"not every operation succeeded: {results}")
-        return [{**result, "ops_per_s": result["ops_s"]} for result in results]
+from load import Load, listens
 
 
 class Peers:
@@ -47,7 +26,7 @@ class Peers:
             self.script(peer, "wipe")
             self.script(peer, "start")
             with self.client(f"{client} size=128 conc={runs} reps=1000 secs={self.seconds}") as process:
-                yield Load(process, len(in_flight))
+                yield Load(process)
         finally:
             self.script(peer, "stop")
 
@@ -55,14 +34,9 @@ class Peers:
         """The median of a sync that extends a file, plus that of a round trip on loopback."""
         with self.client("Phys mode=tcpserver port=5190") as server:
             sync = self.median_us("Phys mode=fsync")
-            while server.poll() is None and not self.listens(5190):
+            while server.poll() is None and not listens(5190):
                 time.sleep(0.1)
             return sync + self.median_us("Phys mode=tcp port=5190")
-
-    @staticmethod
-    def listens(port):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", port)) == 0
 
     def median_us(self, client):
         with self.client(f"{client} reps=1 secs=1") as process:

@@ -6,6 +6,11 @@ import re
 import subprocess
 import time
 
+from load import Load, listens
+
+# A gRPC message with an AppendRequest: one event of the source "s" and the type "T".
+APPEND = bytes.fromhex("000000000a 1a08 0a06 0a0173 120154")
+
 
 class Cluster:
     NODES = (1, 2, 3)
@@ -33,27 +38,47 @@ class Cluster:
         self.varve(command)
         return time.monotonic() - began
 
-    def bench(self, load, warmup=8):
-        result = json.loads(self.varve(f"bench {load} --warmup {warmup} --seconds {self.seconds} --json"))
-        if result["errors"] or result["conflicts"]:
-            raise RuntimeError(f"not every operation succeeded: {result}")
-        return result
+    @contextlib.contextmanager
+    def load(self, scenario, warmup):
+        command = f"bench {scenario} --warmup {warmup} --seconds {self.seconds} --runs 1000 --deadline 600 --json"
+        with subprocess.Popen(
+            [self.launcher, *command.split()], env=self.environment, stdout=subprocess.PIPE, text=True
+        ) as process:
+            try:
+                yield Load(process)
+            finally:
+                process.kill()
+
+    def warm_up(self, scenario, seconds):
+        self.varve(f"bench {scenario} --warmup 0 --seconds {seconds}")
 
     def followers(self):
         described = self.varve("cluster describe")
         return [n for n in self.NODES if f"leader n{n}" not in described]
 
     def restart(self, nodes):
-        """Seconds from starting these nodes until all are ready and a `varve append` after that has ended."""
+        """Seconds from starting these nodes until the first of them has answered an append."""
         self.settle()
         self.stop(nodes)
         began = time.monotonic()
         for n in nodes:
             self.processes[n] = self.spawn(f"node --config node.yaml --node-id n{n} --data n{n}", f"n{n}")
+        while not self.appends(nodes[0]) and self.processes[nodes[0]].poll() is None:
+            time.sleep(0.05)
+        seconds = time.monotonic() - began
         for n in nodes:
             self.await_ready(self.processes[n], f"n{n}")
-        self.varve(f"append --source start --type Started --target {self.address(nodes[0])}")
-        return time.monotonic() - began
+        return seconds
+
+    def appends(self, node):
+        """Tries one, with curl: another JVM would take a processor from the starting node."""
+        host, port = self.address(node).split(":")
+        if not listens(int(port)):
+            return False
+        command = ["curl", "-s", "--noproxy", "*", "--http2-prior-knowledge", "-D", "-", "--data-binary", "@-"]
+        command += ["-H", "content-type: application/grpc", "-H", "te: trailers"]
+        command += [f"http://{host}:{port}/varve.v1.LogService/Append"]
+        return b"grpc-status: 0" in subprocess.run(command, input=APPEND, stdout=subprocess.PIPE).stdout
 
     def settle(self):
         """Lets nodes that have just started finish compiling."""

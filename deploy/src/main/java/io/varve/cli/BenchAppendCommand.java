@@ -3,6 +3,7 @@ package io.varve.cli;
 import io.varve.cli.load.AppendBench;
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.Spread;
+import io.varve.cli.load.Timing;
 import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import java.util.Comparator;
@@ -135,7 +136,7 @@ final class BenchAppendCommand extends BenchLoadCommand {
   }
 
   @Override
-  LoadResult measure(VarveClient client) throws InterruptedException {
+  LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
     return AppendBench.run(
         client,
         () -> atAFollower(client),
@@ -145,7 +146,7 @@ final class BenchAppendCommand extends BenchLoadCommand {
             maxSize(),
             tags,
             eventsPerAppend,
-            timing(),
+            timing,
             conditional ? conditionalPercent / 100.0 : 0,
             sources(),
             spread(),

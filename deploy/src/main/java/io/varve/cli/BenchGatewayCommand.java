@@ -4,6 +4,8 @@ import io.varve.cli.gateway.GatewayException;
 import io.varve.cli.load.GatewayBench;
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.Timing;
+import java.net.http.HttpClient;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -84,11 +86,19 @@ final class BenchGatewayCommand implements Callable<Integer> {
     BenchLoadCommand.range("--size", size, 0, MAX_PAYLOAD_BYTES);
     BenchLoadCommand.range("--events-per-append", eventsPerAppend, 1, MAX_EVENTS);
     BenchLoadCommand.range("--followers", followers, 0, MAX_CLIENTS);
-    Timing timing = times.timing();
+    List<Timing> runs = times.runs();
     if ((long) size * eventsPerAppend > MAX_RUN_BYTES) {
       throw new UsageException(
           "--size times --events-per-append must be at most " + MAX_RUN_BYTES + " bytes");
     }
+    HttpClient http = globals.http(console.environment());
+    for (Timing timing : runs) {
+      measure(http, timing);
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void measure(HttpClient http, Timing timing) throws InterruptedException {
     GatewayBench.Plan plan =
         new GatewayBench.Plan(
             gateway.uri(),
@@ -102,7 +112,7 @@ final class BenchGatewayCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     LoadResult measured;
     try {
-      measured = GatewayBench.run(globals.http(console.environment()), plan);
+      measured = GatewayBench.run(http, plan);
     } catch (GatewayException e) {
       throw GatewayAddress.failure(e);
     }
@@ -110,7 +120,6 @@ final class BenchGatewayCommand implements Callable<Integer> {
         out -> LoadReport.write(out, "gateway", inFlight, size, measured),
         LoadReport.text(text(measured), measured));
     output.flush();
-    return ExitCode.DONE.code();
   }
 
   private String text(LoadResult measured) {

@@ -25,7 +25,7 @@ abstract class BenchLoadCommand extends ClientCommand {
   /** Bytes of a payload; 0 where the log decides. */
   abstract int size();
 
-  abstract LoadResult measure(VarveClient client) throws InterruptedException;
+  abstract LoadResult measure(VarveClient client, Timing timing) throws InterruptedException;
 
   /** The first line for people. */
   abstract String text(LoadResult measured);
@@ -33,20 +33,19 @@ abstract class BenchLoadCommand extends ClientCommand {
   @Override
   void check() {
     range("--in-flight", inFlight(), 1, MAX_IN_FLIGHT);
-    timing();
+    times.runs();
   }
 
   @Override
   final ExitCode run(VarveClient client, Output output) throws InterruptedException {
-    LoadResult measured = measure(client);
-    output.result(
-        out -> LoadReport.write(out, scenario(), inFlight(), size(), measured),
-        LoadReport.text(text(measured), measured));
+    for (Timing timing : times.runs()) {
+      LoadResult measured = measure(client, timing);
+      output.result(
+          out -> LoadReport.write(out, scenario(), inFlight(), size(), measured),
+          LoadReport.text(text(measured), measured));
+      output.flush();
+    }
     return ExitCode.DONE;
-  }
-
-  final Timing timing() {
-    return times.timing();
   }
 
   static void range(String option, int value, int least, int most) {

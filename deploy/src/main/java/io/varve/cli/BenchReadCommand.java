@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.ReadBench;
+import io.varve.cli.load.Timing;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.Paged;
 import io.varve.client.ReadConsistency;
@@ -60,7 +61,7 @@ final class BenchReadCommand extends BenchLoadCommand {
   }
 
   @Override
-  LoadResult measure(VarveClient client) throws InterruptedException {
+  LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
     long head = client.head().position();
     if (head == 0) {
       throw new CommandException(
@@ -68,11 +69,11 @@ final class BenchReadCommand extends BenchLoadCommand {
     }
     ReadConsistency consistency = local ? ReadConsistency.local() : ReadConsistency.linearizable();
     if (!versions) {
-      return ReadBench.events(client, inFlight, consistency, head, timing());
+      return ReadBench.events(client, inFlight, consistency, head, timing);
     }
     try (Paged<SourceState> all = client.listSources(ListSourcesOptions.builder().build())) {
       List<String> sources = all.stream().limit(MOST_SOURCES).map(SourceState::source).toList();
-      return ReadBench.versions(client, inFlight, consistency, sources, timing());
+      return ReadBench.versions(client, inFlight, consistency, sources, timing);
     }
   }
 

@@ -2,6 +2,7 @@ package io.varve.cli;
 
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.SubscribeBench;
+import io.varve.cli.load.Timing;
 import io.varve.client.VarveClient;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -44,8 +45,8 @@ final class BenchSubscribeCommand extends BenchLoadCommand {
   }
 
   @Override
-  LoadResult measure(VarveClient client) throws InterruptedException {
-    return SubscribeBench.run(client, inFlight, timing());
+  LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
+    return SubscribeBench.run(client, inFlight, timing);
   }
 
   @Override

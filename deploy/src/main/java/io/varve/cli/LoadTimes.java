@@ -3,11 +3,19 @@ package io.varve.cli;
 import com.google.common.primitives.Doubles;
 import io.varve.cli.load.Timing;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** How long and how fast a load runs. */
 final class LoadTimes {
+
+  private static final int MAX_RUNS = 1_000;
+
+  /** After the first run the code is warm, and only the load has to build up. */
+  private static final Duration LATER_WARM_UP = Duration.ofMillis(500);
 
   @Option(
       names = "--seconds",
@@ -31,12 +39,20 @@ final class LoadTimes {
           "Operations a second, each timed from when it was due. Default: as many as are answered.")
   private double rate;
 
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Measurements, each with a result of its own. Default: ${DEFAULT-VALUE}.")
+  private int runs;
+
   /**
-   * What the flags say.
+   * What the flags say, for each run.
    *
    * @throws UsageException if one is negative, or nothing would be measured
    */
-  Timing timing() {
+  List<Timing> runs() {
+    BenchLoadCommand.range("--runs", runs, 1, MAX_RUNS);
     boolean detected = warmup.equals("auto");
     Double given = Doubles.tryParse(warmup);
     if (!(seconds > 0) || !(detected || (given != null && given >= 0))) {
@@ -45,7 +61,14 @@ final class LoadTimes {
     if (!(rate >= 0)) {
       throw new UsageException("--rate must be 0 or more: " + rate);
     }
-    return new Timing(Optional.ofNullable(given).map(LoadTimes::duration), duration(seconds), rate);
+    List<Timing> all =
+        new ArrayList<>(
+            Collections.nCopies(
+                runs, new Timing(Optional.of(LATER_WARM_UP), duration(seconds), rate)));
+    all.set(
+        0,
+        new Timing(Optional.ofNullable(given).map(LoadTimes::duration), duration(seconds), rate));
+    return all;
   }
 
   private static Duration duration(double seconds) {

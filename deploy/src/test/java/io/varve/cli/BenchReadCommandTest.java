@@ -39,4 +39,16 @@ class BenchReadCommandTest {
     assertThat(cli.run("bench", "read", "--seconds", "0.2", "--warmup", "0").out())
         .contains(" linearizable reads/s of one event, 256 in flight");
   }
+
+  @Test
+  void everyRunHasItsResult(Cli cli) {
+    cli.run("append", "--source", "read-bench", "--type", "T");
+
+    assertThat(
+            cli.run("bench read --in-flight 2 --seconds 0.1 --warmup 0 --runs 2 --json".split(" "))
+                .out())
+        .hasLineCount(2);
+    assertThat(cli.run("bench", "read", "--runs", "0").err())
+        .contains("--runs must be 1 to 1000: 0");
+  }
 }
