@@ -7,6 +7,7 @@ import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.LRUCache;
 
 /**
  * The kinds of column families there are. All share one block cache, which also holds indexes and
@@ -41,6 +42,8 @@ final class ColumnOptions {
    */
   private static final int LIST_RUNS = 8;
 
+  private static final long LEAST_CACHE_SHARD_BYTES = 64 << 20;
+
   private final NativeResources natives;
   private final Cache blockCache;
   private final long writeBufferBytes;
@@ -49,6 +52,16 @@ final class ColumnOptions {
     this.natives = natives;
     this.blockCache = blockCache;
     this.writeBufferBytes = writeBufferBytes;
+  }
+
+  /**
+   * A cache with few, large shards. A table's filter that does not fit a shard is read from its
+   * file for every lookup; that of a million sources is 1.25 MB, and RocksDB's own shards may be
+   * half a MiB.
+   */
+  static Cache blockCache(long bytes) {
+    long shards = Math.max(1, bytes / LEAST_CACHE_SHARD_BYTES);
+    return new LRUCache(bytes, Long.numberOfTrailingZeros(Long.highestOneBit(shards)));
   }
 
   /** Scanned, or read by keys that are known to exist. */

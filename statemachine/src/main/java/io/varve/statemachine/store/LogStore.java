@@ -36,7 +36,6 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HistogramType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -255,7 +254,7 @@ public final class LogStore implements AutoCloseable {
   private static LogStore open(
       Path directory, StoreOptions options, NativeResources natives, Opening opening)
       throws RocksDBException {
-    Cache cache = natives.keep(new LRUCache(options.blockCacheBytes()));
+    Cache cache = natives.keep(ColumnOptions.blockCache(options.blockCacheBytes()));
     Map<String, ColumnFamilyOptions> columns =
         columns(new ColumnOptions(natives, cache, options.writeBufferBytes()));
     List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
