@@ -236,6 +236,8 @@ public final class LogCore implements AutoCloseable {
   /**
    * Refuses new reads from now on, which throw {@link LogClosedException}. The store itself is
    * closed at once, or when the last open cursor is closed. Closing twice does nothing.
+   *
+   * @throws StoreException if the last writes fail; the store is closed all the same
    */
   @Override
   public void close() {

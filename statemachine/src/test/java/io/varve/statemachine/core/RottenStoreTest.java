@@ -243,17 +243,19 @@ class RottenStoreTest {
     BitFlip.at(copy.resolve(labels), 800);
     Append more = append(TestLog.event("s1", "T1", "t0", "t1", "t2", "all"));
     // With these, every other entry writes the lists.
-    try (TestLog log = TestLog.open(copy, OPTIONS.withWriteBufferBytes(1 << 20))) {
-      assertThatThrownBy(
-              () -> {
+    TestLog log = TestLog.open(copy, OPTIONS.withWriteBufferBytes(1 << 20));
+    assertThatThrownBy(
+            () -> {
+              // If a flush meets the damage before an append does, closing fails as well.
+              try (log) {
                 while (!Thread.interrupted()) {
                   log.append(Collections.nCopies(500, more).toArray(Append[]::new));
                   log.core().flush();
                 }
-              })
-          .isInstanceOf(CorruptStoreException.class)
-          .hasMessageContaining(labels);
-    }
+              }
+            })
+        .isInstanceOf(CorruptStoreException.class)
+        .hasMessageContaining(labels);
   }
 
   /** The file of a column family; the intact store was flushed once. */
