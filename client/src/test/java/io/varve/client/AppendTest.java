@@ -648,11 +648,6 @@ class AppendTest extends ScriptedClusterTest {
     // The node steps down and forwards: to the client, appends go on as before.
     one.leader = two::address;
     two.leader = two::address;
-    one.script =
-        (n, request) -> {
-          slowly();
-          return Reaction.ANSWER;
-        };
 
     Eventually.holds(
         "moved",
@@ -660,15 +655,6 @@ class AppendTest extends ScriptedClusterTest {
           appended(client.appendAsync(event("s", "more")));
           return !two.received.isEmpty();
         });
-  }
-
-  /** So that there is always an append under way. */
-  private static void slowly() {
-    try {
-      TimeUnit.MILLISECONDS.sleep(5);
-    } catch (InterruptedException interrupted) {
-      throw new AssertionError(interrupted);
-    }
   }
 
   @Test

@@ -337,6 +337,7 @@ final class Appender implements AppendStream.Owner {
       to.send(logOfAll, op, millis);
     }
     to.flush();
+    watch.askIfDue(to, now);
   }
 
   private byte[] encodedLog() {
@@ -762,7 +763,7 @@ final class Appender implements AppendStream.Owner {
       streamEnded(Failure.local(on.address() + " owes answers"));
       return never;
     }
-    watch.askIfDue(on, now);
+
     long silent = silentSince(now);
     if (silent >= SUSPECT_NANOS) {
       watch.search(on);
