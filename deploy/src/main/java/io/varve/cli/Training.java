@@ -83,13 +83,6 @@ public final class Training {
           List.of("append", "append --in-flight 2 --subscribers 1", "read", "subscribe")) {
         new Training(target).run("bench " + load + " --warmup 0 --seconds " + seconds);
       }
-      cluster.startGateway();
-      new Training(target)
-          .run(
-              "bench gateway --in-flight 8 --followers 2 --warmup 0 --seconds "
-                  + seconds
-                  + " --http http://"
-                  + cluster.ports().httpAddress());
       List<String> commands = new ArrayList<>(java);
       commands.addAll(List.of(Training.class.getName(), "commands", target));
       if (new ProcessBuilder(commands).inheritIO().start().waitFor() != 0) {
