@@ -3,6 +3,7 @@ package io.varve.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.demo.DemoPorts;
+import io.varve.faults.QuickJava;
 import io.varve.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -10,6 +11,8 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -127,25 +130,20 @@ class DemoCommandTest {
   @ParameterizedTest
   @ValueSource(strings = {"INT", "TERM"})
   void signalsEndItCleanly(String signal) throws Exception {
+    // What a shell starts in the background, as CI does, and all that comes of it would
+    // ignore SIGINT.
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    command.addAll(QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx512m")));
+    command.addAll(
+        List.of(
+            Varve.class.getName(),
+            "demo",
+            "--data",
+            directory.toString(),
+            "--port-base",
+            Integer.toString(ports.base())));
     Process process =
-        new ProcessBuilder(
-                // What a shell starts in the background, as CI does, and all that comes of it would
-                // ignore SIGINT.
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx512m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.varve.cli.Varve",
-                "demo",
-                "--data",
-                directory.toString(),
-                "--port-base",
-                Integer.toString(ports.base()))
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try (BufferedReader out = process.inputReader()) {
       assertThat(out.readLine()).isEqualTo(ports.readyLine());
       assertThat(cli.run("append", "--source", "s", "--type", "T").exit()).isZero();

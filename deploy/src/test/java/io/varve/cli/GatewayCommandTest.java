@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.demo.DemoCluster;
 import io.varve.client.json.Json;
+import io.varve.faults.QuickJava;
 import io.varve.testing.Eventually;
 import io.varve.testkit.FreePorts;
 import java.io.BufferedReader;
@@ -214,19 +215,10 @@ class GatewayCommandTest {
   /** As its own process, as a supervisor ends it, with a stream and a waiting request open. */
   @Test
   void sigtermEndsItCleanly() throws Exception {
+    List<String> command = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx256m"));
+    command.addAll(List.of(Varve.class.getName(), "gateway", "--config", file(open()).toString()));
     Process process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.varve.cli.Varve",
-                "gateway",
-                "--config",
-                file(open()).toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try (BufferedReader out = process.inputReader()) {
       Matcher ready = READY.matcher(out.readLine() + "\n");
       assertThat(ready.matches()).isTrue();

@@ -57,7 +57,7 @@ final class ProcessCluster implements AutoCloseable {
     static Options plain() {
       return new Options(
           "blockCacheBytes: 8MiB\nwriteBufferBytes: 16MiB\n",
-          List.of("-Xms64m", "-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
+          List.of("-Xms128m", "-Xmx320m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
           Optional.empty(),
           Set.of());
     }

@@ -1,11 +1,11 @@
 package io.varve.faults;
 
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.varve.cli.Varve;
-import io.varve.gateway.Gateway;
-import io.varve.gateway.GatewayConfig;
-import io.varve.gateway.identity.IdentityOptions;
+import io.varve.cli.demo.DemoCluster;
+import io.varve.cli.demo.DemoPorts;
 import io.varve.statemachine.snapshot.FileTrees;
-import io.varve.testkit.EmbeddedVarve;
+import io.varve.testing.Eventually;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,11 +13,14 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Starts Java processes with the tests' class path, from an archive of the classes that they load.
@@ -28,88 +31,123 @@ public final class QuickJava {
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
   /** Surefire starts tests from a jar that only names the class path, and tells the path itself. */
-  private static final List<File> ENTRIES =
+  private static final List<Path> ENTRIES =
       Stream.of(
               System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
                   .split(File.pathSeparator))
-          .map(entry -> new File(entry).getAbsoluteFile())
+          .map(entry -> Path.of(entry).toAbsolutePath())
+          .filter(entry -> Files.isDirectory(entry) || entry.toString().endsWith(".jar"))
           .toList();
 
-  private static final List<File> JARS =
-      ENTRIES.stream().filter(entry -> entry.getName().endsWith(".jar")).toList();
+  private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
 
-  /** An archive is of jars, which must stand first. */
   private static final String CLASS_PATH =
-      path(Stream.concat(JARS.stream(), ENTRIES.stream().filter(File::isDirectory)));
+      ENTRIES.stream()
+          .map(entry -> jar(entry).toString())
+          .collect(Collectors.joining(File.pathSeparator));
+
+  /** Each spares a start some work: whole collections, a flight recorder, faults of small pages. */
+  private static final List<String> FLAGS =
+      List.of(
+          "-XX:MetaspaceSize=128m",
+          "-Dio.netty.jfr.enabled=false",
+          "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:disable");
+
+  private static @Nullable Path archive;
 
   private QuickJava() {}
 
   /** A command that lacks only its main class and arguments. */
-  public static List<String> command(List<String> flags) {
-    List<String> command = new ArrayList<>(List.of(JAVA, "-XX:SharedArchiveFile=" + archive()));
+  public static synchronized List<String> command(List<String> flags) {
+    if (archive == null) {
+      archive = findOrMakeArchive();
+    }
+    return command("-XX:SharedArchiveFile=" + archive, flags);
+  }
+
+  private static List<String> command(String archiveFlag, List<String> flags) {
+    List<String> command = new ArrayList<>(List.of(JAVA, archiveFlag));
+    command.addAll(FLAGS);
     command.addAll(flags);
     command.addAll(List.of("-cp", CLASS_PATH));
     return command;
   }
 
-  private static String path(Stream<File> entries) {
-    return entries.map(File::toString).collect(Collectors.joining(File.pathSeparator));
+  /** An archive holds classes of jars only, so each directory is packed into one. */
+  private static Path jar(Path entry) {
+    return Files.isDirectory(entry) ? DIRECTORY.resolve(ENTRIES.indexOf(entry) + ".jar") : entry;
   }
 
-  /** Made by the first test process that asks, and again when a jar has changed. */
-  private static synchronized Path archive() {
-    Path directory = Path.of("target", "class-archive").toAbsolutePath();
-    Path archive =
-        directory.resolve(
-            Objects.hash(JAVA, JARS, JARS.stream().map(File::lastModified).toList()) + ".jsa");
+  /** Made by the first test process that asks, and again when a class has changed. */
+  private static Path findOrMakeArchive() {
     try (FileChannel lock =
         FileChannel.open(
-            directory.resolveSibling("class-archive.lock"),
+            DIRECTORY.resolveSibling("class-archive.lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
       lock.lock();
-      if (!Files.exists(archive)) {
-        FileTrees.delete(directory);
-        Path classes = Files.createDirectory(directory).resolve("classes");
-        Path draft = directory.resolve("draft");
-        Programs.run(
-            List.of(
-                JAVA,
-                "-XX:TieredStopAtLevel=1",
-                "-XX:DumpLoadedClassList=" + classes,
-                "-Djava.io.tmpdir=" + directory,
-                "-cp",
-                CLASS_PATH,
-                QuickJava.class.getName()));
-        Programs.run(
-            List.of(
-                JAVA,
-                "-Xshare:dump",
-                "-XX:SharedClassListFile=" + classes,
-                "-XX:SharedArchiveFile=" + draft,
-                "-cp",
-                path(JARS.stream())));
-        Files.move(draft, archive);
+      Path file = DIRECTORY.resolve(fingerprint() + ".jsa");
+      if (!Files.exists(file)) {
+        FileTrees.delete(DIRECTORY);
+        Path draft = Files.createDirectory(DIRECTORY).resolve("draft");
+        ENTRIES.stream().filter(Files::isDirectory).forEach(QuickJava::pack);
+        List<String> rehearsal =
+            command(
+                "-XX:ArchiveClassesAtExit=" + draft,
+                List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        rehearsal.addAll(List.of(Rehearsal.class.getName(), DIRECTORY.resolve("data").toString()));
+        Programs.run(rehearsal);
+        Files.move(draft, file);
       }
-      return archive;
+      return file;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Loads what a node, a gateway and a command need; the command ends the process. */
-  public static void main(String[] arguments) {
-    try (EmbeddedVarve node = EmbeddedVarve.start()) {
-      Gateway.start(GatewayConfig.of(List.of(node.target()), IdentityOptions.open())).close();
-      Varve.main(
-          new String[] {
-            "append",
-            "--source=s",
-            "--type=T",
-            "--data={}",
-            "--deadline=60",
-            "--target=" + node.target()
-          });
+  private static int fingerprint() throws IOException {
+    List<Object> parts = new ArrayList<>(List.of(JAVA, CLASS_PATH));
+    for (Path entry : ENTRIES) {
+      try (Stream<Path> files = Files.walk(entry)) {
+        parts.add(files.mapToLong(file -> file.toFile().lastModified()).sum());
+      }
+    }
+    return parts.hashCode();
+  }
+
+  private static void pack(Path directory) {
+    String[] arguments = {
+      "--create", "--no-compress", "--file=" + jar(directory), "-C", directory.toString(), "."
+    };
+    if (ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments) != 0) {
+      throw new AssertionError("cannot pack " + directory);
+    }
+  }
+
+  /** Loads what nodes, a gateway and a command need; the command ends the process. */
+  static final class Rehearsal {
+    private Rehearsal() {}
+
+    public static void main(String[] arguments) throws Exception {
+      new YAMLMapper().readTree("as: [a, configuration]");
+      try (DemoCluster cluster =
+          DemoCluster.start(
+              Path.of(arguments[0]), Optional.empty(), DemoPorts::free, true, Duration.ZERO)) {
+        cluster.awaitReady(Eventually.PATIENCE);
+        cluster.startGateway();
+        Varve.main(
+            new String[] {
+              "append",
+              "--source=s",
+              "--type=T",
+              "--data={}",
+              "--deadline=60",
+              "--target=" + cluster.ports().clientAddresses()
+            });
+      }
     }
   }
 }
