@@ -89,7 +89,7 @@
     <!-- Test classes of a module that run at the same time, each in a JVM of its own. -->
     <varve.test.forks>3</varve.test.forks>
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. -->
-    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</varve.test.jit>
+    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>

@@ -14,11 +14,6 @@
   <name>Varve: state machine</name>
   <description>The deterministic core: conditions, dedup, storage, snapshots; the Ratis adapter on top.</description>
 
-  <properties>
-    <!-- Its random histories compute for minutes. -->
-    <varve.test.jit/>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.varve</groupId>

@@ -163,7 +163,11 @@ class VerifyCommandTest {
                       head.accumulateAndGet(position, Math::max);
                     }
                     if (position > head.get()) {
-                      answer.onError(Status.DEADLINE_EXCEEDED.asRuntimeException());
+                      // An empty node lets the command wait for as long as it will; the others
+                      // spare the time.
+                      Status status =
+                          firstHead == 0 ? Status.DEADLINE_EXCEEDED : Status.OUT_OF_RANGE;
+                      answer.onError(status.asRuntimeException());
                       return;
                     }
                     boolean differs = differsFrom != 0 && position >= differsFrom;

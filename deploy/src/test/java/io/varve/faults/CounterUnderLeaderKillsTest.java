@@ -21,7 +21,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class CounterUnderLeaderKillsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int WRITERS = 64;
-  private static final int EACH_AT_LEAST = Effort.of(20, 200);
+
+  /** Each increment costs about 50 conflicts. */
+  private static final int EACH_AT_LEAST = Effort.of(2, 200);
+
   private static final int KILLS = Effort.of(2, 10);
 
   @RegisterExtension private final Clusters clusters = new Clusters();

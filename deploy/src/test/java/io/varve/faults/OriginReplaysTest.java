@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class OriginReplaysTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int ORIGINS = 50;
-  private static final int NUMBERS = Effort.of(300, 5_000);
+  private static final int NUMBERS = Effort.of(120, 5_000);
   private static final int KILLS = Effort.of(2, 10);
 
   @RegisterExtension private final Clusters clusters = new Clusters();

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A majority is paused with appends in flight for longer than Ratis remembers requests, then goes
@@ -41,10 +40,16 @@ class PausedQuorumTest {
     LEADER_AND_A_FOLLOWER
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void nothingLandsTwiceWhenAllIsSentAgain(Paused paused) throws Exception {
+  @Test
+  void nothingLandsTwiceWhenAllIsSentAgain() throws Exception {
     ProcessCluster cluster = clusters.create(OPTIONS).start();
+    for (Paused paused : Paused.values()) {
+      pauseAndSendAgain(cluster, paused);
+    }
+  }
+
+  private void pauseAndSendAgain(ProcessCluster cluster, Paused paused) throws Exception {
+    int earlier = history.operations().size();
     Leader leader = cluster.awaitLeader(LIMIT);
     List<NodeProcess> followers = cluster.others(leader.node());
     List<NodeProcess> toPause =
@@ -56,18 +61,27 @@ class PausedQuorumTest {
     // left; and sent when no majority is there any more.
     assertThat(
             Burst.exchange(
-                history, cluster.connection(leader.node()), "answered", IN_FLIGHT, 40, LIMIT))
+                history,
+                cluster.connection(leader.node()),
+                paused + "-answered",
+                IN_FLIGHT,
+                40,
+                LIMIT))
         .allMatch(Attempt.Landed.class::isInstance);
-    operations.addAll(history.operations());
+    history.operations().stream().skip(earlier).forEach(operations::add);
     List<Burst> bursts = new ArrayList<>();
     try (NodeConnection toLeader = new NodeConnection(leader.node().clientPort());
         NodeConnection toLeft = new NodeConnection(left.clientPort())) {
       toLeader.head(LIMIT);
       toLeft.head(LIMIT);
-      bursts.add(Burst.send(history, toLeader, "at-the-leader", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
-      bursts.add(Burst.send(history, toLeft, "at-the-left", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
+      bursts.add(
+          Burst.send(
+              history, toLeader, paused + "-at-the-leader", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
+      bursts.add(
+          Burst.send(history, toLeft, paused + "-at-the-left", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
       toPause.forEach(NodeProcess::pause);
-      bursts.add(Burst.send(history, toLeft, "in-the-pause", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
+      bursts.add(
+          Burst.send(history, toLeft, paused + "-in-the-pause", IN_FLIGHT, 0, PAUSE.plus(LIMIT)));
       long unanswered = bursts.stream().mapToLong(Burst::unanswered).sum();
       assertThat(unanswered).as("appends in flight when the majority is paused").isPositive();
       long head = settledHead(cluster, left);
@@ -101,7 +115,7 @@ class PausedQuorumTest {
     cluster.awaitEqualHeads();
     for (NodeProcess node : cluster.nodes()) {
       List<RecordedEvent> log = cluster.connection(node).log(LIMIT);
-      assertThat(log).as("each landed once").hasSize(operations.size());
+      assertThat(log).as("each landed once").hasSize(earlier + operations.size());
       assertThat(HistoryChecker.check(history, log)).as("as %s reads it", node).isEmpty();
     }
   }

@@ -39,6 +39,14 @@ public final class NodePackages {
   }
 
   private static ProgramRun install(Path into) throws IOException, InterruptedException {
-    return ProgramRun.of(into, LIMIT, "npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund");
+    return ProgramRun.of(
+        into,
+        LIMIT,
+        "npm",
+        "ci",
+        "--prefer-offline",
+        "--ignore-scripts",
+        "--no-audit",
+        "--no-fund");
   }
 }

@@ -211,7 +211,14 @@ class VarveLocalJsTest {
   private void install(String... packages) throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
-            List.of("npm", "install", "--no-save", "--ignore-scripts", "--no-audit", "--no-fund"));
+            List.of(
+                "npm",
+                "install",
+                "--prefer-offline",
+                "--no-save",
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund"));
     command.addAll(List.of(packages));
     Files.writeString(directory.resolve("package.json"), "{\"private\": true}");
     ProgramRun run = run(directory, command.toArray(String[]::new));

@@ -300,7 +300,7 @@ class CheckedAppendTest {
     }
     assertThat(calls).containsExactly(11, 1);
 
-    log.events.clear(); // put back to an earlier state, which it has no new identity for
+    log.clear(); // put back to an earlier state, which it has no new identity for
     assertThat(append(AppendRequest.builder().event(EVENT).scope(tags("a", "b"), 0).build()).join())
         .isInstanceOf(AppendResult.Appended.class);
     assertThat(append(AppendRequest.builder().event(EVENT).scope(tags("a", "b"), 0).build()).join())

@@ -42,11 +42,12 @@ final class PlainLog {
   long mostSteps = Long.MAX_VALUE;
 
   private final Map<UUID, Landed> landed = new HashMap<>();
+  private final Map<String, Long> versions = new HashMap<>();
 
   private record Landed(List<io.varve.proto.v1.NewEvent> events, AppendResult.Appended answer) {}
 
   void add(String source, String type, List<String> tags) {
-    long version = events.stream().filter(event -> event.source().equals(source)).count() + 1;
+    long version = versions.merge(source, 1L, Long::sum);
     events.add(
         new Event(
             events.size() + 1L,
@@ -70,6 +71,11 @@ final class PlainLog {
             0));
   }
 
+  void clear() {
+    events.clear();
+    versions.clear();
+  }
+
   long head() {
     return events.size();
   }
@@ -77,7 +83,12 @@ final class PlainLog {
   // ---- matching ----
 
   static boolean matches(Filter filter, Event event) {
-    return filter.anyOf().stream().anyMatch(item -> matches(item, event));
+    for (FilterItem item : filter.anyOf()) {
+      if (matches(item, event)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean matches(FilterItem item, Event event) {

@@ -117,6 +117,8 @@ public final class Browser implements AutoCloseable {
         "--disable-background-networking",
         "--disable-component-update",
         "--disable-sync",
+        // Pages that Chromium prepares for itself, which take more than half of its start.
+        "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,SpareRendererForSitePerProcess",
         // A window nobody looks at is not put to sleep.
         "--disable-background-timer-throttling",
         "--disable-backgrounding-occluded-windows",

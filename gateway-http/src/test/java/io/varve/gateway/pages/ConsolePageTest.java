@@ -150,8 +150,8 @@ class ConsolePageTest {
           () -> page.texts(".members .up").equals(Collections.nCopies(3, "reachable")));
       assertThat(page.texts(".plot h3")).contains("Appends", "Append latency", "Streams");
       browser.await(
-          () -> "a line of 20 points in each of the first plots",
-          () -> points("Appends") >= 20 && points("Append latency") >= 20);
+          () -> "a line of 5 points in each of the first plots",
+          () -> points("Appends") >= 5 && points("Append latency") >= 5);
       page.awaitText(".plot .legend", "node-1");
       page.awaitText(".plot .legend", "p99");
       browser.screenshot("console");

@@ -42,7 +42,11 @@ class StreamResumeTest {
   @ValueSource(longs = {1, 2})
   void randomCutsAndResumesGiveExactlyTheLogsSequence(long seed) throws Exception {
     Random random = new Random(seed);
-    StreamOptions plenty = StreamOptions.defaults().withHeartbeat(Duration.ofMillis(100));
+    // A follower of a few sources learns of the end from a checkpoint.
+    StreamOptions plenty =
+        StreamOptions.defaults()
+            .withHeartbeat(Duration.ofMillis(100))
+            .withCheckpoints(1_000, Duration.ofSeconds(1));
     StreamOptions scarce =
         plenty
             .withBufferBytes(64 << 10, 4 << 10)

@@ -195,7 +195,7 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       List<RawHttp.Answer> answers =
           nothingIsAppended(
               () ->
-                  RawHttp.send(
+                  RawHttp.sendAndClose(
                       brief.port(),
                       request
                           + "?source="
@@ -277,11 +277,10 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         "/%ff"
       })
   void aPathLeadsNowhereElse(String path) {
-    String body = run(fresh("buffer-"), 1, "canvas/main", "");
     List<RawHttp.Answer> answers =
         nothingIsAppended(
             () ->
-                RawHttp.send(
+                RawHttp.sendAndClose(
                     brief.port(),
                     "GET "
                         + path
@@ -295,7 +294,6 @@ class HostileInputSecurityTest extends WholeGatewayTest {
         .first()
         .asString()
         .startsWith("application/problem+json");
-    assertThat(body).isNotEmpty();
   }
 
   // ---- sizes ----

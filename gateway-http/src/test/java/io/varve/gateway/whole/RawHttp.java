@@ -47,6 +47,21 @@ final class RawHttp implements AutoCloseable {
   }
 
   /**
+   * The same, but closes its side after the first answer; the gateway would wait a second for that.
+   */
+  static List<Answer> sendAndClose(int port, String request) {
+    try (RawHttp connection = new RawHttp(port)) {
+      connection.write(request);
+      List<Answer> answers = new ArrayList<>(connection.answer().stream().toList());
+      connection.socket.shutdownOutput();
+      answers.addAll(connection.rest());
+      return answers;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
    * Writes characters, each as one byte. Whether the other side still takes them is not this
    * method's to say.
    *

@@ -57,16 +57,21 @@ class StoreAuditTest {
 
   @BeforeAll
   static void writeASoundStore() {
+    sound = soundStore(EVENTS);
+  }
+
+  private static Path soundStore(int events) {
     Path store = SCRATCH.fresh("store");
-    sound = SCRATCH.fresh("sound");
+    Path checkpoint = SCRATCH.fresh("sound");
     try (LogCore core = LogCore.open(store, CoreReplica.SMALL)) {
       long index = 0;
       core.apply(1, index++, founding().toByteString());
-      for (int n = 0; n < EVENTS; n += EVENTS_PER_APPEND) {
+      for (int n = 0; n < events; n += EVENTS_PER_APPEND) {
         core.apply(1, index++, appends(n).toByteString());
       }
-      core.checkpoint(sound);
+      core.checkpoint(checkpoint);
     }
+    return checkpoint;
   }
 
   @AfterAll
@@ -449,6 +454,8 @@ class StoreAuditTest {
   @Test
   void noRandomDamageGoesUnseen() {
     Random random = new Random(20261121);
+    // It has every kind of row but a kept chain hash, and is audited much sooner.
+    Path small = soundStore(160);
     List<String> columns =
         List.of(
             "events",
@@ -482,13 +489,13 @@ class StoreAuditTest {
                     + HexFormat.of().formatHex(row.key())
                     + (bit < 0 || lost ? " lost" : " bit " + bit + " turned");
           };
-      assertThat(isFound(damage)).as("%s", done[0]).isTrue();
+      assertThat(isFound(column.equals("meta") ? sound : small, damage)).as("%s", done[0]).isTrue();
     }
   }
 
-  private static boolean isFound(Consumer<RawStore> damage) {
+  private static boolean isFound(Path store, Consumer<RawStore> damage) {
     try {
-      return !audit(damage).clean();
+      return !audit(store, damage).clean();
     } catch (StoreException e) {
       return true; // Without its format it is no store any more.
     }
@@ -520,7 +527,11 @@ class StoreAuditTest {
   }
 
   private static Report audit(Consumer<RawStore> damage) {
-    Path copy = SCRATCH.copy(sound);
+    return audit(sound, damage);
+  }
+
+  private static Report audit(Path store, Consumer<RawStore> damage) {
+    Path copy = SCRATCH.copy(store);
     try (RawStore raw = RawStore.open(copy, false)) {
       damage.accept(raw);
     }
