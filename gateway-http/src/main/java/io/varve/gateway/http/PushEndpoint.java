@@ -36,6 +36,7 @@ final class PushEndpoint implements Endpoint {
   private final Cluster cluster;
   private final Workers parsing;
   private final AppendMetrics metrics;
+  private final PushWaves waves = new PushWaves();
 
   PushEndpoint(Cluster cluster, Workers parsing, AppendMetrics metrics) {
     this.cluster = cluster;
@@ -83,7 +84,10 @@ final class PushEndpoint implements Endpoint {
     return cluster
         .call(
             run.expected(),
-            client -> client.appendAsync(request).thenApply(result -> answer(client, run, result)))
+            client ->
+                waves
+                    .send(() -> client.appendAsync(request))
+                    .thenApply(result -> answer(client, run, result)))
         .handle(
             (answer, failure) -> {
               if (failure == null) {
