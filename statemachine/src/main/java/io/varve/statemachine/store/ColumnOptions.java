@@ -86,8 +86,20 @@ final class ColumnOptions {
    * saves most of a search per key. Measured: a fifth off the cost of an append to busy lists.
    */
   ColumnFamilyOptions appendedLists() {
+    return listedWithHints(Long.BYTES);
+  }
+
+  /**
+   * Lists that are too many for that, written in key order: each search begins at the key before.
+   */
+  ColumnFamilyOptions manyLists() {
+    return listedWithHints(1);
+  }
+
+  /** The memtable remembers one place for all keys that share so many bytes. */
+  private ColumnFamilyOptions listedWithHints(int prefixBytes) {
     Properties hint = new Properties();
-    hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + Long.BYTES);
+    hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + prefixBytes);
     return listed(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint));
   }
 

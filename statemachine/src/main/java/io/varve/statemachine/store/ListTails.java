@@ -32,7 +32,7 @@ final class ListTails {
 
   private long eventBytes;
 
-  /** Recovers the tails. Their bounds follow the write buffers: 16,384 lists for 64 MiB. */
+  /** Recovers the tails. Their bounds follow the write buffers: 65,536 lists for 64 MiB. */
   ListTails(LogStore store, StoreOptions options) {
     this.store = store;
     this.maxLists = options.writeBufferBytes() / 1_024;

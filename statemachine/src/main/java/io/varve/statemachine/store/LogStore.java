@@ -297,7 +297,7 @@ public final class LogStore implements AutoCloseable {
     columns.put(EventsColumn.NAME, options.scanned());
     columns.put(AppendsColumn.NAME, options.scanned());
     columns.put(SourcesColumn.NAME, options.lookedUp());
-    columns.put(BySourceColumn.NAME, options.listed());
+    columns.put(BySourceColumn.NAME, options.manyLists());
     columns.put(NamesColumn.NAME, options.lookedUp());
     columns.put(LabelsColumn.NAME, options.appendedLists());
     columns.put(LatestColumn.NAME, options.listed());
