@@ -89,7 +89,7 @@
     <!-- Test classes of a module that run at the same time, each in a JVM of its own. -->
     <varve.test.forks>3</varve.test.forks>
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. -->
-    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
+    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>
@@ -532,6 +532,8 @@
             <failOnWarning>${varve.failOnWarning}</failOnWarning>
             <parameters>true</parameters>
             <compilerArgs>
+              <!-- Otherwise each concatenation generates code when it first runs, which slows every start. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
@@ -554,6 +556,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- Most tests wait for others most of the time: elections, timeouts, processes that start. -->
             <forkCount>${varve.test.forks}</forkCount>
+            <runOrder>alphabetical</runOrder>
             <!-- Ratis's followers take their leader's entries on the common pool: tests whose tasks block there must leave
                  threads to the nodes in the same process. -->
             <argLine>-Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
@@ -635,7 +638,7 @@
     <profile>
       <!--
         What needs neither a node nor a browser, a container or another program, compiled without Error Prone: a first answer within
-        minutes. mvn -B test -Pquick
+        minutes. The launcher builds with it too. mvn -B test -Pquick
       -->
       <id>quick</id>
       <properties>
@@ -649,6 +652,7 @@
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
                 <compilerArgs combine.self="override">
+                  <arg>-XDstringConcat=inline</arg>
                   <arg>-Xlint:none</arg>
                 </compilerArgs>
               </configuration>

@@ -1,6 +1,7 @@
 package io.varve.cli;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,9 +39,18 @@ final class Subcommands {
 
   private Subcommands() {}
 
-  /** Adds them all; of those that are not named, only what the help says. */
+  /**
+   * Adds the command that stands first, or else all; of those not named, only what the help says.
+   */
   static void addTo(
       CommandLine line, List<String> arguments, GlobalOptions globals, Console console) {
+    if (!arguments.isEmpty() && !arguments.contains("completion")) {
+      Object first = build(arguments.get(0), globals, console);
+      if (first != null) {
+        line.addSubcommand(first);
+        return;
+      }
+    }
     for (Class<?> type : ALL) {
       Command command = type.getAnnotation(Command.class);
       if (arguments.contains(command.name()) || arguments.contains("completion")) {
@@ -53,7 +63,8 @@ final class Subcommands {
     }
   }
 
-  private static Object build(String name, GlobalOptions globals, Console console) {
+  /** Null if there is no such command. */
+  private static @Nullable Object build(String name, GlobalOptions globals, Console console) {
     return switch (name) {
       case "demo" -> new DemoCommand(globals, console);
       case "node" -> new NodeCommand(console);
@@ -105,7 +116,7 @@ final class Subcommands {
               .addSubcommand(new BenchGatewayCommand(globals, console));
       case "completion" -> new CompletionCommand(console);
 
-      default -> throw new IllegalArgumentException(name);
+      default -> null;
     };
   }
 }

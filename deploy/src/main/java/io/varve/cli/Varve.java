@@ -48,18 +48,21 @@ public final class Varve implements Callable<Integer> {
 
   /** Runs a command and exits with its code. */
   public static void main(String[] args) {
-    setUpProcess();
+    setUpProcess(args);
     Lifetime.OfProcess lifetime = new Lifetime.OfProcess();
     int code = run(Console.system(lifetime), args);
     lifetime.exit(code);
   }
 
-  static void setUpProcess() {
-    NameCache.shorten();
+  static void setUpProcess(String... args) {
     // No flag is of these types, which picocli would load for every command.
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
-    SLF4JBridgeHandler.removeHandlersForRootLogger();
-    SLF4JBridgeHandler.install();
+    // The JDK's logging opens every jar when it starts, and help needs neither it nor names.
+    if (!List.of(args).contains("--help")) {
+      NameCache.shorten();
+      SLF4JBridgeHandler.removeHandlersForRootLogger();
+      SLF4JBridgeHandler.install();
+    }
   }
 
   /** Runs a command and returns its exit code. */

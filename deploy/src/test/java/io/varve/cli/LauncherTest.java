@@ -242,7 +242,7 @@ class LauncherTest {
     Path java = jdk.resolve("bin/java");
     Files.writeString(java, Files.readString(java).replace("${!#}", "1024"));
     assertThat(run("node").lines())
-        .contains("-XX:+UseG1GC", "-Xmn64m")
+        .contains("-XX:+UseG1GC", "-Xmn24m")
         .doesNotContain("-XX:+UseParallelGC", "-Xmn1m");
   }
 
