@@ -10,6 +10,7 @@ from load import Load, listens
 
 # A gRPC message with an AppendRequest: one event of the source "s" and the type "T".
 APPEND = bytes.fromhex("000000000a 1a08 0a06 0a0173 120154")
+START_LIMIT_SECONDS = 120
 
 
 class Cluster:
@@ -64,6 +65,8 @@ class Cluster:
         for n in nodes:
             self.processes[n] = self.spawn(f"node --config node.yaml --node-id n{n} --data n{n}", f"n{n}")
         while not self.appends(nodes[0]) and self.processes[nodes[0]].poll() is None:
+            if time.monotonic() - began > START_LIMIT_SECONDS:
+                raise RuntimeError(f"n{nodes[0]} has answered no append within {START_LIMIT_SECONDS} s")
             time.sleep(0.05)
         seconds = time.monotonic() - began
         for n in nodes:
@@ -76,7 +79,7 @@ class Cluster:
         if not listens(int(port)):
             return False
         command = ["curl", "-s", "--noproxy", "*", "--http2-prior-knowledge", "-D", "-", "--data-binary", "@-"]
-        command += ["-H", "content-type: application/grpc", "-H", "te: trailers"]
+        command += ["--max-time", "30", "-H", "content-type: application/grpc", "-H", "te: trailers"]
         command += [f"http://{host}:{port}/varve.v1.LogService/Append"]
         return b"grpc-status: 0" in subprocess.run(command, input=APPEND, stdout=subprocess.PIPE).stdout
 
