@@ -132,6 +132,8 @@
   <properties>
     <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
     <varve.test.timeout>10 m</varve.test.timeout>
+    <!-- Clusters of processes under load and faults keep a machine busy. -->
+    <varve.test.forks>2</varve.test.forks>
     <varve.faults.long>false</varve.faults.long>
     <!-- Of the tests of whole clusters under faults, those that cost most are left to the profile, which runs
          all of them long; docs/testing.md says how to run all of them short. -->

@@ -9,6 +9,8 @@
     </encoder>
   </appender>
   <logger name="org.apache.ratis.metrics" level="WARN"/>
+  <logger name="org.apache.ratis.server.RaftServerConfigKeys" level="WARN"/>
+  <logger name="org.apache.ratis.grpc.GrpcConfigKeys" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <root level="INFO">

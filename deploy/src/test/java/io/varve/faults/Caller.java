@@ -2,6 +2,8 @@ package io.varve.faults;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.varve.client.RetryPolicy;
+import io.varve.client.retry.Backoff;
 import io.varve.faults.History.Operation;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Calls a cluster through whichever node answers, the way a careful client must: an append is sent
@@ -26,7 +29,9 @@ final class Caller implements AutoCloseable {
   /** Longer than an election, so that a node that waits for one may still answer. */
   private static final Duration SENDING_LIMIT = Duration.ofSeconds(4);
 
-  private static final Duration BETWEEN_SENDINGS = Duration.ofMillis(20);
+  /** Many callers that knock all the time take the processors from nodes that are starting. */
+  static final RetryPolicy BETWEEN_SENDINGS =
+      new RetryPolicy(Duration.ofMillis(20), Duration.ofMillis(500), 2.0, Integer.MAX_VALUE);
 
   private final List<NodeConnection> nodes;
   private final History history;
@@ -115,6 +120,7 @@ final class Caller implements AutoCloseable {
   Attempt settle(Operation operation, Duration limit) {
     long deadline = System.nanoTime() + limit.toNanos();
     Attempt last = new Attempt.Unknown("never sent");
+    Backoff backoff = new Backoff(BETWEEN_SENDINGS);
     while (System.nanoTime() < deadline) {
       NodeConnection node = nodes.get(Math.floorMod(next.get(), nodes.size()));
       last = send(operation, node, SENDING_LIMIT);
@@ -122,7 +128,7 @@ final class Caller implements AutoCloseable {
         return last;
       }
       next.incrementAndGet(); // Another node may know better; every caller goes there.
-      java.util.concurrent.locks.LockSupport.parkNanos(BETWEEN_SENDINGS.toNanos());
+      LockSupport.parkNanos(backoff.nextSpaced().toNanos());
     }
     throw new AssertionError(
         "after " + limit + " nobody knows what became of " + operation + ": " + last);

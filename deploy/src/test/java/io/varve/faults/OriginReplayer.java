@@ -1,5 +1,6 @@
 package io.varve.faults;
 
+import io.varve.client.retry.Backoff;
 import io.varve.faults.NodeConnection.Sent;
 import io.varve.faults.OriginHistory.Kind;
 import io.varve.faults.OriginHistory.Sending;
@@ -21,7 +22,6 @@ final class OriginReplayer {
   /** Longer than an election, so that a node that waits for one may still answer. */
   private static final Duration SENDING_LIMIT = Duration.ofSeconds(4);
 
-  private static final Duration BETWEEN_SENDINGS = Duration.ofMillis(20);
   private static final int MAX_NEW = 12;
   private static final int MAX_OVERLAP = 15;
   private static final int MAX_ABANDONED = 4;
@@ -29,6 +29,7 @@ final class OriginReplayer {
   /** So many sendings a number are far more than it takes: a log that refuses all is given up. */
   private static final int MAX_SENDINGS_A_NUMBER = 4;
 
+  private final Backoff backoff = new Backoff(Caller.BETWEEN_SENDINGS);
   private final OriginBuffer buffer;
   private final List<? extends AppendTarget> nodes;
   private final OriginHistory history;
@@ -74,6 +75,7 @@ final class OriginReplayer {
         diverge();
       }
     }
+
     while (!abandoned.isEmpty()) {
       settleAbandoned();
     }
@@ -170,8 +172,10 @@ final class OriginReplayer {
     Attempt attempt = note(kind, run, landed, sent, target().send(run, SENDING_LIMIT).outcome());
     if (attempt instanceof Attempt.Unknown || isPassing(attempt)) {
       node++; // Another node may know better.
-      LockSupport.parkNanos(BETWEEN_SENDINGS.toNanos());
+      LockSupport.parkNanos(backoff.nextSpaced().toNanos());
       sendings--; // It says nothing against the log.
+    } else {
+      backoff.reset();
     }
     return attempt;
   }

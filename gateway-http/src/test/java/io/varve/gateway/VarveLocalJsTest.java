@@ -33,8 +33,8 @@ class VarveLocalJsTest {
   private static final int LEAST_NODE = 20;
   private static final int NO_BROWSER = 77;
   private static final boolean BROWSER_REQUIRED = Boolean.getBoolean("varve.browser.required");
-  private static final String TYPESCRIPT = "typescript@7.0.2";
-  private static final String VITE = "vite@8.3.4";
+  private static final Path TOOLS = Path.of("src/test/node/application-tools").toAbsolutePath();
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir Path directory;
@@ -155,7 +155,8 @@ class VarveLocalJsTest {
 
   @Test
   void bundlersTakeIt() throws IOException, InterruptedException {
-    install(pack().toString(), "esbuild@0.28.2", "webpack@5.114.1", "webpack-cli@7.3.3", VITE);
+    NodePackages.install(TOOLS, directory);
+    install(pack().toString());
     Files.createDirectory(directory.resolve("src"));
     Files.writeString(
         directory.resolve("src/index.js"),
@@ -179,7 +180,8 @@ class VarveLocalJsTest {
 
   @Test
   void theTypesSayWhatAnApplicationNeeds() throws IOException, InterruptedException {
-    install(pack().toString(), TYPESCRIPT);
+    NodePackages.install(TOOLS, directory);
+    install(pack().toString());
     Files.copy(TESTS.resolve("types.ts"), directory.resolve("types.mts"));
 
     ProgramRun run =
@@ -220,7 +222,9 @@ class VarveLocalJsTest {
                 "--no-audit",
                 "--no-fund"));
     command.addAll(List.of(packages));
-    Files.writeString(directory.resolve("package.json"), "{\"private\": true}");
+    if (Files.notExists(directory.resolve("package.json"))) {
+      Files.writeString(directory.resolve("package.json"), "{\"private\": true}");
+    }
     ProgramRun run = run(directory, command.toArray(String[]::new));
     for (int attempt = 1; attempt < INSTALL_TRIES && run.exit() != 0; attempt++) {
       run = run(directory, command.toArray(String[]::new));

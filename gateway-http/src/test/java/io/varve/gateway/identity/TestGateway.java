@@ -55,6 +55,7 @@ final class TestGateway implements AutoCloseable {
     http =
         WebClient.builder("http://127.0.0.1:" + server.activeLocalPort())
             .responseTimeout(Duration.ofMinutes(2))
+            .writeTimeout(Duration.ofMinutes(2))
             .build();
   }
 

@@ -57,11 +57,13 @@ final class Http2Sse implements SseClient {
       boolean paused,
       Optional<Consumer<Said>> elsewhere,
       String... headers) {
-    this.parser = new SseParser(elsewhere.orElse(heard::add));
+    Consumer<Said> hearer = elsewhere.orElse(heard::add);
+    this.parser = new SseParser(hearer);
     WebClient client =
         WebClient.builder(SessionProtocol.H2C, Endpoint.of("127.0.0.1", port))
             .factory(factory)
             .responseTimeoutMillis(0)
+            .writeTimeoutMillis(0)
             .maxResponseLength(0)
             .build();
     RequestHeadersBuilder request = RequestHeaders.builder(HttpMethod.GET, "/v1/stream" + query);
@@ -82,7 +84,7 @@ final class Http2Sse implements SseClient {
           @Override
           public void onNext(HttpObject object) {
             if (object instanceof ResponseHeaders status && status.status().code() != 200) {
-              heard.add(new Said("status", "", status.status().codeAsText()));
+              hearer.accept(new Said("status", "", status.status().codeAsText()));
             } else if (object instanceof HttpData data) {
               parser.take(data.array(), 0, data.length());
             }
@@ -91,7 +93,7 @@ final class Http2Sse implements SseClient {
 
           @Override
           public void onError(Throwable failure) {
-            heard.add(new Said("failed", "", failure.toString()));
+            hearer.accept(new Said("failed", "", failure.toString()));
             heard.add(ENDED);
           }
 

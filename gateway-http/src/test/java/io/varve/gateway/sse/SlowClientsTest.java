@@ -20,6 +20,9 @@ import org.junit.jupiter.api.Test;
 class SlowClientsTest {
   private static final int EVENT_BYTES = 16 << 10;
 
+  /** Events of twice the 4 MiB up to which Linux lets a send buffer grow. */
+  private static final int MORE_THAN_SOCKETS_HOLD = 512;
+
   private static EmbeddedVarve varve;
 
   @BeforeAll
@@ -67,10 +70,9 @@ class SlowClientsTest {
               gateway.gauge("varve_gateway_streams_open") == 10
                   && gateway.gauge("varve_gateway_streams_behind") == 0);
 
-      // As many bytes as no socket's buffers hold.
       List<Long> positions = new ArrayList<>();
       long most = 0;
-      while (positions.size() < 1_200) {
+      while (positions.size() < MORE_THAN_SOCKETS_HOLD) {
         positions.add(append("a"));
         assertThat(fast.positions(1)).containsExactly(positions.get(positions.size() - 1));
         most = Math.max(most, gateway.gauge("varve_gateway_stream_buffer_bytes"));
@@ -98,8 +100,8 @@ class SlowClientsTest {
       client.next("caught-up");
       fast.next("caught-up");
       long last = 0;
-      // As many bytes as no socket's buffers hold, so that it is behind until it is read.
-      for (int i = 0; i < 1_200; i++) {
+      // It is behind until it is read.
+      for (int i = 0; i < MORE_THAN_SOCKETS_HOLD; i++) {
         last = append("b");
         assertThat(fast.positions(1)).containsExactly(last);
       }

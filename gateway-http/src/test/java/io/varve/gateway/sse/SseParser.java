@@ -18,16 +18,18 @@ final class SseParser {
   }
 
   void take(byte[] bytes, int from, int length) {
+    int begin = from;
     for (int i = from; i < from + length; i++) {
       if (bytes[i] == '\n') {
+        line.write(bytes, begin, i - begin);
+        begin = i + 1;
         line(line.toString(StandardCharsets.UTF_8));
         line.reset();
       } else if (bytes[i] == '\r') {
         throw new AssertionError("a carriage return in the stream");
-      } else {
-        line.write(bytes[i]);
       }
     }
+    line.write(bytes, begin, from + length - begin);
   }
 
   private void line(String text) {
@@ -45,7 +47,7 @@ final class SseParser {
     }
     int colon = text.indexOf(':');
     String field = colon < 0 ? text : text.substring(0, colon);
-    String value = colon < 0 ? "" : text.substring(colon + 1).replaceFirst("^ ", "");
+    String value = colon < 0 ? "" : text.substring(colon + (text.startsWith(": ", colon) ? 2 : 1));
     switch (field) {
       case "" -> heard.accept(new Said("comment", "", value));
       case "retry" -> heard.accept(new Said("retry", "", value));

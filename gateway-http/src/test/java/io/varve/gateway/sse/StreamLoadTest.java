@@ -94,12 +94,14 @@ class StreamLoadTest {
     private final BufferedReader out;
     private final Writer in;
 
-    Gateway(String target) {
+    Gateway(String target, Load load) {
       try {
         process =
             new ProcessBuilder(
                     Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx512m",
+                    // Optimising pays only with time to warm up.
+                    "-XX:TieredStopAtLevel=" + (load.warmupSeconds() > 0 ? 4 : 1),
                     // What logback has to say of itself would come before the port.
                     "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener",
                     "-cp",
@@ -174,7 +176,7 @@ class StreamLoadTest {
     List<Follower> followers = new ArrayList<>();
     List<ClientFactory> factories = new ArrayList<>();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
-        Gateway gateway = new Gateway(varve.target());
+        Gateway gateway = new Gateway(varve.target(), load);
         Http1Many http1 = new Http1Many()) {
       int port = gateway.port();
       for (int i = 0; i < 4; i++) {

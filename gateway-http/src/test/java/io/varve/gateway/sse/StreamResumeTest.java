@@ -170,6 +170,7 @@ class StreamResumeTest {
             assertThat(toldToComeBack).as("a stream says so before it ends").isTrue();
             break;
           }
+          assertThat(said.get().event()).as(said.get().data()).isNotEqualTo("failed");
           toldToComeBack = said.get().event().equals("reconnect");
           if (!said.get().id().isEmpty()) {
             last = said.get().id();

@@ -11,6 +11,7 @@ import io.varve.gateway.identity.Grants;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Router;
+import io.varve.testing.Eventually;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,7 +64,7 @@ final class TestGateway implements AutoCloseable {
 
   /** Connections for clients of one test. */
   static ClientFactory clientFactory() {
-    return ClientFactory.builder().build();
+    return ClientFactory.builder().connectTimeout(Eventually.PATIENCE).build();
   }
 
   int port() {

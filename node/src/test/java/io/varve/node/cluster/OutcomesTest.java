@@ -25,14 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Every entry gets its own outcome, or the exact kind of failure; reads see what was answered. */
 @Timeout(180)
 class OutcomesTest {
-  /** Heartbeats every 15 s: what happens sooner has another reason. */
-  private static final RaftTuning RARE_HEARTBEATS =
-      TestCluster.TUNING
-          .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
-          .withReadTimeout(Eventually.PATIENCE);
-
-  private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
-
   /** For barriers that are to be passed, however long it takes. */
   private static final RaftTuning PATIENT = TestCluster.TUNING.withReadTimeout(Eventually.PATIENCE);
 
@@ -204,61 +196,6 @@ class OutcomesTest {
 
     assertThatThrownBy(() -> cluster.node(alone).readBarrier().get(30, TimeUnit.SECONDS))
         .hasCauseInstanceOf(NotAppendedException.class);
-  }
-
-  @Test
-  void aLeaderThatIsCutOffServesNoReadsAlthoughItStillTakesItselfForTheLeader() {
-    // Elections so rare that it keeps its role; an index it had confirmed before must not do.
-    cluster =
-        new TestCluster(
-                directory,
-                3,
-                TestCluster.TUNING
-                    .withElectionTimeout(Duration.ofSeconds(20), Duration.ofSeconds(21))
-                    .withReadTimeout(Duration.ofSeconds(4)))
-            .start()
-            .awaitReady();
-    cluster.append("s", 1);
-    String leader = cluster.awaitLeader();
-    cluster.node(leader).readBarrier().join();
-    cluster.othersThan(leader).forEach(cluster::stop);
-
-    assertThatThrownBy(() -> cluster.node(leader).readBarrier().get(30, TimeUnit.SECONDS))
-        .hasCauseInstanceOf(NotAppendedException.class);
-
-    assertThat(cluster.node(leader).leads()).isTrue();
-  }
-
-  @Test
-  void announcingACommitTellsFollowersBeforeTheNextHeartbeat() {
-    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
-    String leader = cluster.awaitLeader();
-    for (int i = 0; i < 20; i++) {
-      long position = cluster.append("s", 1).lastPosition();
-      long started = System.nanoTime();
-      cluster.node(leader).announceCommit();
-      for (String id : cluster.ids()) {
-        cluster.awaitHead(id, position);
-      }
-      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
-    }
-  }
-
-  /** What comes while the leader's sender is busy must not wait until the sender looks again. */
-  @Test
-  void noReadAndNoAppendWaitsForTheNextHeartbeat() throws Exception {
-    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
-    String leader = cluster.awaitLeader();
-    cluster.append("s", 1);
-    for (int i = 0; i < 400; i++) {
-      String asked = cluster.ids().get(i % 3);
-      cluster
-          .node(leader)
-          .replicate(TestCluster.command(append("s")))
-          .thenRun(cluster.node(leader)::announceCommit)
-          .get(BEFORE_A_HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
-      cluster.node(asked).readBarrier().get(BEFORE_A_HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
-    }
   }
 
   @Test

@@ -1,0 +1,93 @@
+package io.varve.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.node.cluster.Replicator.NotAppendedException;
+import io.varve.proto.v1.Append;
+import io.varve.testing.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** With heartbeats and elections so rare that nothing can come of them. */
+@Timeout(180)
+class BetweenHeartbeatsTest {
+  /** Heartbeats every 15 s: what happens sooner has another reason. */
+  private static final RaftTuning RARE_HEARTBEATS =
+      TestCluster.TUNING
+          .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
+          .withReadTimeout(Eventually.PATIENCE);
+
+  private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
+
+  @TempDir Path directory;
+  private TestCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    assertThat(cluster.halts()).isEmpty();
+  }
+
+  @Test
+  void aLeaderThatIsCutOffServesNoReadsAlthoughItStillTakesItselfForTheLeader() {
+    // Elections so rare that it keeps its role; an index it had confirmed before must not do.
+    cluster =
+        new TestCluster(
+                directory,
+                3,
+                TestCluster.TUNING
+                    .withElectionTimeout(Duration.ofSeconds(20), Duration.ofSeconds(21))
+                    .withReadTimeout(Duration.ofSeconds(4)))
+            .start()
+            .awaitReady();
+    cluster.append("s", 1);
+    String leader = cluster.awaitLeader();
+    cluster.node(leader).readBarrier().join();
+    cluster.othersThan(leader).forEach(cluster::stop);
+
+    assertThatThrownBy(() -> cluster.node(leader).readBarrier().get(30, TimeUnit.SECONDS))
+        .hasCauseInstanceOf(NotAppendedException.class);
+
+    assertThat(cluster.node(leader).leads()).isTrue();
+  }
+
+  @Test
+  void announcingACommitTellsFollowersBeforeTheNextHeartbeat() {
+    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    for (int i = 0; i < 20; i++) {
+      long position = cluster.append("s", 1).lastPosition();
+      long started = System.nanoTime();
+      cluster.node(leader).announceCommit();
+      for (String id : cluster.ids()) {
+        cluster.awaitHead(id, position);
+      }
+      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
+    }
+  }
+
+  /** What comes while the leader's sender is busy must not wait until the sender looks again. */
+  @Test
+  void noReadAndNoAppendWaitsForTheNextHeartbeat() throws Exception {
+    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    cluster.append("s", 1);
+    for (int i = 0; i < 400; i++) {
+      String asked = cluster.ids().get(i % 3);
+      cluster
+          .node(leader)
+          .replicate(
+              TestCluster.command(
+                  Append.newBuilder().addEvents(TestCluster.event("s", 10)).build()))
+          .thenRun(cluster.node(leader)::announceCommit)
+          .get(BEFORE_A_HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
+      cluster.node(asked).readBarrier().get(BEFORE_A_HEARTBEAT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+}
