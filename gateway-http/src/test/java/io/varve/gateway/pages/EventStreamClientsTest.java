@@ -132,7 +132,9 @@ class EventStreamClientsTest {
           assertThat(got.keySet()).isEqualTo(expected.keySet());
           got.forEach(
               (who, positions) ->
-                  assertThat(appended).as(who).startsWith(positions.toArray(Long[]::new)));
+                  assertThat(positions)
+                      .as(who)
+                      .isEqualTo(appended.stream().limit(positions.size()).toList()));
           return got.entrySet().stream()
               .allMatch(
                   entry ->
