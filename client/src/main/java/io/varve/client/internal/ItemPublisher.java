@@ -85,6 +85,9 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
 
     @Override
     public void request(long n) {
+      if (cancelled) {
+        return; // A delivery that has just passed its check would take it as demand.
+      }
       if (n <= 0) {
         stop();
         failed(new IllegalArgumentException("a subscriber requests more than nothing: " + n));
