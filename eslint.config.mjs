@@ -3,6 +3,7 @@ const OLDER = [
   'deploy/src/test/resources/local-first/clients.mjs',
   'gateway-http/src/main/js/*.js', // the modules of varve-local.js
   'gateway-http/src/main/npm/copy-sources.mjs',
+  'gateway-http/src/main/npm/varve-local.js', // there while the package is being packed
   'gateway-http/src/main/resources/io/varve/gateway/static/canvas/{board,canvas,cells,palette,people,presence,sw,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/{api,dom,events,filter,json,keys,live,main,moments,plot,problems,sse,stats,theme}.js',
   'gateway-http/src/main/resources/io/varve/gateway/static/console/views/{access,append,event,log,overview,source,sources,tail}.js',

@@ -6,23 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.ServerCredentials;
 import io.grpc.TlsServerCredentials;
+import io.varve.testing.SelfSigned;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.time.Duration;
-import java.util.Base64;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encrypted connections, with certificates made on the spot. */
 class TlsTest extends ScriptedClusterTest {
-
-  private static final char[] PASSWORD = "changeit".toCharArray();
 
   @TempDir static Path directory;
 
@@ -32,48 +26,10 @@ class TlsTest extends ScriptedClusterTest {
 
   @BeforeAll
   static void makeCertificates() throws Exception {
-    certificate = make("server");
-    key = directory.resolve("server.key");
-    otherCertificate = make("other");
-  }
-
-  /** Makes a self-signed certificate for 127.0.0.1 with the JDK's own tool. */
-  private static Path make(String name) throws Exception {
-    Path store = directory.resolve(name + ".p12");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                name,
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "SAN=IP:127.0.0.1",
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                new String(PASSWORD))
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(name + ".log").toFile())
-            .start();
-    assertThat(keytool.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)).isTrue();
-    assertThat(keytool.exitValue()).isZero();
-    KeyStore loaded = KeyStore.getInstance(store.toFile(), PASSWORD);
-    pem(name + ".key", "PRIVATE KEY", loaded.getKey(name, PASSWORD).getEncoded());
-    return pem(name + ".pem", "CERTIFICATE", loaded.getCertificate(name).getEncoded());
-  }
-
-  private static Path pem(String file, String kind, byte[] der) throws IOException {
-    String body =
-        Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
-    return Files.writeString(
-        directory.resolve(file),
-        "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
+    SelfSigned server = SelfSigned.make(directory, "server", "IP:127.0.0.1");
+    certificate = server.certificate();
+    key = server.key();
+    otherCertificate = SelfSigned.make(directory, "other", "IP:127.0.0.1").certificate();
   }
 
   private FakeNode secured(ServerCredentials credentials) {

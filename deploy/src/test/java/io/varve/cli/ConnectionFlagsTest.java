@@ -16,16 +16,14 @@ import io.grpc.stub.StreamObserver;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetHeadResponse;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.testing.SelfSigned;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code --tls-*} and {@code --token}, against a node that looks at both. */
 class ConnectionFlagsTest {
-  private static final char[] PASSWORD = "changeit".toCharArray();
 
   @TempDir static Path directory;
 
@@ -48,8 +45,8 @@ class ConnectionFlagsTest {
 
   @BeforeAll
   static void makeCertificates() throws Exception {
-    make("server");
-    make("client");
+    SelfSigned.make(directory, "server", "IP:127.0.0.1");
+    SelfSigned.make(directory, "client", "IP:127.0.0.1");
   }
 
   @AfterEach
@@ -223,44 +220,5 @@ class ConnectionFlagsTest {
 
   private static String path(String name) {
     return directory.resolve(name).toString();
-  }
-
-  /** Makes a self-signed certificate for 127.0.0.1 with the JDK's own tool. */
-  private static void make(String name) throws Exception {
-    Path store = directory.resolve(name + ".p12");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                name,
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + name,
-                "-ext",
-                "SAN=IP:127.0.0.1",
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                new String(PASSWORD))
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve(name + ".log").toFile())
-            .start();
-    assertThat(keytool.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(keytool.exitValue()).isZero();
-    KeyStore loaded = KeyStore.getInstance(store.toFile(), PASSWORD);
-    pem(name + ".key", "PRIVATE KEY", loaded.getKey(name, PASSWORD).getEncoded());
-    pem(name + ".pem", "CERTIFICATE", loaded.getCertificate(name).getEncoded());
-  }
-
-  private static void pem(String file, String kind, byte[] der) throws IOException {
-    String body =
-        Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
-    Files.writeString(
-        directory.resolve(file),
-        "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
   }
 }

@@ -10,21 +10,18 @@ import io.varve.gateway.TlsFiles;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testing.Eventually;
+import io.varve.testing.SelfSigned;
 import io.varve.testkit.FreePorts;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code varve token get}: what it prints lets one in. */
 @ExtendWith(SharedCluster.class)
 class TokenGetCommandTest {
-  private static final String PASSWORD = "changeit";
 
   @TempDir Path directory;
 
@@ -125,14 +121,9 @@ class TokenGetCommandTest {
 
   @Test
   void overTlsItTrustsTheAuthoritiesItIsGiven(DemoCluster cluster) throws Exception {
-    KeyStore store = certificate();
-    Path chain = pem("server.pem", "CERTIFICATE", store.getCertificate("server").getEncoded());
-    Path key =
-        pem(
-            "server.key",
-            "PRIVATE KEY",
-            store.getKey("server", PASSWORD.toCharArray()).getEncoded());
-    GatewayConfig config = config(cluster, keys(true)).withTls(new TlsFiles(chain, key));
+    SelfSigned server = SelfSigned.make(directory, "server", "DNS:localhost");
+    Path chain = server.certificate();
+    GatewayConfig config = config(cluster, keys(true)).withTls(new TlsFiles(chain, server.key()));
     try (Gateway gateway = Gateway.start(config)) {
       assertThat(gateway.uri().getScheme()).isEqualTo("https");
       Cli.Result stranger = get(gateway);
@@ -141,7 +132,7 @@ class TokenGetCommandTest {
 
       Cli.Result trusted = get(gateway, "--tls-ca", chain.toString());
       assertThat(trusted.exit()).as(trusted.err()).isZero();
-      Cli.Result noCertificate = get(gateway, "--tls-ca", key.toString());
+      Cli.Result noCertificate = get(gateway, "--tls-ca", server.key().toString());
       assertThat(noCertificate.exit()).isEqualTo(2);
       assertThat(noCertificate.err()).contains("--tls-ca");
     }
@@ -198,41 +189,5 @@ class TokenGetCommandTest {
             HttpRequest.newBuilder(head).header("Authorization", "Bearer " + token).build(),
             BodyHandlers.discarding())
         .statusCode();
-  }
-
-  /** Makes a self-signed certificate for localhost with the JDK's own tool. */
-  private KeyStore certificate() throws Exception {
-    Path store = directory.resolve("server.p12");
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                "server",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=server",
-                "-ext",
-                "SAN=DNS:localhost",
-                "-storetype",
-                "PKCS12",
-                "-keystore",
-                store.toString(),
-                "-storepass",
-                PASSWORD)
-            .redirectErrorStream(true)
-            .redirectOutput(directory.resolve("keytool.log").toFile())
-            .start();
-    assertThat(keytool.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
-  }
-
-  private Path pem(String file, String kind, byte[] der) throws Exception {
-    String body =
-        Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(der);
-    return Files.writeString(
-        directory.resolve(file),
-        "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n");
   }
 }

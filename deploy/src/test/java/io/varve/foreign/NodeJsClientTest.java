@@ -4,19 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.demo.DemoCluster;
 import io.varve.cli.demo.DemoPorts;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import io.varve.testing.NodePackages;
+import io.varve.testing.ProgramRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,14 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 class NodeJsClientTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final Path PACKAGES = ROOT.resolve("deploy/src/test/node");
-  private static final boolean REQUIRED = Boolean.getBoolean("varve.node.required");
-  private static final int INSTALL_TRIES = 3;
 
   @TempDir Path directory;
 
   @Test
   void theDocumentedClientWorks() throws Exception {
-    installPackages();
+    NodePackages.install(PACKAGES, directory);
     String script =
         Pattern.compile("(?ms)^```js\n(.*?)^```$")
             .matcher(Files.readString(ROOT.resolve("docs/other-languages.md")))
@@ -52,7 +46,7 @@ class NodeJsClientTest {
             + patient
             + "\n})().catch((e) => { console.error(e); process.exit(1); });\n");
 
-    Run run;
+    ProgramRun run;
     try (DemoCluster cluster =
         DemoCluster.start(
             directory.resolve("data"),
@@ -62,11 +56,14 @@ class NodeJsClientTest {
             Duration.ofSeconds(1))) {
       cluster.awaitReady(Duration.ofMinutes(3));
       run =
-          execute(
-              List.of("node", "client.js"),
-              Map.of(
-                  "PROTOS", ROOT.resolve("proto/src/main/protobuf").toString(),
-                  "TARGET", cluster.ports().clientAddress(0)));
+          ProgramRun.of(
+              directory,
+              Duration.ofMinutes(5),
+              "env",
+              "PROTOS=" + ROOT.resolve("proto/src/main/protobuf"),
+              "TARGET=" + cluster.ports().clientAddress(0),
+              "node",
+              "client.js");
     }
 
     assertThat(run.exit()).as(run.output()).isZero();
@@ -82,46 +79,4 @@ class NodeJsClientTest {
             "caught up",
             "followed AccountClosed v2");
   }
-
-  /** What package-lock.json names, into the test's own directory. */
-  private void installPackages() throws IOException, InterruptedException {
-    Files.copy(PACKAGES.resolve("package.json"), directory.resolve("package.json"));
-    Files.copy(PACKAGES.resolve("package-lock.json"), directory.resolve("package-lock.json"));
-    Run run = new Run(1, "");
-    try {
-      for (int attempt = 0; attempt < INSTALL_TRIES && run.exit() != 0; attempt++) {
-        run =
-            execute(List.of("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"), Map.of());
-      }
-    } catch (IOException e) {
-      run = new Run(1, e.toString());
-    }
-    if (REQUIRED) {
-      assertThat(run.exit()).as("npm ci (varve.node.required): %s", run.output()).isZero();
-    }
-    Assumptions.assumeTrue(
-        run.exit() == 0,
-        "SKIPPED: no client of another language is tried, as npm cannot install what it needs: "
-            + run.output());
-  }
-
-  private Run execute(List<String> command, Map<String, String> environment)
-      throws IOException, InterruptedException {
-    Path output = directory.resolve("output.txt");
-    ProcessBuilder builder =
-        new ProcessBuilder(command)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile());
-    builder.environment().putAll(environment);
-    Process process = builder.start();
-    process.getOutputStream().close();
-    if (!process.waitFor(5, TimeUnit.MINUTES)) {
-      process.destroyForcibly().waitFor();
-      return new Run(-1, "it did not end: " + Files.readString(output, StandardCharsets.UTF_8));
-    }
-    return new Run(process.exitValue(), Files.readString(output, StandardCharsets.UTF_8));
-  }
-
-  private record Run(int exit, String output) {}
 }

@@ -2,6 +2,8 @@ package io.varve.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.NodePackages;
+import io.varve.testing.ProgramRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.gateway.NodePackages;
-import io.varve.gateway.ProgramRun;
+import io.varve.testing.NodePackages;
+import io.varve.testing.ProgramRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

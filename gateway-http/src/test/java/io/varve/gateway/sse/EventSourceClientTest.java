@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.NewEvent;
-import io.varve.gateway.NodePackages;
 import io.varve.testing.Eventually;
+import io.varve.testing.NodePackages;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,4 +1,4 @@
-package io.varve.gateway;
+package io.varve.testing;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,166 @@
+package io.varve.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.testing.NodePackages;
+import io.varve.testing.ProgramRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Packs {@code varve-local.js} for npm, installs it in an application, and uses it there. */
+class NpmPackageTest {
+  private static final Path PACKAGE = Path.of("src/main/npm").toAbsolutePath();
+  private static final Path SERVED =
+      Path.of("src/main/resources/io/varve/gateway/static").toAbsolutePath();
+  private static final Path TOOLS = Path.of("src/test/node/application-tools").toAbsolutePath();
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Has the package, bundlers and TypeScript. */
+  @TempDir static Path application;
+
+  @BeforeAll
+  static void install() throws IOException, InterruptedException {
+    NodePackages.requireNode();
+    NodePackages.install(TOOLS, application);
+    ProgramRun pack =
+        run(PACKAGE, "npm", "pack", "--silent", "--pack-destination", application.toString());
+    assertThat(pack.exit()).as(pack.output()).isZero();
+    String file = pack.output().lines().reduce((first, last) -> last).orElseThrow();
+    NodePackages.add(application.resolve(file).toString(), application);
+  }
+
+  @Test
+  void thePackageCanBeInstalledAndImported() throws IOException, InterruptedException {
+    Files.writeString(
+        application.resolve("use.mjs"),
+        """
+        import { openVarve, fileStore } from 'varve-local';
+        const varve = await openVarve({ gateway: 'http://127.0.0.1:1', store: fileStore('buffer') });
+        const { clientSeq } = await varve.source('s').append({ type: 'T', key: 'k' });
+        console.log('saved', clientSeq, varve.clientId.length);
+        await varve.close();
+        """);
+
+    ProgramRun run = run(application, "node", "use.mjs");
+
+    assertThat(run.exit()).as(run.output()).isZero();
+    assertThat(run.output().strip()).isEqualTo("saved 1 43");
+  }
+
+  @Test
+  void thePackageHoldsWhatTheGatewayServes() throws IOException, InterruptedException {
+    Path installed = application.resolve("node_modules/varve-local");
+    for (String file : List.of("varve-local.js", "varve-local.d.ts")) {
+      assertThat(installed.resolve(file)).hasSameTextualContentAs(SERVED.resolve(file));
+      assertThat(PACKAGE.resolve(file)).as("the copy that was packed").doesNotExist();
+    }
+  }
+
+  /** npm takes a git repository's top folder: what the checkout has there, in one of its own. */
+  @Test
+  void thePackageCanBeInstalledFromAGitRepository(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    Path checkout = Path.of("..").toAbsolutePath().normalize();
+    Path repository = Files.createDirectory(directory.resolve("repository"));
+    List<Path> sources = new ArrayList<>(List.of(SERVED.resolve("varve-local.d.ts")));
+    sources.add(checkout.resolve("package.json"));
+    try (Stream<Path> modules = Files.list(Path.of("src/main/js").toAbsolutePath())) {
+      modules.forEach(sources::add);
+    }
+    for (Path source : sources) {
+      Path copy = repository.resolve(checkout.relativize(source).toString());
+      Files.createDirectories(copy.getParent());
+      Files.copy(source, copy);
+    }
+    for (List<String> git :
+        List.of(
+            List.of("git", "init", "--quiet"),
+            List.of("git", "add", "."),
+            List.of(
+                "git",
+                "-c",
+                "user.name=Varve",
+                "-c",
+                "user.email=varve@example.com",
+                "commit",
+                "--quiet",
+                "--message=All"))) {
+      ProgramRun run = run(repository, git.toArray(String[]::new));
+      assertThat(run.exit()).as(run.output()).isZero();
+    }
+
+    NodePackages.add("git+" + repository.toUri(), directory);
+
+    ProgramRun run =
+        run(
+            directory,
+            "node",
+            "--input-type=module",
+            "--eval",
+            "console.log(typeof (await import('varve-local')).openVarve)");
+    assertThat(run.output().strip()).isEqualTo("function");
+    JsonNode packed = JSON.readTree(PACKAGE.resolve("package.json").toFile());
+    JsonNode top = JSON.readTree(checkout.resolve("package.json").toFile());
+    assertThat(top.get("version")).isEqualTo(packed.get("version"));
+  }
+
+  @Test
+  void bundlersTakeIt() throws IOException, InterruptedException {
+    Files.createDirectory(application.resolve("src"));
+    Files.writeString(
+        application.resolve("src/index.js"),
+        "import { openVarve } from 'varve-local'; openVarve().then(console.log);");
+    Files.writeString(
+        application.resolve("index.html"), "<script type=module src=/src/index.js></script>");
+
+    for (List<String> bundler :
+        List.of(
+            List.of("esbuild", "src/index.js", "--bundle", "--format=esm", "--outfile=out/e.js"),
+            List.of("webpack", "--mode", "production", "--output-path", "out"),
+            List.of("vite", "build", "--outDir", "out/vite"))) {
+      List<String> command = new ArrayList<>(bundler);
+      command.set(0, "node_modules/.bin/" + bundler.get(0));
+      ProgramRun run = run(application, command.toArray(String[]::new));
+
+      assertThat(run.exit()).as(run.output()).isZero();
+      assertThat(run.output()).doesNotContainIgnoringCase("warning");
+    }
+  }
+
+  @Test
+  void theTypesSayWhatAnApplicationNeeds() throws IOException, InterruptedException {
+    Files.copy(Path.of("src/test/js/types.ts"), application.resolve("types.mts"));
+
+    ProgramRun run =
+        run(
+            application,
+            "node_modules/.bin/tsc",
+            "--noEmit",
+            "--strict",
+            "--exactOptionalPropertyTypes",
+            "--target",
+            "es2022",
+            "--module",
+            "nodenext",
+            "--lib",
+            "es2022,dom",
+            "types.mts");
+
+    assertThat(run.exit()).as(run.output()).isZero();
+  }
+
+  private static ProgramRun run(Path in, String... command)
+      throws IOException, InterruptedException {
+    return ProgramRun.of(in, Duration.ofMinutes(5), command);
+  }
+}
