@@ -2,13 +2,8 @@ package io.varve.client.internal;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
-import io.grpc.ManagedChannel;
-import io.varve.client.AppendResult;
 import io.varve.client.ClientClosedException;
 import io.varve.client.InternalException;
-import io.varve.client.InvalidArgumentException;
-import io.varve.client.OverloadedException;
-import io.varve.client.VarveException;
 import io.varve.client.internal.TaskThread.Timer;
 import io.varve.client.retry.Backoff;
 import io.varve.proto.v1.AppendStreamResponse;
@@ -16,13 +11,9 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,18 +21,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Sends appends over one stream to the leader and finds an answer for each.
  *
- * <p>All state belongs to one network thread, the one that also carries the stream; callers only
- * enqueue and, if need be, wake it. So there are no locks, and whatever is handed in while that
- * thread is busy goes out together.
+ * <p>All state belongs to the append thread, which also carries the stream, so there are no locks.
+ * {@link AppendIntake} brings the appends to that thread, {@link AppendLine} keeps them in order,
+ * {@link AppendRetry} decides whether one is sent again, and {@link AppendResults} answers the
+ * callers. While an append must be sent again, nothing newer is sent.
  *
- * <p>Order: {@link AppendLine} keeps it. While an append must be sent again, nothing newer is sent.
- *
- * <p>Truth: an append that was handed to a stream and has no certain answer is {@code maybeLanded}
- * until a later attempt is answered. It never fails as "not appended".
+ * <p>An append that was sent and has no certain answer is {@code maybeLanded} until a later attempt
+ * is answered. It never fails as "not appended".
  *
  * <table>
  * <caption>States</caption>
- * <tr><th>state</th><th>what is so</th><th>what ends it</th></tr>
+ * <tr><th>state</th><th>meaning</th><th>event: next state</th></tr>
  * <tr><td>IDLE</td><td>no stream, and no need for one</td><td>an append: SEARCHING</td></tr>
  * <tr><td>SEARCHING</td><td>the nodes are asked who leads</td>
  *     <td>one is found: OPENING; none: WAITING</td></tr>
@@ -50,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>OPEN</td><td>appends are sent</td>
  *     <td>the stream ends: WAITING; another node leads: OPENING</td></tr>
  * <tr><td>WAITING</td><td>a pause before the next attempt</td><td>its end: IDLE</td></tr>
- * <tr><td>CLOSED</td><td>for good</td><td></td></tr>
+ * <tr><td>CLOSED</td><td>the client is closed</td><td></td></tr>
  * </table>
  */
 final class Appender implements AppendStream.Owner {
@@ -63,14 +53,11 @@ final class Appender implements AppendStream.Owner {
   /** Bytes waiting to be sent; a single larger append may wait alone. */
   private static final long MAX_QUEUED_BYTES = 64 << 20;
 
-  /** A larger request would break the connection instead of being refused by the log's limits. */
-  private static final int MAX_APPEND_BYTES = 12 << 20;
-
   /** A stream that answers nothing for this long makes the client ask the others who leads. */
-  private static final long SUSPECT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
   /** How soon it asks them again. */
-  private static final long SUSPECT_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long SILENCE_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** An answer this much overdue means that the node is broken. */
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -99,46 +86,45 @@ final class Appender implements AppendStream.Owner {
   private final int maxAttempts;
 
   // Any thread.
-  private final Queue<AppendOp> arrivals = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean awake = new AtomicBoolean();
-  private final OpenAppends openAppends;
+  private final AppendIntake intake;
   private volatile boolean closing;
 
   // The append thread only.
   private final UuidSource uuids = new UuidSource();
   private final AppendLine line;
+  private final AppendResults results;
+  private final AppendChannel channel;
+  private final Alarm alarm;
   private final LeaderWatch watch;
   private final List<CompletableFuture<Void>> connecting = new ArrayList<>();
   private final Backoff backoff;
   private State state = State.IDLE;
   private @Nullable AppendStream stream;
-  private @Nullable Address channelAddress;
-  private @Nullable ManagedChannel channel;
   private byte @Nullable [] encodedLog;
   private ByteString encodedIdentity = ByteString.EMPTY;
 
-  /** Nothing is sent until what was sent is answered: some must be sent again, or it moves. */
-  private boolean holding;
+  /**
+   * Whether sending waits until all that was sent is answered: before a retry, or a change of node.
+   */
+  private boolean draining;
 
   /** How long the next pause lasts at least, as a node has asked for. */
-  private long holdNanos;
+  private long leastPauseNanos;
 
   /** Why there is no stream now, if one was sought. */
-  private @Nullable Failure trouble;
+  private @Nullable Failure connectFailure;
 
   /** The node ends the stream once everything sent is answered, for this reason. */
-  private @Nullable Failure ending;
+  private @Nullable Failure endReason;
 
   /** The leader to turn to once everything sent is answered. */
   private @Nullable Address moveTo;
 
   /** The leader to turn to without a search. */
-  private @Nullable Address next;
+  private @Nullable Address nextLeader;
 
   private boolean needsHead;
   private long lastAnswerNanos;
-  private long timerNanos;
-  private @Nullable Timer timer;
   private @Nullable Timer pause;
   private @Nullable Timer openTimer;
 
@@ -155,15 +141,19 @@ final class Appender implements AppendStream.Owner {
     this.completions = completions;
     this.thread = network.appendThread();
     this.line = new AppendLine(settings.appendWindow(), MAX_SENT_BYTES);
-    this.openAppends =
+    OpenAppends open =
         new OpenAppends(
             settings.appendWindow() + settings.appendQueue(), MAX_SENT_BYTES + MAX_QUEUED_BYTES);
+    this.intake = new AppendIntake(open, completions, thread, this::takeArrivals);
+    this.results = new AppendResults(open, completions, log);
+    this.channel = new AppendChannel(network);
+    this.alarm = new Alarm(thread, clock, this::checkDeadlines);
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
     this.watch = new LeaderWatch(nodes, log, network, this::move);
     nodes.onLeader(
         () -> {
-          // Not if the client is closed.
+          // A closed client drops the task.
           boolean unused = thread.execute(this::leaderNamed);
         });
   }
@@ -172,26 +162,7 @@ final class Appender implements AppendStream.Owner {
 
   /** Takes an append in. Returns its future. */
   AppendOp append(AppendOp op) {
-    if (op.size() > MAX_APPEND_BYTES) {
-      op.open = false;
-      completions.fail(
-          op,
-          new InvalidArgumentException(
-              "the append is "
-                  + op.size()
-                  + " bytes encoded, more than any node takes: "
-                  + MAX_APPEND_BYTES,
-              "append.events"));
-      return op;
-    }
-    Optional<OverloadedException> noRoom = openAppends.add(op.size());
-    if (noRoom.isPresent()) {
-      op.open = false;
-      completions.fail(op, noRoom.get());
-      return op;
-    }
-    arrivals.add(op);
-    wake();
+    intake.add(op);
     return op;
   }
 
@@ -208,23 +179,7 @@ final class Appender implements AppendStream.Owner {
     }
   }
 
-  private void wake() {
-    // The plain read keeps callers that find it awake from fighting over one cache line.
-    if (!awake.get() && awake.compareAndSet(false, true) && !thread.execute(this::takeArrivals)) {
-      failArrivals();
-    }
-  }
-
-  /** After the thread is gone: whoever still hands in gets an answer too. */
-  private void failArrivals() {
-    AppendOp op;
-    while ((op = arrivals.poll()) != null) {
-      completions.fail(op, new ClientClosedException("the client is closed"));
-    }
-    awake.set(false);
-  }
-
-  /** Fails everything; completes nothing afterwards. */
+  /** Fails every append that has no answer yet, and every later one. */
   void close() {
     closing = true;
     CountDownLatch closed = new CountDownLatch(1);
@@ -234,7 +189,7 @@ final class Appender implements AppendStream.Owner {
               shutDown();
               closed.countDown();
             });
-    // A callback of ours does not wait: it may be walking what this changes.
+    // On the append thread itself, the task can only run after this call has returned.
     if (taken && !thread.isCurrent()) {
       try {
         if (!closed.await(MAX_CLOSE_SECONDS, TimeUnit.SECONDS)) {
@@ -249,14 +204,13 @@ final class Appender implements AppendStream.Owner {
   // ---- the append thread: taking in and sending ----
 
   private void takeArrivals() {
-    awake.set(false);
     AppendOp op;
-    while ((op = arrivals.poll()) != null) {
+    while ((op = intake.poll()) != null) {
       if (closing) {
-        finish(op, new ClientClosedException("the client is closed"));
+        results.fail(op, new ClientClosedException("the client is closed"));
       } else {
         line.waiting().add(op);
-        tickAt(op.deadlineNanos);
+        alarm.ringBy(op.deadlineNanos);
       }
     }
     advance();
@@ -273,8 +227,8 @@ final class Appender implements AppendStream.Owner {
       }
       case OPEN -> {
         connected();
-        if (holding) {
-          release();
+        if (draining) {
+          afterDrain();
         } else {
           send();
         }
@@ -316,7 +270,7 @@ final class Appender implements AppendStream.Owner {
     byte[] logOfAll = encodedLog();
     AppendOp op;
     while ((op = line.next()) != null) {
-      if (!stillWanted(op, now)) {
+      if (!results.stillWanted(op, now, connectFailure)) {
         continue;
       }
       op.nameIfNeeded(uuids, log.knownHead());
@@ -331,7 +285,7 @@ final class Appender implements AppendStream.Owner {
       op.attempts++;
       if (line.sent().isEmpty()) {
         lastAnswerNanos = now;
-        tickAt(now + SUSPECT_NANOS);
+        alarm.ringBy(now + SILENCE_NANOS);
       }
       line.sent(op);
       to.send(logOfAll, op, millis);
@@ -349,22 +303,6 @@ final class Appender implements AppendStream.Owner {
       encodedLog = encoded;
     }
     return encoded;
-  }
-
-  /** Whether it is worth sending; answers it if not. */
-  private boolean stillWanted(AppendOp op, long now) {
-    if (!op.open) {
-      return false;
-    }
-    if (op.isDone()) { // cancelled by its caller
-      discharge(op);
-      return false;
-    }
-    if (op.deadlineNanos - now <= 0) {
-      finish(op, AppendRetry.expired(op, trouble));
-      return false;
-    }
-    return true;
   }
 
   // ---- answers ----
@@ -386,54 +324,28 @@ final class Appender implements AppendStream.Owner {
     } catch (RuntimeException fault) {
       // Whatever it is, the caller must not wait for ever.
       LOG.error("a node's answer makes no sense", fault);
-      finish(op, op.outcomeUnknown("the node's answer makes no sense: " + fault, fault));
+      results.fail(op, op.outcomeUnknown("the node's answer makes no sense: " + fault, fault));
     }
-    if (holding) {
+    if (draining) {
       if (line.sent().isEmpty()) {
-        release();
+        afterDrain();
       }
     } else if (!line.waiting().isEmpty()) {
       // Not at once: the answers that came with this one make room too.
-      wake();
+      intake.wake();
     }
   }
 
   private void settle(AppendOp op, AppendStreamResponse response) {
     switch (response.getOutcomeCase()) {
-      case APPENDED -> {
-        if (response.getAppended().getReplayed() && log.isAnother(response.getLogIdentity())) {
-          // A node says so only if the log was restored from the one that this client knows.
-          succeed(op, Convert.appended(response.getAppended()));
-        } else if (learn(op, response.getLogIdentity(), response.getAppended().getLastPosition())) {
-          succeed(op, Convert.appended(response.getAppended()));
-        }
-      }
-      case CONFLICT -> {
-        if (learn(op, response.getLogIdentity(), 0)) {
-          succeed(op, Convert.conflict(response.getConflict()));
+      case APPENDED, CONFLICT -> {
+        if (results.complete(op, response)) {
+          backoff.reset();
         }
       }
       case ERROR -> refused(op, response.getError());
       case OUTCOME_NOT_SET ->
-          finish(op, op.outcomeUnknown("the node gave no outcome this client knows", null));
-    }
-  }
-
-  private boolean learn(AppendOp op, ByteString identity, long head) {
-    try {
-      log.learn(identity, head);
-      return true;
-    } catch (VarveException mismatch) {
-      finish(op, mismatch);
-      return false;
-    }
-  }
-
-  private void succeed(AppendOp op, AppendResult result) {
-    backoff.reset();
-    if (op.open) {
-      discharge(op);
-      completions.complete(op, result);
+          results.fail(op, op.outcomeUnknown("the node gave no outcome this client knows", null));
     }
   }
 
@@ -445,8 +357,8 @@ final class Appender implements AppendStream.Owner {
     op.maybeLanded |= unknown || error.getCode() == ErrorCode.ERROR_CODE_INTERNAL;
     if (unknown) {
       // The node ends the stream now, after it has turned away everything behind this append.
-      ending = failure;
-      holding = true;
+      endReason = failure;
+      draining = true;
     }
     switch (AppendRetry.refused(op, failure, line.isBehindOneOfItsBuffer(op), maxAttempts)) {
       case SEND_AGAIN -> sendAgain(op, failure.retryAfter().toNanos());
@@ -458,24 +370,24 @@ final class Appender implements AppendStream.Owner {
       }
       case GIVE_UP -> {
         backoff.reset();
-        finish(op, AppendRetry.givenUp(op, failure.exception()));
+        results.fail(op, AppendRetry.givenUp(op, failure.exception()));
       }
     }
   }
 
   private void sendAgain(AppendOp op, long retryAfterNanos) {
     line.again().add(op);
-    holding = true;
-    holdNanos = Math.max(holdNanos, retryAfterNanos);
+    draining = true;
+    leastPauseNanos = Math.max(leastPauseNanos, retryAfterNanos);
   }
 
   /** Everything sent is answered: turn to what must be sent again, or to another node. */
-  private void release() {
+  private void afterDrain() {
     if (!line.sent().isEmpty() || pause != null) {
       return;
     }
     AppendStream from = stream;
-    Failure end = ending;
+    Failure end = endReason;
     if (end != null && from != null) {
       from.abandon("the node ends it");
       streamEnded(end);
@@ -484,20 +396,20 @@ final class Appender implements AppendStream.Owner {
     Address to = moveTo;
     if (to != null && from != null) {
       line.requeue();
-      holding = false;
+      draining = false;
       from.abandon("moving to " + to);
       open(to, true);
       return;
     }
     if (line.again().isEmpty()) {
-      holding = false;
+      draining = false;
       send();
       return;
     }
     line.requeue();
     // The stream stays open meanwhile; if it ends, that is dealt with first.
-    pause = thread.schedule(this::resume, backoff.nextNanos(holdNanos));
-    holdNanos = 0;
+    pause = thread.schedule(this::resume, backoff.nextNanos(leastPauseNanos));
+    leastPauseNanos = 0;
   }
 
   private void resume() {
@@ -505,17 +417,17 @@ final class Appender implements AppendStream.Owner {
     if (state == State.WAITING) {
       state = State.IDLE;
     }
-    holding = moveTo != null;
+    draining = moveTo != null;
     advance();
   }
 
   // ---- streams ----
 
   private void search() {
-    Address known = next;
+    Address known = nextLeader;
     if (known != null) {
       // Found already. (Its predecessor may still take itself for the leader, and answer first.)
-      next = null;
+      nextLeader = null;
       open(known, true);
       return;
     }
@@ -539,7 +451,7 @@ final class Appender implements AppendStream.Owner {
   }
 
   private void whileSearching(Runnable task) {
-    // Not if the client is closed.
+    // A closed client drops the task.
     boolean unused =
         thread.execute(
             () -> {
@@ -555,14 +467,8 @@ final class Appender implements AppendStream.Owner {
     }
     moveTo = null;
     state = State.OPENING;
-    ManagedChannel to = channel;
-    if (to == null || !address.equals(channelAddress)) {
-      discardChannel();
-      to = network.appendChannel(address);
-      channel = to;
-      channelAddress = address;
-    }
-    AppendStream opened = new AppendStream(address, leads, to, thread, nodes, this);
+    AppendStream opened =
+        new AppendStream(address, leads, channel.to(address), thread, nodes, this);
     stream = opened;
     opened.start();
     cancel(openTimer);
@@ -583,20 +489,11 @@ final class Appender implements AppendStream.Owner {
       LOG.debug("appending to {} ({})", ready.address(), ready.leads() ? "the leader" : "forwards");
       cancel(openTimer);
       state = State.OPEN;
-      trouble = null;
+      connectFailure = null;
       watch.opened();
-      holding = false;
+      draining = false;
       connected();
       send();
-    }
-  }
-
-  private void discardChannel() {
-    ManagedChannel old = channel;
-    channel = null;
-    channelAddress = null;
-    if (old != null) {
-      old.shutdownNow();
     }
   }
 
@@ -614,10 +511,10 @@ final class Appender implements AppendStream.Owner {
       return;
     }
     stream = null;
-    ending = null;
+    endReason = null;
     LOG.debug("append stream to {} ended: {}", ended.address(), failure.exception().getMessage());
     if (!failure.fromServer()) {
-      discardChannel();
+      channel.close();
       nodes.failed(ended.address());
     }
     boolean turnedDown =
@@ -631,15 +528,15 @@ final class Appender implements AppendStream.Owner {
       }
       op.lastFailure = failure;
       if (turnedDown && !op.maybeLanded) {
-        // The call as such (an unknown method, say): none of its appends was looked at.
-        finish(op, failure.exception());
+        // The node refused the whole call, for example as an unknown method, and read no append.
+        results.fail(op, failure.exception());
         continue;
       }
       op.maybeLanded = true;
       if (AppendRetry.unanswered(op, maxAttempts) == AppendRetry.Next.SEND_AGAIN) {
         line.again().add(op);
       } else {
-        finish(op, AppendRetry.givenUp(op, failure.exception()));
+        results.fail(op, AppendRetry.givenUp(op, failure.exception()));
       }
     }
     line.requeue();
@@ -650,10 +547,10 @@ final class Appender implements AppendStream.Owner {
   private void attemptFailed(Failure failure) {
     boolean opening = state == State.SEARCHING || state == State.OPENING;
     state = State.WAITING;
-    trouble = failure;
+    connectFailure = failure;
     moveTo = null;
     if (opening) {
-      // An attempt for everything that waits, though nothing was sent.
+      // This counts as an attempt of every waiting append, although nothing was sent.
       line.waiting()
           .removeIf(
               op -> {
@@ -662,14 +559,14 @@ final class Appender implements AppendStream.Owner {
                 if (AppendRetry.notSent(op, failure, maxAttempts) != AppendRetry.Next.GIVE_UP) {
                   return false;
                 }
-                finish(op, AppendRetry.givenUp(op, failure.exception()));
+                results.fail(op, AppendRetry.givenUp(op, failure.exception()));
                 return true;
               });
     }
     cancel(pause);
-    long hold = Math.max(holdNanos, failure.retryAfter().toNanos());
-    holdNanos = 0;
-    pause = thread.schedule(this::resume, backoff.nextNanos(hold));
+    long least = Math.max(leastPauseNanos, failure.retryAfter().toNanos());
+    leastPauseNanos = 0;
+    pause = thread.schedule(this::resume, backoff.nextNanos(least));
   }
 
   private static void cancel(@Nullable Timer task) {
@@ -693,16 +590,16 @@ final class Appender implements AppendStream.Owner {
     }
     LOG.debug("moving from {} to {}", from.address(), to);
     nodes.leader(to);
-    if (silentSince(clock.nanoTime()) >= SUSPECT_NANOS) {
+    if (silentSince(clock.nanoTime()) >= SILENCE_NANOS) {
       // It will not answer any more: a stopped process, a cut network.
       from.abandon("silent while " + to + " leads");
-      next = to;
+      nextLeader = to;
       streamEnded(Failure.local(from.address() + " is silent while " + to + " leads"));
       return;
     }
     moveTo = to;
-    holding = true;
-    release();
+    draining = true;
+    afterDrain();
   }
 
   private long silentSince(long now) {
@@ -711,21 +608,8 @@ final class Appender implements AppendStream.Owner {
 
   // ---- time ----
 
-  /** Sees to it that {@link #tick} runs at this time or earlier. */
-  private void tickAt(long nanos) {
-    if (timer != null) {
-      if (nanos - timerNanos >= 0) {
-        return;
-      }
-      timer.cancel();
-    }
-    timerNanos = nanos;
-    timer = thread.schedule(this::tick, nanos - clock.nanoTime());
-  }
-
-  /** Ends appends whose time is over, and looks after a stream that owes answers. */
-  private void tick() {
-    timer = null;
+  /** Fails appends whose deadline has passed, and checks a stream that has not answered. */
+  private void checkDeadlines() {
     long now = clock.nanoTime();
     long never = now + TimeUnit.DAYS.toNanos(1);
     long wake = endExpired(line.waiting(), now, never);
@@ -735,10 +619,10 @@ final class Appender implements AppendStream.Owner {
     wake = earlier(wake, endExpired(line.sent(), now, never));
     AppendStream on = stream;
     if (!line.sent().isEmpty() && on != null) {
-      wake = earlier(wake, lookAfter(on, now, never));
+      wake = earlier(wake, checkSilence(on, now, never));
     }
     if (wake != never) {
-      tickAt(wake);
+      alarm.ringBy(wake);
     }
   }
 
@@ -747,7 +631,7 @@ final class Appender implements AppendStream.Owner {
     long wake = never;
     for (AppendOp op : ops) {
       if (op.open && op.deadlineNanos - now <= 0) {
-        finish(op, AppendRetry.expired(op, trouble));
+        results.fail(op, AppendRetry.expired(op, connectFailure));
       }
       if (op.open) {
         wake = earlier(wake, op.deadlineNanos);
@@ -756,8 +640,8 @@ final class Appender implements AppendStream.Owner {
     return wake;
   }
 
-  /** A node that owes answers may be broken, or lead no more. Returns when to look again. */
-  private long lookAfter(AppendStream on, long now, long never) {
+  /** A silent node may be broken, or no longer lead. Returns when to check again. */
+  private long checkSilence(AppendStream on, long now, long never) {
     if (now - line.sent().element().answerDueNanos >= OVERDUE_NANOS) {
       on.abandon("answers are overdue");
       streamEnded(Failure.local(on.address() + " owes answers"));
@@ -765,31 +649,18 @@ final class Appender implements AppendStream.Owner {
     }
 
     long silent = silentSince(now);
-    if (silent >= SUSPECT_NANOS) {
+    if (silent >= SILENCE_NANOS) {
       watch.search(on);
-      return now + SUSPECT_AGAIN_NANOS;
+      return now + SILENCE_RECHECK_NANOS;
     }
-    return now + SUSPECT_NANOS - silent;
+    return now + SILENCE_NANOS - silent;
   }
 
   private static long earlier(long a, long b) {
     return a - b <= 0 ? a : b;
   }
 
-  // ---- the end of an append ----
-
-  private void finish(AppendOp op, VarveException error) {
-    if (op.open) {
-      discharge(op);
-      completions.fail(op, error);
-    }
-  }
-
-  /** Its caller's concern no more: makes room for another. */
-  private void discharge(AppendOp op) {
-    op.open = false;
-    openAppends.remove(op.size());
-  }
+  // ---- closing ----
 
   private void shutDown() {
     if (state == State.CLOSED) {
@@ -798,21 +669,20 @@ final class Appender implements AppendStream.Owner {
     state = State.CLOSED;
     cancel(pause);
     cancel(openTimer);
-    cancel(timer);
-    timer = null;
+    alarm.cancel();
     if (stream != null) {
       stream.abandon("the client was closed");
       stream = null;
     }
-    discardChannel();
+    channel.close();
     AppendOp op;
     while ((op = line.pollSent()) != null) {
       op.maybeLanded = true;
-      finish(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
+      results.fail(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
     }
     line.requeue();
     while ((op = line.waiting().poll()) != null) {
-      finish(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
+      results.fail(op, AppendRetry.givenUp(op, new ClientClosedException("the client was closed")));
     }
     takeArrivals();
   }

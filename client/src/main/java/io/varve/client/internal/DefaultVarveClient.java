@@ -6,17 +6,14 @@ import io.varve.client.AppendLookup;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.ChainHash;
-import io.varve.client.ClientClosedException;
 import io.varve.client.ClusterAdmin;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Condition;
-import io.varve.client.DeadlineExceededException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsPage;
 import io.varve.client.Head;
-import io.varve.client.InvalidArgumentException;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.ListSourcesOptions;
@@ -38,22 +35,17 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
-/** The client: puts the parts together. */
+/** Creates the parts of a client, and passes each call to the part that makes it. */
 public final class DefaultVarveClient implements VarveClient {
 
   /**
@@ -61,27 +53,22 @@ public final class DefaultVarveClient implements VarveClient {
    */
   private static final int HEAD_READS_AT_A_TIME = 2;
 
-  /** How many events {@link #readPageAsync} holds in memory. */
-  private static final long MAX_COLLECTED = 10_000;
-
   private final ClientSettings settings;
   private final Transport transport;
   private final LogState log;
   private final Nodes nodes;
-  private final Completions completions;
   private final Unary unary;
   private final ReadBatches batches;
   private final PointCalls calls;
   private final Appender appender;
   private final HeadReads headReads;
+  private final Deadlines deadlines;
+  private final OpenReads open = new OpenReads();
+  private final Reads reads;
+  private final Subscriptions subscriptions;
 
-  /** Of the log's present history. */
+  /** Replaced when the client forgets the log's identity. */
   private volatile LookedThrough lookedThrough = new LookedThrough();
-
-  /** Open reads and subscriptions; {@link Nodes} bounds how many there are. */
-  private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
-
-  private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Makes a client; it connects when it is first used. */
   public DefaultVarveClient(ClientSettings settings) {
@@ -94,16 +81,20 @@ public final class DefaultVarveClient implements VarveClient {
     this.transport = new Transport(settings.tls(), settings.token(), settings.connectTimeout());
     this.log = new LogState(settings.log(), settings.logIdentity());
     this.nodes = new Nodes(targets, transport, settings.learnAddresses());
-    this.completions = new Completions(settings.executor());
+    Completions completions = new Completions(settings.executor());
     this.unary = new Unary(nodes, transport, settings.retry(), completions);
     this.batches = new ReadBatches(nodes, transport, completions);
     this.calls = new PointCalls(unary, batches, log, settings.deadline());
     this.appender = new Appender(nodes, log, transport, completions, settings);
+    this.deadlines = new Deadlines(transport.networkThread(), completions);
     this.headReads =
         new HeadReads(
             HEAD_READS_AT_A_TIME,
             () -> calls.head(ReadConsistency.linearizable()),
-            this::failInTime);
+            head -> deadlines.failAfter(head, settings.deadline(), "the head was not read"));
+    this.reads =
+        new Reads(settings, transport, nodes, log, calls, completions, open, this::headAsync);
+    this.subscriptions = new Subscriptions(settings, transport, nodes, log, open, headReads::read);
     nodes.onLeader(this::learnMembers);
   }
 
@@ -124,7 +115,7 @@ public final class DefaultVarveClient implements VarveClient {
 
           @Override
           public void failed(Failure failure, Optional<Address> leader) {
-            // Another change, or another day.
+            // The next change of leader asks again.
           }
         });
   }
@@ -134,7 +125,7 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<Void> connectAsync() {
     CompletableFuture<Void> connected = new CompletableFuture<>();
-    failInTime(connected, settings.deadline(), "the cluster did not answer");
+    deadlines.failAfter(connected, settings.deadline(), "the cluster did not answer");
     CompletableFuture<Head> unused =
         headAsync(ReadConsistency.linearizable())
             .whenComplete(
@@ -214,25 +205,6 @@ public final class DefaultVarveClient implements VarveClient {
         : calls.head(consistency);
   }
 
-  private void failInTime(CompletableFuture<Head> waiting) {
-    failInTime(waiting, settings.deadline(), "the head was not read");
-  }
-
-  private void failInTime(CompletableFuture<?> waiting, Duration deadline, String what) {
-    Runnable fail =
-        () ->
-            completions.fail(
-                waiting,
-                new DeadlineExceededException(
-                    what + " within " + deadline.toMillis() + " ms", null));
-    TaskThread.Timer timer = transport.networkThread().schedule(fail, deadline.toNanos());
-    if (timer == null) {
-      completions.fail(waiting, new ClientClosedException("the client is closed"));
-    } else {
-      CompletableFuture<?> unused = waiting.whenComplete((done, failure) -> timer.cancel());
-    }
-  }
-
   @Override
   public Head head(ReadConsistency consistency) {
     return await(() -> headAsync(consistency));
@@ -278,47 +250,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public EventStream read(ReadOptions options) {
-    requireOpen();
-    if (!isWide(options)) {
-      return read(options, ReadCall.NONE);
-    }
-    MergedEventStream merged =
-        new MergedEventStream(
-            options, headOfWide(options), this::read, transport::requireMayWait, open::remove);
-    open.add(merged);
-    return merged;
-  }
-
-  /** Reads what the options say, up to a head that was asked for before. */
-  private EventStream read(ReadOptions options, long head) {
-    BlockingItems items = new BlockingItems(transport);
-    ReadCall call = readCall(options, head, items);
-    items.of(call);
-    DefaultEventStream stream =
-        new DefaultEventStream(
-            call, items, options.deadline().orElse(settings.deadline()).toNanos(), open::remove);
-    open.add(stream);
-    call.start();
-    return stream;
-  }
-
-  private ReadCall readCall(ReadOptions options, long head, Sink sink) {
-    return new ReadCall(
-        nodes, log, transport.networkThread(), settings.retry(), options, head, sink);
-  }
-
-  private static boolean isWide(ReadOptions options) {
-    return options.filter().isPresent() && WideFilters.isWide(options.filter().get());
-  }
-
-  /** The one head that all parts of a wide read answer from. */
-  private CompletableFuture<Long> headOfWide(ReadOptions options) {
-    try {
-      WideFilters.requireReadable(options.filter().orElseThrow());
-    } catch (InvalidArgumentException tooWide) {
-      return CompletableFuture.failedFuture(tooWide);
-    }
-    return headAsync(options.consistency()).thenApply(Head::position);
+    return reads.stream(options);
   }
 
   @Override
@@ -328,40 +260,12 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public CompletableFuture<EventsPage> readPageAsync(ReadOptions options) {
-    if (options.limit() < 1 || options.limit() > MAX_COLLECTED) {
-      throw new IllegalArgumentException(
-          "a read into memory needs a limit of 1 to " + MAX_COLLECTED + ": " + options.limit());
-    }
-    requireOpen();
-    return isWide(options)
-        ? MergedPage.read(
-            options,
-            headOfWide(options),
-            (part, head) -> readPage(part, head, part.deadline().orElse(settings.deadline())))
-        : calls.events(options, left -> readPage(options, ReadCall.NONE, left));
-  }
-
-  private CompletableFuture<EventsPage> readPage(
-      ReadOptions options, long head, Duration deadline) {
-    CollectedRead collected = new CollectedRead(completions, options);
-    CompletableFuture<EventsPage> future = collected.future();
-    ReadCall call = readCall(options, head, collected);
-    CompletableFuture<Void> unused = call.head().thenAccept(collected::head);
-    failInTime(future, deadline, "the read was not complete");
-    AutoCloseable closeable =
-        () -> completions.fail(future, new ClientClosedException("the client was closed"));
-    open.add(closeable);
-    call.start();
-    return future.whenComplete(
-        (page, error) -> {
-          open.remove(closeable);
-          call.cancel();
-        });
+    return reads.page(options);
   }
 
   @Override
   public Paged<Event> readLatest(LatestOptions options) {
-    return paged(
+    return reads.paged(
         options,
         this::readLatestPageAsync,
         page -> new Pages.Page<>(page.events(), page.asOf(), page.next()));
@@ -374,7 +278,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public Paged<SourceState> listSources(ListSourcesOptions options) {
-    return paged(
+    return reads.paged(
         options,
         this::listSourcesPageAsync,
         page -> new Pages.Page<>(page.sources(), page.head(), page.next()));
@@ -383,17 +287,6 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public CompletableFuture<SourcesPage> listSourcesPageAsync(ListSourcesOptions options) {
     return calls.sources(options);
-  }
-
-  /** Fetches pages as they are consumed. */
-  private <O, P, T> Paged<T> paged(
-      O options, Function<O, CompletableFuture<P>> fetch, Function<P, Pages.Page<O, T>> convert) {
-    requireOpen();
-    Pages<O, T> pages =
-        new Pages<>(
-            options, asked -> fetch.apply(asked).thenApply(convert), transport, open::remove);
-    open.add(pages);
-    return pages;
   }
 
   @Override
@@ -432,50 +325,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public Flow.Publisher<SubscriptionItem> subscribe(SubscribeOptions options) {
-    Objects.requireNonNull(options, "options");
-    Executor executor = settings.executor().orElseGet(transport::networkExecutor);
-    return new ItemPublisher(
-        executor,
-        delivery -> {
-          requireOpen();
-          open.add(delivery);
-          SubscribeCall call = subscribeCall(options, delivery);
-          begin(call, options, delivery);
-          return call;
-        },
-        open::remove);
-  }
-
-  private SubscribeCall subscribeCall(SubscribeOptions options, Sink sink) {
-    return new SubscribeCall(
-        nodes,
-        log,
-        transport.networkThread(),
-        settings.retry(),
-        options,
-        () -> headAsync(ReadConsistency.linearizable()),
-        settings.subscriptionSilence(),
-        sink);
-  }
-
-  /** Starts a subscription, behind the head at this time if that is where it is to start. */
-  private void begin(SubscribeCall call, SubscribeOptions options, Sink sink) {
-    if (options.start() != SubscribeOptions.AfterHead.INSTANCE) {
-      call.begin();
-      return;
-    }
-    // Asked for here, not left to the node: resumed elsewhere before anything was delivered, the
-    // subscription would skip what was appended in between.
-    CompletableFuture<Head> unused =
-        headAsync(ReadConsistency.linearizable())
-            .whenComplete(
-                (head, error) -> {
-                  if (error == null) {
-                    call.beginAfter(head.position());
-                  } else if (!call.isOver()) {
-                    sink.failed(error);
-                  }
-                });
+    return subscriptions.publisher(options);
   }
 
   @Override
@@ -486,15 +336,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public SubscriptionStream follow(SubscribeOptions options) {
-    Objects.requireNonNull(options, "options");
-    requireOpen();
-    BlockingItems items = new BlockingItems(transport);
-    SubscribeCall call = subscribeCall(options, items);
-    items.of(call);
-    DefaultSubscriptionStream stream = new DefaultSubscriptionStream(call, items, open::remove);
-    open.add(stream);
-    begin(call, options, items);
-    return stream;
+    return subscriptions.stream(options);
   }
 
   // ---- the cluster ----
@@ -535,9 +377,9 @@ public final class DefaultVarveClient implements VarveClient {
     lookedThrough = new LookedThrough();
   }
 
-  // ---- waiting, and the end ----
+  // ---- waiting and closing ----
 
-  private <T> T await(java.util.function.Supplier<CompletableFuture<T>> call) {
+  private <T> T await(Supplier<CompletableFuture<T>> call) {
     transport.requireMayWait();
     CompletableFuture<T> future = call.get();
     try {
@@ -549,27 +391,15 @@ public final class DefaultVarveClient implements VarveClient {
     }
   }
 
-  private void requireOpen() {
-    if (closed.get()) {
-      throw new ClientClosedException("the client is closed");
-    }
-  }
-
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
+    if (!open.refuseNew()) {
       return;
     }
     appender.close();
     batches.close();
     unary.close();
-    for (AutoCloseable stream : open) {
-      try {
-        stream.close();
-      } catch (Exception cannotHappen) {
-        throw new AssertionError(cannotHappen);
-      }
-    }
+    open.closeAll();
     nodes.close();
     transport.close();
   }
