@@ -133,7 +133,8 @@
                       numbers.js, json.js, event-body.js, sse-parser.js, identity.js,
                       gateway.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
                       places.js, folds.js, source-view.js, push-loop.js, stream-loop.js,
-                      tabs.js, facade.js, varve.js, open.js"/>
+                      tabs.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
+                      varve.js, open.js"/>
                   <filterchain>
                     <linecontainsregexp negate="true">
                       <regexp pattern="^import .* from '\./|^export \{ "/>

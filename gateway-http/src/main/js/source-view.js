@@ -161,18 +161,18 @@ class SourceView {
   dropCovered() {
     const position = this.#logIdentity === this.#host.logIdentity ? this.position : 0;
     for (const clientSeq of this.#own.keys()) {
-      const entry = this.#host.entry(clientSeq);
+      const entry = this.#host.entries.entry(clientSeq);
       if (entry === undefined || isCovered(entry, position)) {
         this.changeOwn(clientSeq, null);
         this.#owes = true;
-        if (entry !== undefined) this.#host.release(entry);
+        if (entry !== undefined) this.#host.entries.release(entry);
       } else if (entry.state === 'pending') break;
     }
   }
 
   /** Shows the entries that the host has for this source, except those that the base has. */
   refreshOwn() {
-    const own = this.#host.ownEvents(this.source, this.#logIdentity === this.#host.logIdentity ? this.position : 0);
+    const own = this.#host.entries.ownEvents(this.source, this.#logIdentity === this.#host.logIdentity ? this.position : 0);
     if (own.length === 0 && this.#own.size === 0) return;
     if (own.length < this.#own.size) this.#owes = true;
     this.#own = new Map(own.map((event) => [event.clientSeq, event]));
@@ -207,7 +207,7 @@ class SourceView {
     for (const event of events) {
       if (event.position <= this.#position) continue;
       this.#fold.apply(seenEvent(event));
-      this.#host.echo(event);
+      this.#host.entries.echo(event);
       this.#position = event.position;
     }
     if (to > this.#position) this.#position = to;
@@ -288,7 +288,7 @@ class SourceView {
     this.#position = position;
     this.#logIdentity = logIdentity;
     this.#persisted = null;
-    for (const event of own) this.#host.echo(event);
+    for (const event of own) this.#host.entries.echo(event);
     this.refreshOwn();
     this.#persistSoon();
   }
@@ -335,7 +335,7 @@ class SourceView {
     this.#persistedAt = Date.now();
     const [logIdentity, to, epoch] = [this.#logIdentity, this.#position, this.#epoch];
     const { store } = this.#host;
-    const own = this.#host.seen(this.source, to);
+    const own = this.#host.entries.seen(this.source, to);
     if (!this.#isDefault) {
       if (this.#cacheAs !== undefined && this.#persisted !== to) {
         await store.saveFold(this.source, this.#cacheAs, { logIdentity, position: to, state: this.#fold.base, own });

@@ -1,12 +1,13 @@
-import { isCovered, land } from './buffer-model.js';
+import { AppendQueue } from './append-queue.js';
 import { asVarveError, closedError, invalid, plainError, VarveError } from './errors.js';
 import { eventBody, name } from './event-body.js';
 import { facade } from './facade.js';
-import { ownEvent, sameEvent } from './folds.js';
-import { inNode } from './identity.js';
+import { ownEvent } from './folds.js';
+import { HeldEntries } from './held-entries.js';
 import { LIMITS } from './limits.js';
 import { unsentError } from './places.js';
 import { PushLoop, REFUSED_CLIENT } from './push-loop.js';
+import { SleepWatch } from './sleep-watch.js';
 import { SourceView } from './source-view.js';
 import { StreamLoop } from './stream-loop.js';
 import { Alone, Tabs } from './tabs.js';
@@ -22,15 +23,9 @@ class Varve {
   #onClose;
   #onSignOut;
   #tabs;
-  #bufferId = null;
-  #entries = new Map(); // seq → {entry, event}, in order
-  #counts = { pending: 0, rejected: 0, void: 0, landed: 0 }; // of them; a void that still has to go out for a rejected one too
-  #lastSeq = 0;
-  #landed = { bufferId: null, through: 0, head: 0, positions: new Map() };
   #views = new Set();
-  #queue = []; // appends that are not in the store yet
-  #appending = null;
-  #appendError = null;
+  #appends;
+  #sleep;
   #reloading = null;
   #reloadAgain = false;
   #telling = false;
@@ -44,9 +39,6 @@ class Varve {
   #together; // what makes this tab one of the browser's, or the only one
   #stay = null; // until the page is put aside, or closed
   #aside = false; // in the back/forward cache
-  #lastBeat = Date.now();
-  #asked = null; // when the leading tab was asked for a sign of life, if it gave none yet
-  #heard = 0; // when it last gave one, to whichever tab
   #renewed = 0; // when all connections were last begun anew
   #stop = new AbortController();
   #network = new AbortController();
@@ -57,7 +49,6 @@ class Varve {
   #notice = undefined;
   #simulated = false;
   #closing = null;
-  #unlisten = () => {};
   logIdentity = null;
 
   constructor({ store, identity, gateway, timing, limits, onError, onRejected, whenRejected, overlay, insecure, name, id, places, onLog, onClose, onSignOut }) {
@@ -79,17 +70,30 @@ class Varve {
     const shared = store.shared && insecure === undefined;
     this.#together = () => (shared ? new Tabs(`varve:${name}`, id, (message) => this.#receive(message)) : new Alone());
     this.#tabs = this.#together();
+    this.entries = new HeldEntries(this.clientId, (source) => this.#viewsOf(source));
+    this.#appends = new AppendQueue(this, (entries) => this.#stored(entries));
+    this.#sleep = new SleepWatch({
+      isAside: () => this.#aside,
+      leads: () => this.#stream !== null,
+      askLeader: () => this.#tabs.post({ t: 'hi', runs: true }),
+      takeOver: () => this.#tabs.takeOver(),
+      awake: (atMostEveryMs) => this.#awake(atMostEveryMs),
+      online: () => this.#wakeAll(),
+      offline: () => this.#cutNetwork(),
+      putAside: () => this.#putAside(),
+      comeBack: () => this.#comeBack(),
+    });
     this.#status = this.#computeStatus();
   }
 
   async start() {
     if (this.#insecure !== undefined) return;
     await this.#reload();
-    this.#listen();
+    this.#sleep.start();
     this.#join();
   }
 
-  /** Hears of the other tabs, and leads when it is its turn. */
+  /** Announces this tab to the others, and waits for its turn to lead. */
   #join() {
     this.#stay = new AbortController();
     this.#tabs.post({ t: 'hi' });
@@ -101,7 +105,7 @@ class Varve {
   // --- for users
 
   get bufferId() {
-    return this.#bufferId;
+    return this.entries.bufferId;
   }
 
   get status() {
@@ -135,9 +139,7 @@ class Varve {
   }
 
   rejected() {
-    return [...this.#entries.values()]
-      .filter(({ entry }) => entry.state === 'rejected')
-      .map(({ entry, event }) => ({ clientSeq: entry.seq, event, problem: entry.problem }));
+    return this.entries.rejected();
   }
 
   async discard(clientSeq) {
@@ -163,8 +165,8 @@ class Varve {
 
   async signOut({ discardUnsent = false } = {}) {
     this.#mustBeOpen();
-    await this.#appending;
-    const { pending, rejected } = this.#counts;
+    await this.#appends.storing;
+    const { pending, rejected } = this.entries.counts;
     if (pending + rejected > 0 && !discardUnsent) throw unsentError(pending + rejected);
     this.#tabs.post({ t: 'signed-out' });
     await this.gateway.signOut();
@@ -177,8 +179,8 @@ class Varve {
   }
 
   async #close() {
-    this.#unlisten();
-    await this.#appending;
+    this.#sleep.stop();
+    await this.#appends.storing;
     for (const view of [...this.#views]) {
       await view.persist().catch(() => {});
       view.close();
@@ -207,156 +209,29 @@ class Varve {
   async append(source, event) {
     this.#mustBeOpen();
     const body = eventBody(source, event, this.#limits);
-    if (this.#status.pending + this.#queue.length >= LIMITS.unsentEvents) {
+    if (this.#status.pending + this.#appends.length >= LIMITS.unsentEvents) {
       throw new VarveError('BUFFER_FULL', `${LIMITS.unsentEvents} events wait to be sent already: sync first`);
     }
-    if (typeof body !== 'string') body.catch(() => {}); // told when it is its turn
-    return new Promise((resolve, reject) => {
-      this.#queue.push({ source, body, resolve, reject });
-      this.#appending ??= this.#store();
-    });
+    return this.#appends.add(source, body);
   }
 
-  async #store() {
-    await null; // so that what is appended in the same turn goes together
-    while (this.#queue.length > 0) {
-      const taken = this.#queue.splice(0, LIMITS.appendTogether);
-      const items = taken.some(({ body }) => typeof body !== 'string') ? await this.#read(taken) : taken;
-      if (items.length === 0) continue;
-      const gateways = this.places.mark;
-      try {
-        const entries = await this.store.append(items.map(({ source, body }) => ({ source, body, ...(gateways && { gateways }) })));
-        this.#appendError = null;
-        this.adopt(entries);
-        this.#tabs.post({ t: 'appended', entries });
-        const saved = Promise.resolve();
-        items.forEach(({ resolve }, i) => resolve({ clientSeq: entries[i].seq, saved }));
-        // Later than what the page does now that it is saved: a transaction that is open while a dialogue is shown stops other tabs.
-        inOwnTask(() => this.#push?.wake());
-      } catch (cause) {
-        const error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored');
-        this.#appendError = error;
-        for (const { reject } of items) reject(error);
-        this.tell(error);
-      }
-      this.statusChanged();
-    }
-    this.#appending = null;
-  }
-
-  /** Appends with the bodies that had to be read first; those that could not be are refused. */
-  async #read(items) {
-    const read = [];
-    for (const item of items) {
-      try {
-        read.push({ ...item, body: await item.body });
-      } catch (error) {
-        item.reject(error);
-      }
-    }
-    return read;
+  #stored(entries) {
+    this.adopt(entries);
+    this.#tabs.post({ t: 'appended', entries });
+    // In a task of its own, after the page has reacted: a transaction that is open while a dialogue is shown stops other tabs.
+    inOwnTask(() => this.#push?.wake());
   }
 
   // --- entries in memory
 
   /** Takes over entries that the store has. */
   adopt(entries) {
-    for (const entry of entries) {
-      if (entry.bufferId !== this.#bufferId) {
-        this.#reload(); // from before or after a change of buffers that is on its way to us
-        return;
-      }
-      if (this.#entries.has(entry.seq)) continue;
-      const last = this.#lastSeq;
-      const held = this.#hold({ ...entry });
-      for (const view of this.#viewsOf(entry.source)) {
-        if (entry.seq > last) view.addOwn(held.event);
-        else view.refreshOwn();
-      }
-    }
-    this.statusChanged();
-  }
-
-  #hold(entry) {
-    const { bufferId, through, positions, head } = this.#landed;
-    if (entry.bufferId === bufferId && entry.seq <= through && entry.state === 'pending') land(entry, positions, head);
-    const held = { entry, event: ownEvent(entry, this.clientId) };
-    this.#put(held);
-    return held;
-  }
-
-  #put(held) {
-    const { seq } = held.entry;
-    this.#entries.set(seq, held);
-    this.#count(held.entry, 1);
-    // Another tab's may come late.
-    if (seq < this.#lastSeq) this.#entries = new Map([...this.#entries].sort(([a], [b]) => a - b));
-    else this.#lastSeq = seq;
-  }
-
-  #drop(entry) {
-    if (this.#entries.delete(entry.seq)) this.#count(entry, -1);
-  }
-
-  #count(entry, by) {
-    this.#counts[entry.state] += by;
-    if (entry.state === 'rejected' && entry.voidedAt === undefined) this.#counts.void += by;
-  }
-
-  entry(clientSeq) {
-    return this.#entries.get(clientSeq)?.entry;
-  }
-
-  /** Lets go of an entry that has landed once all that show its source have it from the log. */
-  release(entry, views = this.#viewsOf(entry.source)) {
-    if (entry.state === 'landed' && views.every((view) => view.position >= entry.position)) this.#drop(entry);
+    if (this.entries.adopt(entries)) this.statusChanged();
+    else this.#reload(); // they are from before or after a change of buffers that this tab has not heard of yet
   }
 
   #viewsOf(source) {
     return [...this.#views].filter((view) => view.source === source);
-  }
-
-  /** A source's own events that are not in its state at that position, in order. */
-  ownEvents(source, position) {
-    const own = [];
-    const views = this.#viewsOf(source);
-    for (const { entry, event } of this.#entries.values()) {
-      if (entry.source !== source || entry.state === 'void') continue;
-      if (isCovered(entry, position)) this.release(entry, views);
-      else own.push(event);
-    }
-    return own;
-  }
-
-  /** An event of the log may be one of ours, pulled before its push was answered: then it is not shown on top. */
-  echo(event) {
-    const { clientId, bufferId, clientSeq, position } = event;
-    if (clientId !== this.clientId || bufferId !== this.#bufferId) return;
-    const entry = this.#entries.get(clientSeq)?.entry;
-    if (entry === undefined || entry.state === 'landed' || !sameEvent(JSON.parse(entry.body), event)) return;
-    // Those of the source before it lie before it in the log too, and the default fold may have been given only the last.
-    for (const { entry: other } of this.#entries.values()) {
-      if (other.seq > clientSeq) break;
-      if (other.source === entry.source && other.state !== 'landed') other.seenAt ??= position;
-    }
-  }
-
-  /** Own events that states up to a position have though no push has told so: [number, position] each. */
-  seen(source, position) {
-    const seen = [];
-    for (const { entry } of this.#entries.values()) {
-      if (entry.source === source && entry.seenAt <= position && entry.state !== 'landed') seen.push([entry.seq, entry.seenAt]);
-    }
-    return { bufferId: this.#bufferId, seen };
-  }
-
-  /** An entry is in another state, which `change` puts it in. */
-  #changeHeld(held, views, change) {
-    this.#count(held.entry, -1);
-    change(held.entry);
-    this.#count(held.entry, 1);
-    held.event = ownEvent(held.entry, this.clientId);
-    for (const view of views) view.changeOwn(held.entry.seq, held.entry.state === 'void' ? null : held.event);
   }
 
   /** Reads the entries again; what is asked for meanwhile is done once more. */
@@ -378,21 +253,7 @@ class Varve {
   }
 
   #replaceEntries({ bufferId, nextSeq, logIdentity, entries }) {
-    const before = this.#entries;
-    this.#entries = new Map();
-    this.#counts = { pending: 0, rejected: 0, void: 0, landed: 0 };
-    this.#lastSeq = 0;
-    for (const entry of entries) this.#hold(entry);
-    if (bufferId === this.#bufferId) {
-      for (const [seq, held] of before) {
-        const { seenAt } = held.entry;
-        if (seenAt !== undefined && this.#entries.has(seq)) this.#entries.get(seq).entry.seenAt ??= seenAt;
-        // Newer than what was read; or landed, gone from the store, and not yet in a state that is shown here.
-        if (seq >= nextSeq || (held.entry.state === 'landed' && !this.#entries.has(seq))) this.#put(held);
-        this.#lastSeq = Math.max(this.#lastSeq, seq);
-      }
-    }
-    this.#bufferId = bufferId;
+    this.entries.replace(bufferId, nextSeq, entries);
     this.logIdentity ??= logIdentity;
     for (const view of this.#views) view.refreshOwn();
     this.statusChanged();
@@ -425,7 +286,7 @@ class Varve {
         this.#receiveDiscarded(message.clientSeq);
         break;
       case 'reload':
-        if (message.unlanded) this.#forgetLanded();
+        if (message.unlanded) this.entries.forgetLanded();
         this.#reload().then(() => this.#push?.wake());
         break;
       case 'identity':
@@ -435,15 +296,15 @@ class Varve {
         break;
       case 'reset':
         this.logIdentity = message.logIdentity;
-        this.#forgetLanded();
-        this.#reload(); // what waits is shown until then: it has not gone
+        this.entries.forgetLanded();
+        this.#reload(); // unsent events stay visible until it is done
         this.#rebase();
         break;
       case 'rebase':
         this.#rebase();
         break;
       case 'sync':
-        this.#hear();
+        this.#sleep.heardLeader();
         if (this.#stream === null) {
           this.#sync = message.sync;
           this.statusChanged();
@@ -454,7 +315,7 @@ class Varve {
         break;
       case 'retry':
         this.#notice = undefined;
-        this.#appendError = null;
+        this.#appends.error = null;
         this.#wakeAll();
         break;
       case 'report':
@@ -475,7 +336,7 @@ class Varve {
         else this.#answer();
         break;
       case 'who':
-        this.#hear();
+        this.#sleep.heardLeader();
         this.#tellOpen();
         break;
       case 'awake':
@@ -494,7 +355,7 @@ class Varve {
     }
   }
 
-  /** Tells the other tabs how the syncing fares, if this one does it. */
+  /** Sends the state of syncing to the other tabs, if this one leads. */
   #answer() {
     if (this.#stream === null) return;
     this.#tabs.post({ t: 'sync', sync: this.#sync });
@@ -502,39 +363,12 @@ class Varve {
   }
 
   #receiveLanded({ bufferId, through, positions, head }) {
-    if (bufferId !== this.#bufferId) {
+    if (bufferId !== this.entries.bufferId) {
       this.#reload(); // from before or after a change of buffers that is on its way to us
       return;
     }
-    const known = new Map(positions);
-    if (this.#landed.bufferId !== bufferId || through >= this.#landed.through) {
-      this.#landed = { bufferId, through, head, positions: known };
-    }
-    const viewsOf = new Map();
-    for (const held of this.#entries.values()) {
-      const { entry } = held;
-      if (entry.seq > through) break;
-      if ((entry.state === 'landed' && entry.exact) || entry.voidedAt !== undefined) continue;
-      if (!viewsOf.has(entry.source)) viewsOf.set(entry.source, this.#viewsOf(entry.source));
-      const views = viewsOf.get(entry.source);
-      if (entry.state === 'void') this.#drop(entry);
-      else {
-        this.#changeHeld(held, views, () => land(entry, known, head));
-        this.release(entry, views);
-      }
-    }
-    for (const views of viewsOf.values()) {
-      for (const view of views) {
-        view.owes();
-        view.dropCovered();
-      }
-    }
+    this.entries.landed(through, positions, head);
     this.statusChanged();
-  }
-
-  /** What a push told of may not be so any more. */
-  #forgetLanded() {
-    this.#landed = { bufferId: null, through: 0, head: 0, positions: new Map() };
   }
 
   #rebase() {
@@ -546,7 +380,7 @@ class Varve {
   /** The log refused an event for good: all applications are told, and whoever leads decides what becomes of it. */
   async refused(entry) {
     this.publish({ t: 'rejected', entry });
-    // Once it closes it hears no messages, and this may be the last that anybody can tell of the event.
+    // A closing tab ignores messages, so tell its application directly: it may be the only one.
     if (this.#stop.signal.aborted) this.#tellRejected(entry);
     let decision = this.#whenRejected;
     if (typeof decision === 'function') {
@@ -566,22 +400,13 @@ class Varve {
   }
 
   #receiveRejected(entry) {
-    const held = this.#entries.get(entry.seq);
-    if (entry.bufferId !== this.#bufferId || held === undefined) this.#reload();
-    else if (held.entry.state === 'pending') {
-      this.#changeHeld(held, this.#viewsOf(entry.source), (own) => Object.assign(own, { state: 'rejected', problem: entry.problem }));
-    }
+    if (!this.entries.reject(entry)) this.#reload();
     this.statusChanged();
     this.#tellRejected(entry);
   }
 
   #receiveDiscarded(clientSeq) {
-    const held = this.#entries.get(clientSeq);
-    if (held?.entry.state === 'rejected') {
-      const { source, voidedAt } = held.entry;
-      this.#changeHeld(held, this.#viewsOf(source), (entry) => Object.assign(entry, { state: 'void' }));
-      if (voidedAt !== undefined) this.#drop(held.entry);
-    }
+    this.entries.discard(clientSeq);
     this.#push?.wake();
     this.statusChanged();
   }
@@ -641,12 +466,12 @@ class Varve {
     }
   }
 
-  /** It may have been switched off since whoever asks looked: then nothing goes out. */
+  /** Checked before each request: the tab may have gone offline since the caller last looked. */
   #requireOnline() {
     if (this.held) throw new VarveError('ABORTED', 'offline by hand, or put aside');
   }
 
-  /** The log may be another one: whoever leads finds out. */
+  /** Makes the leading tab check whether the log was replaced. */
   recheck(rebase) {
     if (this.#push === null) {
       this.#tabs.post({ t: 'doubt', rebase });
@@ -659,11 +484,7 @@ class Varve {
   /** Everything of the buffer up to that number has landed. */
   async landed(bufferId, through, positions, head) {
     await this.store.landed(bufferId, through, positions, head);
-    const sources = new Set();
-    for (const { entry } of this.#entries.values()) {
-      if (entry.seq > through) break;
-      if (!this.#stream.has(entry.source) && this.#viewsOf(entry.source).length === 0) sources.add(entry.source);
-    }
+    const sources = this.entries.sourcesThrough(through).filter((source) => !this.#stream.has(source) && this.#viewsOf(source).length === 0);
     this.publish({ t: 'landed', bufferId, through, positions, head });
     for (const source of sources) await this.#dropUnopened(source);
   }
@@ -718,12 +539,12 @@ class Varve {
     this.#push = null;
     this.#stream = null;
     this.#failures = { push: null, stream: null };
-    // Whoever leads now tells how it fares, and hears what is open here.
+    // Ask the new leader for its state, and tell it which sources are open here.
     this.#tabs.post({ t: 'hi' });
     this.viewsChanged();
   }
 
-  /** How a loop fares: null when well. */
+  /** Records the last error of a loop; null after a success. */
   syncFailed(loop, error) {
     const before = this.#failures[loop];
     this.#failures[loop] = error;
@@ -768,34 +589,9 @@ class Varve {
 
   // --- sleeping and waking up
 
-  /** Notices that this tab slept, and that the leading one stands still: it is frozen, or shows a dialogue. */
-  #beat() {
-    const now = Date.now();
-    const hidden = globalThis.document?.visibilityState === 'hidden';
-    const slept = now - this.#lastBeat > (hidden ? LIMITS.hiddenMs : LIMITS.sleptMs);
-    this.#lastBeat = now;
-    if (this.#aside) return;
-    if (slept) this.#awake(LIMITS.renewSlowMs);
-    else if (this.#stream !== null) this.#asked = null;
-    else if (this.#asked === null) {
-      if (now - this.#heard < LIMITS.beatMs) return; // another tab has asked
-      this.#asked = now;
-      this.#tabs.post({ t: 'hi', runs: true });
-    } else if (now - this.#asked > (hidden ? LIMITS.silentHiddenMs : LIMITS.silentMs)) {
-      this.#asked = null;
-      this.#tabs.takeOver();
-    }
-  }
-
-  #hear() {
-    this.#asked = null;
-    this.#heard = Date.now();
-  }
-
   /** Connections may be dead without a sign of it, and other tabs' messages lost: asks for everything there is. */
   #awake(atMostEveryMs = LIMITS.renewMs) {
-    this.#lastBeat = Date.now();
-    this.#asked = null;
+    this.#sleep.reset();
     this.#renewConnections(atMostEveryMs);
     this.#tabs.post({ t: 'awake', atMostEveryMs });
     this.#tabs.post({ t: 'hi' });
@@ -836,28 +632,6 @@ class Varve {
     this.#tabs.close();
   }
 
-  #listen() {
-    this.#lastBeat = Date.now();
-    const beat = setInterval(() => this.#beat(), LIMITS.beatMs);
-    beat.unref?.();
-    this.#unlisten = () => clearInterval(beat);
-    if (inNode() || typeof globalThis.addEventListener !== 'function') return;
-    const listeners = [
-      [globalThis, 'online', () => this.#wakeAll()],
-      // What hangs now would hang until its time is up.
-      [globalThis, 'offline', () => this.#cutNetwork()],
-      [globalThis, 'pagehide', () => this.#putAside()],
-      [globalThis, 'pageshow', ({ persisted }) => persisted && this.#comeBack()],
-      [globalThis.document, 'visibilitychange', () => this.#beat()],
-      [globalThis.document, 'resume', () => this.#awake()],
-    ].filter(([target]) => target !== undefined);
-    for (const [target, type, listener] of listeners) target.addEventListener(type, listener);
-    this.#unlisten = () => {
-      clearInterval(beat);
-      for (const [target, type, listener] of listeners) target.removeEventListener(type, listener);
-    };
-  }
-
   // --- status
 
   statusChanged() {
@@ -889,9 +663,9 @@ class Varve {
   }
 
   #computeStatus() {
-    const counts = this.#counts;
+    const counts = this.entries.counts;
     const failed = [...this.#pullFailures.values()][0];
-    const error = plainError(this.#insecure) ?? plainError(this.#appendError) ?? this.#sync.error ?? plainError(failed) ?? this.#notice;
+    const error = plainError(this.#insecure) ?? plainError(this.#appends.error) ?? this.#sync.error ?? plainError(failed) ?? this.#notice;
     const busy = counts.pending + counts.void > 0 || !this.#sync.started || !this.#sync.idle || this.#sync.error !== undefined;
     let state = 'online';
     if (this.#insecure !== undefined) state = 'insecure-context';
@@ -910,12 +684,12 @@ class Varve {
 
   #checkDrained() {
     if (this.#drainers.size === 0) return;
-    const counts = this.#counts;
+    const counts = this.entries.counts;
     const settle = (how, value) => {
       for (const drainer of this.#drainers) drainer[how](value);
       this.#drainers.clear();
     };
-    const isDrained = counts.pending + counts.void === 0 && this.#queue.length === 0 && this.#appending === null;
+    const isDrained = counts.pending + counts.void === 0 && this.#appends.length === 0 && this.#appends.storing === null;
     if (isDrained && counts.rejected === 0) settle('resolve');
     else if (isDrained) {
       const { clientSeq, problem } = this.rejected()[0];
@@ -933,7 +707,7 @@ class Varve {
     this.publish({ t: 'report', error: plainError(error) });
   }
 
-  /** An application's own failure is its own: it must not stop a loop. */
+  /** Calls a listener of the application. What it throws is reported, and stops no loop. */
   call(listener, value) {
     try {
       listener(value);
