@@ -81,13 +81,16 @@ final class PushEndpoint implements Endpoint {
             .events(body.events().stream().map(caller::attributed).toList())
             .origin(body.origin(run.client()))
             .build();
-    return cluster
-        .call(
-            run.expected(),
-            client ->
-                waves
-                    .send(() -> client.appendAsync(request))
-                    .thenApply(result -> answer(client, run, result)))
+    // The client is taken after the wait: the one from before may have been closed meanwhile.
+    return waves
+        .send(
+            () ->
+                cluster.call(
+                    run.expected(),
+                    client ->
+                        client
+                            .appendAsync(request)
+                            .thenApply(result -> answer(client, run, result))))
         .handle(
             (answer, failure) -> {
               if (failure == null) {

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  */
 final class PushWaves {
   /** How long a push waits for others at most. */
-  static final long WAIT_MILLIS = 10;
+  private static final long WAIT_MILLIS = 10;
 
   /** With so many under way, further ones wait. Gathering ends with a wave of fewer than half. */
   static final int MANY = 16;
