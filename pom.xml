@@ -86,10 +86,16 @@
 
     <!-- Set by .ci/run: there, a warning fails the build. -->
     <varve.failOnWarning>false</varve.failOnWarning>
-    <!-- Test classes of a module that run at the same time, each in a JVM of its own. -->
-    <varve.test.forks>3</varve.test.forks>
+    <!--
+      How many test classes of a module run at the same time: so many JVMs with so many threads each. Most tests wait most of the
+      time. Threads are cheaper, because every JVM loads and compiles the same classes again.
+    -->
+    <varve.test.forks>1</varve.test.forks>
+    <varve.test.threads>1</varve.test.threads>
+    <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
+    <varve.test.timeout>10 m</varve.test.timeout>
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. -->
-    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
+    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>
@@ -554,12 +560,26 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Most tests wait for others most of the time: elections, timeouts, processes that start. -->
             <forkCount>${varve.test.forks}</forkCount>
             <runOrder>alphabetical</runOrder>
+            <properties>
+              <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
+              <configurationParameters>
+                junit.jupiter.execution.parallel.enabled = true
+                junit.jupiter.execution.parallel.mode.classes.default = concurrent
+                junit.jupiter.execution.parallel.config.strategy = fixed
+                junit.jupiter.execution.parallel.config.fixed.parallelism = ${varve.test.threads}
+                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${varve.test.threads}
+                junit.jupiter.execution.timeout.testable.method.default = ${varve.test.timeout}
+                junit.jupiter.execution.timeout.thread.mode.default = separate_thread
+                junit.jupiter.execution.timeout.mode = disabled_on_debug
+                junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+              </configurationParameters>
+            </properties>
             <!-- Ratis's followers take their leader's entries on the common pool: tests whose tasks block there must leave
-                 threads to the nodes in the same process. -->
-            <argLine>-Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
+                 threads to the nodes in the same process. The heap starts large, because a full collection stops all
+                 nodes in the process for long enough to cause elections. -->
+            <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
           </configuration>
         </plugin>
         <plugin>

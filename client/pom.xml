@@ -116,6 +116,11 @@
     </dependency>
   </dependencies>
 
+  <properties>
+    <!-- Not threads: test classes inherit their node as a static field, and commands share a pool for the whole process. -->
+    <varve.test.forks>3</varve.test.forks>
+  </properties>
+
   <build>
     <plugins>
       <!-- What other modules' tests use of this one's: SnippetPage. -->

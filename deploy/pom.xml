@@ -130,10 +130,8 @@
   </dependencies>
 
   <properties>
-    <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
-    <varve.test.timeout>10 m</varve.test.timeout>
-    <!-- Clusters of processes under load and faults keep a machine busy. -->
-    <varve.test.forks>2</varve.test.forks>
+    <!-- At most two of them have a cluster of processes: see Clusters. -->
+    <varve.test.threads>4</varve.test.threads>
     <varve.faults.long>false</varve.faults.long>
     <!-- Of the tests of whole clusters under faults, those that cost most are left to the profile, which runs
          all of them long; docs/testing.md says how to run all of them short. -->
@@ -251,7 +249,6 @@
           <excludedGroups>${varve.test.excludedGroups}</excludedGroups>
           <systemPropertyVariables>
             <varve.faults.long>${varve.faults.long}</varve.faults.long>
-            <junit.jupiter.execution.timeout.testable.method.default>${varve.test.timeout}</junit.jupiter.execution.timeout.testable.method.default>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -104,7 +104,7 @@
     <!-- What takes minutes or the whole machine is run on demand: -Dvarve.test.excludedGroups=none. -->
     <varve.test.excludedGroups>heavy</varve.test.excludedGroups>
     <!-- These tests wait for sockets and timeouts more than they compute. -->
-    <varve.test.forks>5</varve.test.forks>
+    <varve.test.threads>5</varve.test.threads>
   </properties>
 
   <build>

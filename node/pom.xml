@@ -84,7 +84,7 @@
 
   <properties>
     <!-- These tests wait for elections more than they compute. -->
-    <varve.test.forks>5</varve.test.forks>
+    <varve.test.threads>7</varve.test.threads>
   </properties>
 
   <build>
@@ -99,7 +99,7 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- What other modules' tests use of this one's: FreePorts. -->
+      <!-- What other modules' tests use of this one's: io.varve.testing, FreePorts, the simulation. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

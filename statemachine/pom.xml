@@ -60,6 +60,11 @@
     </dependency>
   </dependencies>
 
+  <properties>
+    <!-- Not threads: jqwik runs one property at a time. -->
+    <varve.test.forks>2</varve.test.forks>
+  </properties>
+
   <build>
     <plugins>
       <plugin>

@@ -59,4 +59,8 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <properties>
+    <varve.test.threads>3</varve.test.threads>
+  </properties>
 </project>

@@ -33,7 +33,7 @@ async function run(host) {
     return true;
   };
   const profile = mkdtempSync(join(tmpdir(), 'varve-chromium-'));
-  const options = ['--headless=new', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup', `--user-data-dir=${profile}`, '--host-resolver-rules=MAP varve.test 127.0.0.1'];
+  const options = ['--headless=new', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-dev-shm-usage', '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup', `--user-data-dir=${profile}`, '--host-resolver-rules=MAP varve.test 127.0.0.1'];
   const browser = spawn(BROWSER, [...options, `http://${host}:${gateway.port}/page.html`], { stdio: 'ignore', detached: true });
   try {
     const lines = await new Promise((resolve, reject) => {

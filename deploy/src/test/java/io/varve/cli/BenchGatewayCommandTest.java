@@ -155,6 +155,8 @@ class BenchGatewayCommandTest {
               "2",
               "--seconds",
               "15",
+              "--rate",
+              "20",
               "--warmup",
               "0",
               "--json");

@@ -4,6 +4,7 @@ import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -16,11 +17,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class Clusters implements BeforeEachCallback, AfterEachCallback {
   private static final int TAIL_LINES = 60;
 
+  /** Tests that have clusters at the same time. With more, nodes on two cores miss heartbeats. */
+  private static final Semaphore TURNS = new Semaphore(2, true);
+
   private final List<ProcessCluster> clusters = new ArrayList<>();
   private Path root = Path.of("target", "faults").toAbsolutePath();
 
   @Override
   public void beforeEach(ExtensionContext context) {
+    TURNS.acquireUninterruptibly();
     root =
         Path.of("target", "faults")
             .toAbsolutePath()
@@ -42,6 +47,14 @@ final class Clusters implements BeforeEachCallback, AfterEachCallback {
 
   @Override
   public void afterEach(ExtensionContext context) {
+    try {
+      end(context);
+    } finally {
+      TURNS.release();
+    }
+  }
+
+  private void end(ExtensionContext context) {
     boolean failed = context.getExecutionException().isPresent();
     for (ProcessCluster cluster : clusters) {
       if (failed) {

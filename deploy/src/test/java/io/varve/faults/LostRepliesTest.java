@@ -27,7 +27,9 @@ class LostRepliesTest {
   private static final int LOST = 1_000;
   private static final int IN_ONE_GO = 100;
   private static final int SOURCES = 40;
-  private static final int RETRIERS = 16;
+
+  /** Many, so that retries share Raft entries and read indexes, which is most of their cost. */
+  private static final int RETRIERS = 100;
 
   /** What an append of this test takes on the wire at least, so that nearly every round is cut. */
   private static final int LEAST_APPEND_BYTES = 100;
@@ -37,8 +39,14 @@ class LostRepliesTest {
   private final History history = new History();
 
   @Test
-  void everyRetryIsAnsweredWithTheOriginalAnswer() throws Exception {
+  void appendsWhoseAnswerIsLostLandOnce() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
+    int earlier = appendsThatWereCutSomewhereLandOnceHoweverTheyAreRetried(cluster);
+    everyRetryIsAnsweredWithTheOriginalAnswer(cluster, earlier);
+  }
+
+  private void everyRetryIsAnsweredWithTheOriginalAnswer(ProcessCluster cluster, int earlier)
+      throws Exception {
     Leader leader = cluster.awaitLeader(LIMIT);
     NodeProcess follower = cluster.others(leader.node()).get(0);
     NodeProcess elsewhere = cluster.others(leader.node(), follower).get(0);
@@ -58,7 +66,7 @@ class LostRepliesTest {
         .allMatch(Operation::everUnknown)
         .noneMatch(Operation::acknowledged);
     Map<String, Appended> originals = originals(cluster.connection(elsewhere).log(LIMIT));
-    assertThat(originals).as("each landed once").hasSize(LOST);
+    assertThat(originals).as("each landed once").hasSize(earlier + LOST);
 
     try (Caller caller = cluster.caller(history)) {
       retryAll(caller, lost, originals);
@@ -78,17 +86,20 @@ class LostRepliesTest {
       for (NodeProcess node : cluster.nodes()) {
         askAll(cluster.connection(node), lost, originals);
         List<RecordedEvent> log = cluster.connection(node).log(LIMIT);
-        assertThat(log).as("nothing landed twice").hasSize(LOST);
+        assertThat(log).as("nothing landed twice").hasSize(earlier + LOST);
         assertThat(HistoryChecker.check(history, log)).as("as %s reads it", node).isEmpty();
       }
     }
   }
 
-  /** Cut at a random byte: some of these arrived, some did not, one may have arrived in part. */
-  @Test
-  void appendsThatWereCutSomewhereLandOnceHoweverTheyAreRetried() throws Exception {
+  /**
+   * Cut at a random byte: some of these arrived, some did not, one may have arrived in part.
+   *
+   * @return how many landed
+   */
+  private int appendsThatWereCutSomewhereLandOnceHoweverTheyAreRetried(ProcessCluster cluster)
+      throws Exception {
     SplittableRandom random = new SplittableRandom(Effort.seed("cut somewhere"));
-    ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
     Leader leader = cluster.awaitLeader(LIMIT);
     CuttingProxy proxy = cluster.proxy(leader.node());
     int rounds = Effort.of(20, 200);
@@ -132,6 +143,7 @@ class LostRepliesTest {
     List<RecordedEvent> log = cluster.connection(leader.node()).log(LIMIT);
     assertThat(log).hasSize(rounds * perRound);
     assertThat(HistoryChecker.check(history, log)).isEmpty();
+    return log.size();
   }
 
   private static int random(Operation operation) {

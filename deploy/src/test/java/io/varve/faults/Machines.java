@@ -27,6 +27,9 @@ import org.junit.jupiter.api.Assumptions;
  */
 final class Machines implements AutoCloseable {
 
+  /** For tests that use machines: their names and addresses are the same throughout a process. */
+  static final String LOCK = "machines";
+
   /** Of a range that is set aside for tests of networks (RFC 2544). */
   private static final String NETWORK = "198.18.";
 

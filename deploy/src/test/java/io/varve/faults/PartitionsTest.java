@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * The network between the nodes is cut in one way after the other, under load. Clients reach every
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 @Tag("heavy")
+@ResourceLock(Machines.LOCK)
 class PartitionsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int ROUNDS = Effort.of(1, 5);

@@ -140,7 +140,7 @@ class PausedQuorumTest {
       for (Operation operation : operations) {
         sendings.add(() -> caller.settle(operation, LIMIT));
       }
-      assertThat(Parallel.all(32, sendings)).allMatch(Attempt.Landed.class::isInstance);
+      assertThat(Parallel.all(128, sendings)).allMatch(Attempt.Landed.class::isInstance);
     }
   }
 }

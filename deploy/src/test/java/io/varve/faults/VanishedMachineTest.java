@@ -25,12 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
  * A machine vanishes without closing a connection, as one that loses its power does. TCP itself
  * would believe in it for some fifteen minutes.
  */
 @Tag("faults")
+@ResourceLock(Machines.LOCK)
 class VanishedMachineTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int CLIENT_PORT = 4520;

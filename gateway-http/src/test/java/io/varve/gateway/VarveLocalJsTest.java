@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
+import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
  * programs, unless {@code -Dvarve.node.required=true} or {@code -Dvarve.browser.required=true} is
  * set.
  */
+@StartsFirst
 class VarveLocalJsTest {
   private static final Path TESTS = Path.of("src/test/js").toAbsolutePath();
   private static final Duration LIMIT = Duration.ofMinutes(9);

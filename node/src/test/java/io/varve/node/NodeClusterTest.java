@@ -33,6 +33,7 @@ import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@StartsFirst
 class NodeClusterTest {
 
   private static final Metadata.Key<String> LEADER =

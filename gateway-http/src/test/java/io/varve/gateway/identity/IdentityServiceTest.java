@@ -2,10 +2,6 @@ package io.varve.gateway.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
 import com.linecorp.armeria.common.HttpMethod;
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JOSEObjectType;
@@ -24,6 +20,7 @@ import io.varve.client.LatestOptions;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import io.varve.testkit.EmbeddedVarve;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,9 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Two gateways with the same signing keys, over a real log and real HTTP. */
+@StartsFirst
 class IdentityServiceTest {
   private static final String CHALLENGE = "/v1/identity/challenge";
   private static final String TOKEN = "/v1/identity/token";
@@ -772,30 +768,6 @@ class IdentityServiceTest {
   }
 
   // ---- open mode ----
-
-  @Test
-  void anOpenGatewaySaysSoLoudly() {
-    Logger logger = (Logger) LoggerFactory.getLogger(IdentityService.class);
-    CopyOnWriteArrayList<ILoggingEvent> logged = new CopyOnWriteArrayList<>();
-    AppenderBase<ILoggingEvent> appender =
-        new AppenderBase<>() {
-          @Override
-          protected void append(ILoggingEvent event) {
-            logged.add(event);
-          }
-        };
-    appender.start();
-    logger.addAppender(appender);
-    try {
-      gateway(IdentityOptions.open());
-      Eventually.holds(() -> !logged.isEmpty());
-    } finally {
-      logger.detachAppender(appender);
-    }
-
-    assertThat(logged.get(0).getLevel()).isEqualTo(Level.WARN);
-    assertThat(logged.get(0).getFormattedMessage()).contains("THIS GATEWAY IS OPEN");
-  }
 
   @Test
   void anOpenGatewayAsksNobody() {

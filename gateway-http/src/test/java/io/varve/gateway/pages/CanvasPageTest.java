@@ -2,6 +2,7 @@ package io.varve.gateway.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.StartsFirst;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.openqa.selenium.interactions.Actions;
 
 /** The canvas in a real Chromium, before a gateway that comes and goes. */
 @Timeout(600)
+@StartsFirst
 class CanvasPageTest {
   private static final String RED = "#e5383b";
   private static final String BLUE = "#2f6fed";

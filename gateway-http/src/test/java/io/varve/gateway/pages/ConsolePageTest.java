@@ -12,15 +12,18 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.IdentityRecords;
+import io.varve.testing.StartsFirst;
 import io.varve.testkit.FreePorts;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Each view of the console, in a real browser, before a gateway of three real nodes. */
+@StartsFirst
 class ConsolePageTest {
 
   /** What would run if any of it were taken for markup. */
@@ -37,6 +41,9 @@ class ConsolePageTest {
       "<script>window.owned='script'</script><img src=x onerror=\"window.owned='image'\">";
 
   private static final int ACCOUNTS = 12;
+
+  /** Between the appends that make the plots move. */
+  private static final Duration LOAD_PACE = Duration.ofMillis(50);
 
   /** What the overview says while the gateway has answered nothing. */
   private static final String OVERVIEW_WITHOUT_AN_ANSWER =
@@ -68,7 +75,10 @@ class ConsolePageTest {
     nodes = ThreeNodes.start(directory.resolve("nodes"));
     client = nodes.client();
     gateway = ConsoleGateways.open(nodes);
-    browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop());
+    // The sign for "live" pulses without end, and a browser without a GPU would draw every frame.
+    browser =
+        Browser.open(
+            directory.resolve("profile"), Browser.Look.desktop(), "--force-prefers-reduced-motion");
     for (int i = 0; i < 120; i++) {
       append(account(i));
     }
@@ -685,6 +695,7 @@ class ConsolePageTest {
           NewEvent.builder("load/" + i % 50, "MoneyDeposited")
               .data("{\"amount\":" + i + "}")
               .build());
+      LockSupport.parkNanos(LOAD_PACE.toNanos());
     }
   }
 

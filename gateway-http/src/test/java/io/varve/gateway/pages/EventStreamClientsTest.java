@@ -10,6 +10,7 @@ import com.launchdarkly.eventsource.StreamException;
 import io.varve.gateway.proxy.Proxy;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
+import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import org.openqa.selenium.WindowType;
  * three proxies as they come, while the gateway is gone for a while and tokens end: what the page's
  * table says of each is so.
  */
+@StartsFirst
 class EventStreamClientsTest {
   private static final String SOURCE = "canvas/t-events";
   private static final Path PACKAGES = Path.of("src/test/node/eventsource").toAbsolutePath();

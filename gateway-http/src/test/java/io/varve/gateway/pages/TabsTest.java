@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,22 +44,33 @@ class TabsTest {
       await source.ready;
       """;
 
-  @TempDir Path directory;
+  @TempDir static Path profile;
+  private static Browser browser;
 
+  @TempDir Path directory;
   private GatewaySite site;
-  private Browser browser;
+
+  @BeforeAll
+  static void startBrowser() {
+    browser = Browser.open(profile, Browser.Look.desktop());
+  }
+
+  @AfterAll
+  static void stopBrowser() {
+    if (browser != null) {
+      browser.close();
+    }
+  }
 
   @BeforeEach
-  void start() {
-    Browser.require();
+  void startSite() {
     site = new GatewaySite(directory);
-    browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop());
   }
 
   @AfterEach
-  void stop() {
+  void stopSite() {
     try {
-      browser.close();
+      browser.forget(site.uri());
     } finally {
       site.close();
     }

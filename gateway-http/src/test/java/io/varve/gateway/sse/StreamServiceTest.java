@@ -13,6 +13,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import io.varve.testkit.EmbeddedVarve;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@StartsFirst
 class StreamServiceTest {
   /** What no browser's {@code EventSource} can send. */
   private static final String BEARER = "Authorization: Bearer t";

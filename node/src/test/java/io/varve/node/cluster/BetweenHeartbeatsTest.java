@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.node.cluster.Replicator.NotAppendedException;
 import io.varve.proto.v1.Append;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With heartbeats and elections so rare that nothing can come of them. */
 @Timeout(180)
+@StartsFirst
 class BetweenHeartbeatsTest {
   /** Heartbeats every 15 s: what happens sooner has another reason. */
   private static final RaftTuning RARE_HEARTBEATS =

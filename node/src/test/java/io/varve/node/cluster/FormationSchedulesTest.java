@@ -10,6 +10,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
  * the network, in virtual time. {@code -Dvarve.simulation.seed=N} repeats one run; {@code
  * -Dvarve.simulation.runs=N} plays more.
  */
+@Isolated("switches logging off")
 class FormationSchedulesTest {
 
   private static final int RUNS = Integer.getInteger("varve.simulation.runs", 100);

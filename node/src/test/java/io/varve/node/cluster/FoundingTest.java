@@ -8,6 +8,7 @@ import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is founded once, whatever is cut or late. */
 @Timeout(180)
+@StartsFirst
 class FoundingTest {
 
   private static final UUID CLUSTER = new UUID(0x1234, 0x5678);

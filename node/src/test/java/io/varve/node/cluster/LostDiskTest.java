@@ -8,6 +8,7 @@ import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An empty directory never votes outside the founding, and its node finds its way back. */
 @Timeout(240)
+@StartsFirst
 class LostDiskTest {
 
   private static final int KIB = 1 << 10;

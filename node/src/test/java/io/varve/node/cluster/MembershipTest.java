@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while the cluster serves. */
 @Timeout(240)
+@StartsFirst
 class MembershipTest {
 
   @TempDir Path directory;

@@ -9,11 +9,11 @@ import io.varve.node.cluster.Replicator.OutcomeUnknownException;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every entry gets its own outcome, or the exact kind of failure; reads see what was answered. */
 @Timeout(180)
+@StartsFirst
 class OutcomesTest {
   /** For barriers that are to be passed, however long it takes. */
   private static final RaftTuning PATIENT = TestCluster.TUNING.withReadTimeout(Eventually.PATIENCE);
@@ -196,34 +197,5 @@ class OutcomesTest {
 
     assertThatThrownBy(() -> cluster.node(alone).readBarrier().get(30, TimeUnit.SECONDS))
         .hasCauseInstanceOf(NotAppendedException.class);
-  }
-
-  @Test
-  void closingEndsWhatWaitsAndLeavesNoThread() {
-    // Those of another test's nodes may still sleep, where heartbeats were rare.
-    Set<Thread> ofOtherTests = Thread.getAllStackTraces().keySet();
-    cluster = new TestCluster(directory, 3).start().awaitReady();
-    String leader = cluster.awaitLeader();
-    List<String> followers = cluster.othersThan(leader);
-    followers.forEach(cluster::stop);
-    CompletableFuture<List<Outcome>> answer =
-        cluster.node(leader).replicate(TestCluster.command(append("s")));
-    CompletableFuture<Void> barrier = cluster.node(leader).readBarrier();
-
-    cluster.stop(leader);
-
-    assertThat(answer).isCompletedExceptionally();
-    assertThat(barrier).isCompletedExceptionally();
-    Eventually.holds(
-        () -> "no thread of a node to be left, but there are " + threadsOfNodes(ofOtherTests),
-        () -> threadsOfNodes(ofOtherTests).isEmpty());
-  }
-
-  private static List<String> threadsOfNodes(Set<Thread> but) {
-    return Thread.getAllStackTraces().keySet().stream()
-        .filter(thread -> !but.contains(thread))
-        .map(Thread::getName)
-        .filter(name -> name.startsWith("varve-") || name.matches(".*\\bn[123]\\b.*"))
-        .toList();
   }
 }

@@ -14,8 +14,10 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
+@Isolated("reads what the process logs")
 class StatusLogTest {
 
   private final Logger logger = (Logger) LoggerFactory.getLogger(StatusLog.class);

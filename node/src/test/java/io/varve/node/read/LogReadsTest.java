@@ -48,9 +48,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 @Timeout(60)
+@Isolated("reads what the process logs")
 class LogReadsTest {
 
   private static final ReadConsistency LOCAL = ReadConsistency.newBuilder().setLocal(true).build();

@@ -1,0 +1,58 @@
+package io.varve.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.Outcome;
+import io.varve.testing.Eventually;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** What is left of a node after it was closed. */
+@Isolated("looks at all threads of the process")
+class ClosingTest {
+  @TempDir Path directory;
+  private TestCluster cluster;
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    assertThat(cluster.halts()).isEmpty();
+  }
+
+  @Test
+  void closingEndsWhatWaitsAndLeavesNoThread() {
+    // Those of another test's nodes may still sleep, where heartbeats were rare.
+    Set<Thread> ofOtherTests = Thread.getAllStackTraces().keySet();
+    cluster = new TestCluster(directory, 3).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    List<String> followers = cluster.othersThan(leader);
+    followers.forEach(cluster::stop);
+    Append append = Append.newBuilder().addEvents(TestCluster.event("s", 10)).build();
+    CompletableFuture<List<Outcome>> answer =
+        cluster.node(leader).replicate(TestCluster.command(append));
+    CompletableFuture<Void> barrier = cluster.node(leader).readBarrier();
+
+    cluster.stop(leader);
+
+    assertThat(answer).isCompletedExceptionally();
+    assertThat(barrier).isCompletedExceptionally();
+    Eventually.holds(
+        () -> "no thread of a node to be left, but there are " + threadsOfNodes(ofOtherTests),
+        () -> threadsOfNodes(ofOtherTests).isEmpty());
+  }
+
+  private static List<String> threadsOfNodes(Set<Thread> but) {
+    return Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> !but.contains(thread))
+        .map(Thread::getName)
+        .filter(name -> name.startsWith("varve-") || name.matches(".*\\bn[123]\\b.*"))
+        .toList();
+  }
+}
