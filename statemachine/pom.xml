@@ -74,8 +74,8 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- Beside Error Prone: what JMH generates for benchmarks, which live among the tests. -->
-              <annotationProcessorPaths combine.children="append">
+              <!-- What JMH generates for benchmarks, which live among the tests. -->
+              <annotationProcessorPaths>
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
                   <artifactId>jmh-generator-annprocess</artifactId>
