@@ -1,9 +1,6 @@
 # Gateways over the cluster of k8s/base, in the same namespace. They keep nothing: any number will do, and a browser
 # may reach any of them. What they share is the keys they sign tokens with, which is a secret of yours:
-#
-#   varve token keygen --out keys.json
-#   kubectl create secret generic varve-gateway-keys --from-file keys.json
-#   kubectl kustomize k8s/gateway | kubectl apply --filename -
+# docs/gateway.md says how to make it.
 #
 # In front of them belongs an ingress of yours that speaks TLS: browsers have no keys on plain HTTP.
 apiVersion: kustomize.config.k8s.io/v1beta1
