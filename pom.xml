@@ -94,8 +94,9 @@
     <varve.test.threads>1</varve.test.threads>
     <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
     <varve.test.timeout>10 m</varve.test.timeout>
-    <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. -->
-    <varve.test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
+    <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. Their
+         classes are not verified; those of the nodes that run as processes are. -->
+    <varve.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>

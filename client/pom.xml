@@ -117,8 +117,7 @@
   </dependencies>
 
   <properties>
-    <!-- Not threads: test classes inherit their node as a static field, and commands share a pool for the whole process. -->
-    <varve.test.forks>3</varve.test.forks>
+    <varve.test.threads>5</varve.test.threads>
   </properties>
 
   <build>

@@ -8,6 +8,7 @@ import io.varve.client.FakeNode.Reaction;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.Error;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Appends: names, order, retries, what is said when the answer is lost, and the bounds. */
+@StartsFirst
 class AppendTest extends ScriptedClusterTest {
 
   // ---- outcomes ----

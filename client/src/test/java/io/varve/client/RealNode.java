@@ -26,9 +26,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 public final class RealNode implements BeforeAllCallback, AfterAllCallback {
 
+  private static final AtomicInteger NAMES = new AtomicInteger();
+
   private final UnaryOperator<NodeConfig> change;
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
-  private final AtomicInteger names = new AtomicInteger();
   private String address = "";
 
   /** A node with the usual settings. */
@@ -79,9 +80,9 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
         VarveClient.builder().target(address).deadline(Duration.ofMinutes(1)).build());
   }
 
-  /** A name that no other test of the class has. */
-  public String unique(String prefix) {
-    return prefix + "-" + names.incrementAndGet();
+  /** A name that no other test has. */
+  public static String unique(String prefix) {
+    return prefix + "-" + NAMES.incrementAndGet();
   }
 
   /** Closes something after the last test. */

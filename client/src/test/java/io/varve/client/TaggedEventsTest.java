@@ -87,7 +87,7 @@ class TaggedEventsTest {
 
   @Test
   void readsAWideFilterInOrderAndOnce() {
-    String room = NODE.unique("room") + ":";
+    String room = RealNode.unique("room") + ":";
     List<Long> landed = new ArrayList<>();
     for (int i : new int[] {39, 0, 17, 3, 0, 25, 39}) {
       landed.add(
@@ -117,7 +117,7 @@ class TaggedEventsTest {
 
   @Test
   void aWideReadEndsAtOneHead() {
-    String room = NODE.unique("room") + ":";
+    String room = RealNode.unique("room") + ":";
     Filter filter = rooms(room, 40);
     NewEvent first = NewEvent.builder("hotel", "Booked").tags(room + 1).build();
     long position = client.append(first).orThrow().firstPosition();
@@ -158,7 +158,7 @@ class TaggedEventsTest {
 
   @Test
   void aCommandDecidesOverManyAlternatives() {
-    String room = NODE.unique("room") + ":";
+    String room = RealNode.unique("room") + ":";
     Filter rooms = rooms(room, 40);
     EventSourceId hotel = EventSourceId.of("hotel");
     NewEvent taken = NewEvent.builder("rival", "Taken").tags(room + 35).build();
@@ -181,7 +181,7 @@ class TaggedEventsTest {
 
   @Test
   void aFilterMayLeaveOutTypes() {
-    String tag = NODE.unique("tag");
+    String tag = RealNode.unique("tag");
     List<Long> kept = new ArrayList<>();
     long first = 0;
     for (String type : List.of("Kept", "Busy", "Kept", "Kept", "Busy")) {
@@ -236,7 +236,7 @@ class TaggedEventsTest {
 
   @Test
   void aWideFilterMayLeaveOutTypesToo() {
-    String room = NODE.unique("room") + ":";
+    String room = RealNode.unique("room") + ":";
     client.append(NewEvent.builder("hotel", "Viewed").tags(room + 39).build()).orThrow();
     long booked =
         client
@@ -291,7 +291,7 @@ class TaggedEventsTest {
 
   @Test
   void aGuardThatNeverAnythingMatchedIsDecidedOverBusyLabels() {
-    String source = NODE.unique("once");
+    String source = RealNode.unique("once");
     NewEvent both = NewEvent.builder(source, "Both").tags("half:0", "half:1").build();
     Condition never = ConcurrencyScope.never(Filter.tags("half:0", "half:1"));
 
@@ -335,7 +335,7 @@ class TaggedEventsTest {
   @Test
   void soIsACommand() {
     Commands never = commands.withBoundary(Boundary.of(() -> 0));
-    EventSourceId source = EventSourceId.of(NODE.unique("once"));
+    EventSourceId source = EventSourceId.of(RealNode.unique("once"));
 
     assertThat(never.execute(new OnlyOnce(source))).isInstanceOf(CommandResult.Appended.class);
     assertThat(never.executeAsync(new OnlyOnce(source)).join())

@@ -65,7 +65,7 @@ class AggregatesTest {
   private final VarveClient client = NODE.client();
   private final Balance balance = new Balance();
   private final Aggregates<Integer> accounts = Aggregates.of(client, TYPES, balance);
-  private final String account = NODE.unique("account");
+  private final String account = RealNode.unique("account");
 
   private static <S> UpdateResult.Updated<S> updated(UpdateResult<S> result) {
     assertThat(result).isInstanceOf(UpdateResult.Updated.class);
@@ -339,7 +339,7 @@ class AggregatesTest {
     Aggregates<Integer> one = Aggregates.builder(client, TYPES, balance).cacheSize(1).build();
     deposit(account, 5);
     one.load(account);
-    one.load(NODE.unique("other"));
+    one.load(RealNode.unique("other"));
     balance.folded.set(0);
     assertThat(one.load(account).state()).isEqualTo(5);
     assertThat(balance.folded).hasValue(1);

@@ -319,7 +319,7 @@ class AtomicityTest extends CommandTest {
 
   @Test
   void aCommandOfAnotherClientCannotJoin() {
-    VarveClient other = NODE.client();
+    VarveClient other = node.client();
     assertThatThrownBy(
             () ->
                 commands.execute(

@@ -9,6 +9,7 @@ import io.varve.client.ConcurrencyScope;
 import io.varve.client.NewEvent;
 import io.varve.client.OutOfRangeException;
 import io.varve.client.OverloadedException;
+import io.varve.client.RealNode;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
@@ -55,8 +56,8 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void theBoundaryIsTheHeadReadAfreshBeforeHandle() {
-    String scope = NODE.unique("scope");
-    VarveClient other = NODE.client();
+    String scope = RealNode.unique("scope");
+    VarveClient other = node.client();
     // Something the client itself has not learned of.
     long head =
         other
@@ -70,8 +71,8 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void aKnownHeadSavesTheQuestionAndIsAsSafe() {
-    String scope = NODE.unique("scope");
-    VarveClient fresh = NODE.client();
+    String scope = RealNode.unique("scope");
+    VarveClient fresh = node.client();
     Commands known = Commands.of(fresh).withBoundary(Boundary.known());
     assertThat(fresh.knownHead()).isEmpty();
     // Nothing is known yet: asked for.
@@ -97,7 +98,7 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void aPositionOfTheApplicationsOwnIsTakenBeforeEveryHandle() {
-    String scope = NODE.unique("scope");
+    String scope = RealNode.unique("scope");
     rival(scope);
     List<String> order = new ArrayList<>();
     Commands behind =
@@ -119,7 +120,7 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void aBoundaryThatIsNoneIsRefused() {
-    String scope = NODE.unique("scope");
+    String scope = RealNode.unique("scope");
     Add command = new Add(id("s"), scope, () -> {});
     assertThatThrownBy(() -> commands.withBoundary(Boundary.of(() -> -1)).execute(command))
         .isInstanceOf(CommandFailedException.class)
@@ -148,7 +149,7 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void aViolationIsNotRetriedUnlessAskedFor() {
-    String scope = NODE.unique("scope");
+    String scope = RealNode.unique("scope");
     AtomicInteger handled = new AtomicInteger();
     Add command =
         new Add(
@@ -165,7 +166,7 @@ class CommandExecutionTest extends CommandTest {
   @Test
   void aRetryMakesTheDecisionAgainUntilItHolds() {
     for (boolean async : new boolean[] {false, true}) {
-      String scope = NODE.unique("scope");
+      String scope = RealNode.unique("scope");
       EventSourceId source = id("s");
       AtomicInteger handled = new AtomicInteger();
       Add command =
@@ -189,7 +190,7 @@ class CommandExecutionTest extends CommandTest {
   @Test
   void aRetryThatNeverHoldsEndsWithTheViolation() {
     for (boolean async : new boolean[] {false, true}) {
-      String scope = NODE.unique("scope");
+      String scope = RealNode.unique("scope");
       AtomicInteger handled = new AtomicInteger();
       Add command =
           new Add(
@@ -209,7 +210,7 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void manyCommandsThatContendAllLandWithRetries() {
-    String scope = NODE.unique("scope");
+    String scope = RealNode.unique("scope");
     Commands retrying = commands.withRetry(RetryPolicy.defaults());
     List<CompletableFuture<CommandResult>> running = new ArrayList<>();
     for (int i = 0; i < 32; i++) {
@@ -228,7 +229,7 @@ class CommandExecutionTest extends CommandTest {
       Commands onOwn = Commands.builder(client).executor(own).build();
       ConcurrentLinkedQueue<String> ran = new ConcurrentLinkedQueue<>();
       Add command =
-          new Add(id("s"), NODE.unique("x"), () -> ran.add(Thread.currentThread().getName()));
+          new Add(id("s"), RealNode.unique("x"), () -> ran.add(Thread.currentThread().getName()));
       get(onOwn.executeAsync(command));
       onOwn.execute(command);
       get(commands.executeAsync(command));
@@ -262,7 +263,7 @@ class CommandExecutionTest extends CommandTest {
   @Test
   void aCommandWithAnAppendIdLandsOnceAndIsNotHandledAgain() {
     for (boolean async : new boolean[] {false, true}) {
-      String scope = NODE.unique("scope");
+      String scope = RealNode.unique("scope");
       EventSourceId source = id("s");
       AtomicInteger handled = new AtomicInteger();
       AppendId id = client.newAppendId();
@@ -293,7 +294,7 @@ class CommandExecutionTest extends CommandTest {
       Add command =
           new Add(
               source,
-              NODE.unique("scope"),
+              RealNode.unique("scope"),
               () ->
                   client
                       .append(
@@ -311,7 +312,7 @@ class CommandExecutionTest extends CommandTest {
 
   @Test
   void anAppendIdSurvivesAViolation() {
-    String scope = NODE.unique("scope");
+    String scope = RealNode.unique("scope");
     AppendId id = client.newAppendId();
     AtomicInteger handled = new AtomicInteger();
     Add command =

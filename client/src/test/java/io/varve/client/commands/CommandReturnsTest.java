@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Event;
+import io.varve.client.RealNode;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -234,7 +235,7 @@ class CommandReturnsTest extends CommandTest {
 
   @Test
   void thenTheComponentThatIsAnEventSourceId() {
-    BoardId board = new BoardId(NODE.unique("board"));
+    BoardId board = new BoardId(RealNode.unique("board"));
     assertThat(appended(new Typed("key", board)).eventSourceId()).contains(board);
   }
 
@@ -247,7 +248,7 @@ class CommandReturnsTest extends CommandTest {
 
   @Test
   void ofSeveralTheOneThatIsMarked() {
-    BoardId to = new BoardId(NODE.unique("to"));
+    BoardId to = new BoardId(RealNode.unique("to"));
     assertThat(appended(new Marked(new BoardId("from"), to)).eventSourceId()).contains(to);
   }
 
@@ -285,7 +286,7 @@ class CommandReturnsTest extends CommandTest {
 
   @Test
   void thenTheComponentThatIsTheKey() {
-    String name = NODE.unique("name");
+    String name = RealNode.unique("name");
     UUID uuid = UUID.randomUUID();
     assertThat(appended(new KeyedByText(1, name)).versions()).containsKey(name);
     assertThat(appended(new KeyedByUuid(uuid)).versions()).containsKey(uuid.toString());
@@ -337,7 +338,7 @@ class CommandReturnsTest extends CommandTest {
         .hasMessageContaining(IntoStream.class.getName())
         .hasMessageContaining("stream id");
     assertThat(asked).isFalse();
-    appended(new IntoStream(NODE.unique("stream"), asked));
+    appended(new IntoStream(RealNode.unique("stream"), asked));
     assertThat(asked).isTrue();
   }
 

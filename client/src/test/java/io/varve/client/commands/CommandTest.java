@@ -6,6 +6,7 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
+import io.varve.client.RealNodes;
 import io.varve.client.VarveClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,13 +18,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What tests of commands share: a real log, a client, commands. */
 abstract class CommandTest {
 
-  @RegisterExtension static final RealNode NODE = new RealNode();
+  @RegisterExtension static final RealNodes NODES = new RealNodes();
 
-  final VarveClient client = NODE.client();
+  final RealNode node = NODES.of(getClass());
+  final VarveClient client = node.client();
   final Commands commands = Commands.of(client);
 
   static EventSourceId id(String prefix) {
-    return EventSourceId.of(NODE.unique(prefix));
+    return EventSourceId.of(RealNode.unique(prefix));
   }
 
   CommandResult.Appended appended(Object command) {

@@ -10,6 +10,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.RealNode;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -167,7 +168,7 @@ class ConcurrencyScopesDocTest extends DocTest {
 
   @Test
   void aGiftIsSentOnce() {
-    String customer = NODE.unique("customer");
+    String customer = RealNode.unique("customer");
     for (boolean first : new boolean[] {true, false}) {
       // snippet: never
       AppendResult result =

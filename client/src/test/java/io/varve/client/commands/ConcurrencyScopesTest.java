@@ -8,6 +8,7 @@ import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Consumer;
@@ -218,7 +219,7 @@ class ConcurrencyScopesTest extends CommandTest {
 
   @Test
   void theEventSourceIsTheComponentThatIsAnEventSourceId() {
-    AccountId account = new AccountId(NODE.unique("account"));
+    AccountId account = new AccountId(RealNode.unique("account"));
 
     CommandResult.Appended appended = appended(new Pay(account, AMOUNT));
 

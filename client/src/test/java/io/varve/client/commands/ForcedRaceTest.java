@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -229,7 +230,7 @@ class ForcedRaceTest extends CommandTest {
     try {
       repeat(
           time -> {
-            String scope = NODE.unique("pair");
+            String scope = RealNode.unique("pair");
             CyclicBarrier both = new CyclicBarrier(2);
             Runnable meet = () -> await(both);
             CompletableFuture<CommandResult> second =

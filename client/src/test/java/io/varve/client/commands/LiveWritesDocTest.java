@@ -9,6 +9,7 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
+import io.varve.client.RealNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ class LiveWritesDocTest extends DocTest {
 
   @Test
   void appendsByHand() {
-    String seat = NODE.unique("seat");
+    String seat = RealNode.unique("seat");
     List<AppendResult> results = new ArrayList<>();
     for (int time = 1; time <= 2; time++) {
       // snippet: append

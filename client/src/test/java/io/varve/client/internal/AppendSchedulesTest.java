@@ -6,6 +6,7 @@ import io.varve.node.cluster.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
+import io.varve.testing.StartsFirst;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * network and of Raft, in virtual time. {@code -Dvarve.simulation.seed=N} repeats one run; {@code
  * -Dvarve.simulation.runs=N} plays more.
  */
+@StartsFirst
 class AppendSchedulesTest {
 
   private static final int RUNS = Integer.getInteger("varve.simulation.runs", 150);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.RetryPolicy;
+import io.varve.testing.StartsFirst;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that appends and pushes is killed at random instants, over and over. */
+@StartsFirst
 class LocalBufferKillTest {
 
   private static final int KILLS = 6;
@@ -83,6 +85,7 @@ class LocalBufferKillTest {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"),
             Appending.class.getName(),

@@ -142,7 +142,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
 
   @Test
   void closingTheClientEndsTheRunner() {
-    VarveClient own = VarveClient.builder().target(NODE.address()).build();
+    VarveClient own = VarveClient.builder().target(node.address()).build();
     ProjectionRunner<NoTransaction> runner =
         closeLater(ProjectionRunner.start(own, projection(new MemoryCheckpointStore()).build()));
     runner.await(append("a"), PATIENCE);

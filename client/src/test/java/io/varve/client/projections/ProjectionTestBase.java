@@ -7,6 +7,7 @@ import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.RealNode;
+import io.varve.client.RealNodes;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
@@ -15,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,23 +28,19 @@ abstract class ProjectionTestBase {
   static final RetryPolicy QUICK =
       new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(10), 2.0, 3);
 
-  @RegisterExtension static final RealNode NODE = new RealNode();
+  @RegisterExtension static final RealNodes NODES = new RealNodes();
 
-  static VarveClient client;
+  final RealNode node = NODES.of(getClass());
+  final VarveClient client = node.client();
 
   private final Deque<AutoCloseable> toClose = new ArrayDeque<>();
 
   /** The source type and the projection's name of this test. */
   String name = "";
 
-  @BeforeAll
-  static void connect() {
-    client = NODE.client();
-  }
-
   @BeforeEach
   void takeAName() {
-    name = NODE.unique("p");
+    name = RealNode.unique("p");
   }
 
   @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
 import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
 import io.varve.client.SnippetPage;
 import io.varve.client.commands.EventType;
 import io.varve.client.serialization.EventCodec;
@@ -91,7 +92,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     dataSource = database.dataSource();
     database.execute("CREATE TABLE account (id VARCHAR(100) PRIMARY KEY, balance BIGINT)");
     database.execute("CREATE TABLE account_2 (id VARCHAR(100) PRIMARY KEY, balance BIGINT)");
-    account = NODE.unique("account");
+    account = RealNode.unique("account");
   }
 
   private long deposit(String source, long amount) {
@@ -222,7 +223,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   void rebuilds() throws Exception {
     database.execute("CREATE VIEW balance AS SELECT id, balance FROM account");
     Projection<Connection> balances = balances();
-    String other = NODE.unique("account");
+    String other = RealNode.unique("account");
     deposit(account, 10);
     append(account, new MoneyWithdrawn(7));
     start(balances).await(deposit(other, 2), PATIENCE);

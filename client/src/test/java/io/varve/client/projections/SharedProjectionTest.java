@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
+import io.varve.testing.StartsFirst;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Several runners share one projection, whatever becomes of them. */
+@StartsFirst
 class SharedProjectionTest extends ProjectionTestBase {
 
   private static final int PARTITIONS = 8;

@@ -32,7 +32,7 @@ class EventCodecLogTest {
   @Test
   void whatTwoGenerationsOfAProgramWroteIsReadByTheNewerOneAndNothingIsLost() {
     VarveClient client = NODE.client();
-    String account = NODE.unique("account");
+    String account = RealNode.unique("account");
     EventCodec older = EventCodec.json(EventTypes.of(Opened.class, DepositedV1.class));
     EventCodec newer =
         EventCodec.json(

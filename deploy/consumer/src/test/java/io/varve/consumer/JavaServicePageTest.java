@@ -199,12 +199,16 @@ class JavaServicePageTest {
       words.add("-D" + name + ".version=" + root.managedPlugin(name));
     }
     Path printed = directory.resolve("printed");
-    Process maven =
+    ProcessBuilder builder =
         new ProcessBuilder(words)
             .directory(projects.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(printed.toFile())
-            .start();
+            .redirectOutput(printed.toFile());
+    // Maven and its tests run for seconds, too short to repay the optimising compiler.
+    builder
+        .environment()
+        .merge("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1", (given, more) -> given + " " + more);
+    Process maven = builder.start();
     try {
       assertThat(maven.waitFor(5, TimeUnit.MINUTES)).as("Maven ends").isTrue();
       assertThat(maven.exitValue()).as(Files.readString(printed)).isZero();
