@@ -84,7 +84,7 @@
 
   <properties>
     <!-- These tests wait for elections more than they compute. -->
-    <varve.test.threads>9</varve.test.threads>
+    <varve.test.threads>7</varve.test.threads>
   </properties>
 
   <build>

@@ -36,6 +36,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -232,6 +233,11 @@ final class RaftMember implements GroupMember {
   @Override
   public boolean isWell() {
     return disk.failure() == null && !disk.unusable() && division.getInfo().isAlive();
+  }
+
+  /** Whether the Raft server has finished closing, and so receives no more entries. */
+  boolean isClosed() {
+    return server.getLifeCycleState() == LifeCycle.State.CLOSED;
   }
 
   /** How many snapshots this node was sent and has adopted. */

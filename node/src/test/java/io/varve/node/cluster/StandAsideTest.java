@@ -48,9 +48,11 @@ class StandAsideTest {
     long shown = reader.head();
     Path obstacle = failingDisk(id);
 
-    node.raft().orElseThrow().disk().onDiskFailure("the Raft log", new IOException("no sectors"));
+    RaftMember member = node.raft().orElseThrow();
+    member.disk().onDiskFailure("the Raft log", new IOException("no sectors"));
 
-    Eventually.holds(id + " to leave", () -> node.raft().isEmpty());
+    // The disk really works, so the server takes entries until it is closed.
+    Eventually.holds(id + " to leave", () -> node.raft().isEmpty() && member.isClosed());
     assertThat(node.standsAside()).hasValue("the Raft log: no sectors");
     assertThat(node.notReady()).hasValueSatisfying(why -> assertThat(why).contains("no sectors"));
     long head = cluster.append("a", 1).lastPosition();
