@@ -93,7 +93,8 @@ public final class DefaultVarveClient implements VarveClient {
             () -> calls.head(ReadConsistency.linearizable()),
             head -> deadlines.failAfter(head, settings.deadline(), "the head was not read"));
     this.reads =
-        new Reads(settings, transport, nodes, log, calls, completions, open, this::headAsync);
+        new Reads(
+            settings, transport, nodes, log, calls, completions, deadlines, open, this::headAsync);
     this.subscriptions = new Subscriptions(settings, transport, nodes, log, open, headReads::read);
     nodes.onLeader(this::learnMembers);
   }

@@ -35,6 +35,7 @@ final class Reads {
       LogState log,
       PointCalls calls,
       Completions completions,
+      Deadlines deadlines,
       OpenReads open,
       Function<ReadConsistency, CompletableFuture<Head>> readHead) {
     this.settings = settings;
@@ -45,7 +46,7 @@ final class Reads {
     this.completions = completions;
     this.open = open;
     this.readHead = readHead;
-    this.deadlines = new Deadlines(transport.networkThread(), completions);
+    this.deadlines = deadlines;
   }
 
   EventStream stream(ReadOptions options) {
