@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -36,6 +37,13 @@ public record DemoPorts(int base) {
   private static final int FREE_TO = 30_000;
   private static final int FREE_ATTEMPTS = 200;
 
+  /**
+   * Where to look next, counted from {@link #FREE_FROM}; random at first, for other processes'
+   * sake.
+   */
+  private static final AtomicInteger NEXT =
+      new AtomicInteger(ThreadLocalRandom.current().nextInt(FREE_TO - FREE_FROM));
+
   public DemoPorts {
     if (base < 1 || base > MAX_BASE) {
       throw new IllegalArgumentException("the first port must be 1 to " + MAX_BASE + ": " + base);
@@ -48,13 +56,15 @@ public record DemoPorts(int base) {
   }
 
   /**
-   * Some that nobody listens on at the moment.
+   * Some that nobody listens on at the moment. Within a process, none is given a second time before
+   * some 10,000 others were, so a cluster that is stopped finds its ports free again. Thread-safe.
    *
    * @throws IllegalStateException if none were found
    */
   public static DemoPorts free() {
     for (int attempt = 0; attempt < FREE_ATTEMPTS; attempt++) {
-      DemoPorts ports = new DemoPorts(ThreadLocalRandom.current().nextInt(FREE_FROM, FREE_TO));
+      DemoPorts ports =
+          new DemoPorts(FREE_FROM + Math.floorMod(NEXT.getAndAdd(COUNT), FREE_TO - FREE_FROM));
       if (ports.firstInUse().isEmpty()) {
         return ports;
       }
