@@ -297,6 +297,7 @@
       <id>faults</id>
       <properties>
         <varve.test.timeout>60 m</varve.test.timeout>
+        <varve.test.threads>2</varve.test.threads>
         <varve.faults.long>true</varve.faults.long>
         <varve.test.excludedGroups>none</varve.test.excludedGroups>
       </properties>
