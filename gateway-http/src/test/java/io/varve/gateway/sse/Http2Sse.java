@@ -1,6 +1,9 @@
 package io.varve.gateway.sse;
 
 import com.linecorp.armeria.client.ClientFactory;
+import com.linecorp.armeria.client.ClientRequestContext;
+import com.linecorp.armeria.client.ClientRequestContextCaptor;
+import com.linecorp.armeria.client.Clients;
 import com.linecorp.armeria.client.Endpoint;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.HttpData;
@@ -28,6 +31,7 @@ final class Http2Sse implements SseClient {
   private final BlockingQueue<Said> heard = new LinkedBlockingQueue<>();
   private final SseParser parser;
   private final HttpResponse response;
+  private final ClientRequestContext context;
   private volatile Subscription subscription;
 
   /**
@@ -70,7 +74,10 @@ final class Http2Sse implements SseClient {
     for (int i = 0; i < headers.length; i += 2) {
       request.add(headers[i], headers[i + 1]);
     }
-    response = client.execute(HttpRequest.of(request.build()));
+    try (ClientRequestContextCaptor captor = Clients.newContextCaptor()) {
+      response = client.execute(HttpRequest.of(request.build()));
+      context = captor.get();
+    }
     response.subscribe(
         new Subscriber<HttpObject>() {
           @Override
@@ -130,6 +137,8 @@ final class Http2Sse implements SseClient {
 
   @Override
   public void close() {
-    response.abort();
+    // On the connection's thread. If another thread aborts a response while a frame of it is read,
+    // Armeria's client closes the whole connection, and with it the streams of other clients.
+    context.eventLoop().withoutContext().execute(response::abort);
   }
 }
