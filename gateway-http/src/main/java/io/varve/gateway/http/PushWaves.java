@@ -59,9 +59,13 @@ final class PushWaves {
       wave = waiting;
       wave.add(turn);
       size = wave.size();
+      if (size == FULL) {
+        // Under the same lock, so that no other thread adds to a full wave.
+        beginNextWave();
+      }
     }
     if (size == 1) {
-      afterTheWait.execute(() -> release(wave));
+      afterTheWait.execute(() -> releaseIfWaiting(wave));
     } else if (size == FULL) {
       release(wave);
     }
@@ -69,14 +73,22 @@ final class PushWaves {
   }
 
   @SuppressWarnings("ReferenceEquality") // another list is another wave
-  private void release(List<CompletableFuture<Void>> wave) {
+  private void releaseIfWaiting(List<CompletableFuture<Void>> wave) {
     synchronized (this) {
       if (wave != waiting) {
         return;
       }
-      waiting = new ArrayList<>();
-      gathering = wave.size() >= MANY / 2;
+      beginNextWave();
     }
+    release(wave);
+  }
+
+  private synchronized void beginNextWave() {
+    gathering = waiting.size() >= MANY / 2;
+    waiting = new ArrayList<>();
+  }
+
+  private static void release(List<CompletableFuture<Void>> wave) {
     wave.forEach(turn -> turn.complete(null));
   }
 }

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PushWavesTest {
@@ -59,6 +63,26 @@ class PushWavesTest {
     }
     push(1);
     assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void wavesAreExactlyFullAlthoughManyThreadsPush() {
+    int threads = 8;
+    int each = 1_000 * PushWaves.FULL;
+    AtomicInteger begun = new AtomicInteger();
+    PushWaves neverTimedOut = new PushWaves(wait -> begun.incrementAndGet());
+    IntConsumer push =
+        i -> {
+          var unused = neverTimedOut.send(CompletableFuture::new);
+        };
+    IntStream.range(0, PushWaves.MANY).forEach(push);
+
+    Stream.generate(() -> CompletableFuture.runAsync(() -> IntStream.range(0, each).forEach(push)))
+        .limit(threads)
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    assertThat(begun).hasValue(threads * each / PushWaves.FULL);
   }
 
   private void push(int count) {
