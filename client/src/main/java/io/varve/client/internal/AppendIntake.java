@@ -3,6 +3,7 @@ package io.varve.client.internal;
 import io.varve.client.ClientClosedException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.OverloadedException;
+import io.varve.client.VarveException;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -44,8 +45,7 @@ final class AppendIntake {
   /** Queues an append, or fails it if it is too large or the client has too many. */
   void add(AppendOp op) {
     if (op.size() > MAX_APPEND_BYTES) {
-      op.open = false;
-      completions.fail(
+      refuse(
           op,
           new InvalidArgumentException(
               "the append is "
@@ -57,12 +57,16 @@ final class AppendIntake {
     }
     Optional<OverloadedException> noRoom = openAppends.add(op.size());
     if (noRoom.isPresent()) {
-      op.open = false;
-      completions.fail(op, noRoom.get());
+      refuse(op, noRoom.get());
       return;
     }
     arrivals.add(op);
     wake();
+  }
+
+  private void refuse(AppendOp op, VarveException reason) {
+    op.open = false;
+    completions.fail(op, reason);
   }
 
   /** The oldest append that was not taken yet. */

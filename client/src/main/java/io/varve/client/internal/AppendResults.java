@@ -71,11 +71,19 @@ final class AppendResults {
       free(op);
       return false;
     }
-    if (op.deadlineNanos - now <= 0) {
+    failIfExpired(op, now, connectFailure);
+    return op.open;
+  }
+
+  /**
+   * Fails an append whose deadline has passed, unless it has its answer already.
+   *
+   * @param connectFailure why the client has no stream, if it has none
+   */
+  void failIfExpired(AppendOp op, long now, @Nullable Failure connectFailure) {
+    if (op.open && op.deadlineNanos - now <= 0) {
       fail(op, AppendRetry.expired(op, connectFailure));
-      return false;
     }
-    return true;
   }
 
   private void free(AppendOp op) {

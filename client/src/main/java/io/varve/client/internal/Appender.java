@@ -630,9 +630,7 @@ final class Appender implements AppendStream.Owner {
   private long endExpired(Iterable<AppendOp> ops, long now, long never) {
     long wake = never;
     for (AppendOp op : ops) {
-      if (op.open && op.deadlineNanos - now <= 0) {
-        results.fail(op, AppendRetry.expired(op, connectFailure));
-      }
+      results.failIfExpired(op, now, connectFailure);
       if (op.open) {
         wake = earlier(wake, op.deadlineNanos);
       }

@@ -81,8 +81,7 @@ final class Subscriptions {
       return;
     }
     // If the node chose the head, a subscription that resumes on another node before its first
-    // event
-    // would skip what was appended in between.
+    // event would skip what was appended in between.
     CompletableFuture<Head> unused =
         linearizableHead
             .get()
