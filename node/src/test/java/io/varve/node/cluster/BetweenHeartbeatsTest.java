@@ -7,18 +7,15 @@ import io.varve.node.cluster.Replicator.NotAppendedException;
 import io.varve.proto.v1.Append;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** With heartbeats and elections so rare that nothing can come of them. */
 @Timeout(180)
 @StartsFirst
-class BetweenHeartbeatsTest {
+class BetweenHeartbeatsTest extends WithOwnCluster {
   /** Heartbeats every 15 s: what happens sooner has another reason. */
   private static final RaftTuning RARE_HEARTBEATS =
       TestCluster.TUNING
@@ -26,15 +23,6 @@ class BetweenHeartbeatsTest {
           .withReadTimeout(Eventually.PATIENCE);
 
   private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
 
   @Test
   void aLeaderThatIsCutOffServesNoReadsAlthoughItStillTakesItselfForTheLeader() {

@@ -5,26 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Eventually;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What is left of a node after it was closed. */
 @Isolated("looks at all threads of the process")
-class ClosingTest {
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
+@Timeout(180)
+class ClosingTest extends WithOwnCluster {
 
   @Test
   void closingEndsWhatWaitsAndLeavesNoThread() {

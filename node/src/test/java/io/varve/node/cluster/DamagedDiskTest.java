@@ -10,25 +10,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What is damaged on one node's disk comes back from its peers, whenever it is noticed. */
 @Timeout(180)
-class DamagedDiskTest {
+class DamagedDiskTest extends WithOwnCluster {
 
   private static final int EVENTS = 20;
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
 
   private void startWithEvents() {
     cluster = new TestCluster(directory, 3).start().awaitReady();

@@ -10,19 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A leader that has to send a follower what is damaged on its own disk. */
 @Timeout(180)
-class DamagedLeaderTest {
+class DamagedLeaderTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;
 
-  @TempDir Path directory;
-  private TestCluster cluster;
   private String leader;
   private String lagging;
 
@@ -41,12 +37,6 @@ class DamagedLeaderTest {
     cluster.append("first", 10);
     cluster.awaitHead(lagging, 1);
     cluster.stop(lagging);
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
   }
 
   private RaftStorageFiles raftFiles(String id) {

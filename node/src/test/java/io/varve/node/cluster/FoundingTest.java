@@ -12,32 +12,20 @@ import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster is founded once, whatever is cut or late. */
 @Timeout(180)
 @StartsFirst
-class FoundingTest {
+class FoundingTest extends WithOwnCluster {
 
   private static final UUID CLUSTER = new UUID(0x1234, 0x5678);
   private static final ByteString LOG = NodeIdentity.bytes(new UUID(0x9abc, 0xdef0));
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
 
   @Test
   void theFounderWaitsForEveryConfiguredMember() {

@@ -7,29 +7,17 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while the cluster serves. */
 @Timeout(240)
 @StartsFirst
-class MembershipTest {
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
+class MembershipTest extends WithOwnCluster {
 
   private Membership leading() {
     return cluster.node(cluster.awaitLeader()).membership();

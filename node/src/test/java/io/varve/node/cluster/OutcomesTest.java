@@ -10,33 +10,21 @@ import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Every entry gets its own outcome, or the exact kind of failure; reads see what was answered. */
 @Timeout(180)
 @StartsFirst
-class OutcomesTest {
+class OutcomesTest extends WithOwnCluster {
   /** For barriers that are to be passed, however long it takes. */
   private static final RaftTuning PATIENT = TestCluster.TUNING.withReadTimeout(Eventually.PATIENCE);
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();

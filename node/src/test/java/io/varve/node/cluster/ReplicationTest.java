@@ -3,24 +3,12 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.Outcome;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Entries in, outcomes out, leaders lost and all nodes restarted. */
 @Timeout(180)
-class ReplicationTest {
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
+class ReplicationTest extends WithOwnCluster {
 
   @Test
   void threeNodesFoundALogAndEveryNodeAppliesWhatWasAppended() {

@@ -15,25 +15,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A copy of a store founds a new cluster that has everything. */
 @Timeout(120)
-class RestorationTest {
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    if (cluster != null) {
-      cluster.close();
-      assertThat(cluster.halts()).isEmpty();
-    }
-  }
+class RestorationTest extends WithOwnCluster {
 
   /** Writes some events and stops; answers with a copy of the store. */
   private Path backup(int events) throws IOException {

@@ -10,20 +10,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Bits that flip where nobody reads are found, and mended, whatever they are part of. */
 @Timeout(180)
-class ScrubRepairTest {
+class ScrubRepairTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;
 
-  @TempDir private Path directory;
-  private TestCluster cluster;
   private long head;
 
   @BeforeEach
@@ -41,12 +37,6 @@ class ScrubRepairTest {
     head = cluster.append("last", 10).lastPosition();
     cluster.ids().forEach(id -> cluster.awaitHead(id, head));
     cluster.ids().forEach(this::takeSnapshot);
-  }
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
   }
 
   /** Also writes the store to files. */

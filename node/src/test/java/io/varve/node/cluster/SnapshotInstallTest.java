@@ -10,26 +10,15 @@ import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots are taken by bytes of log, the log is purged, and a node that lags is sent one. */
 @Timeout(240)
-class SnapshotInstallTest {
+class SnapshotInstallTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;
   private static final int MIB = 1 << 20;
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
 
   @Test
   void aLaggingNodeIsSentASnapshotAndGoesOnFromThere() {

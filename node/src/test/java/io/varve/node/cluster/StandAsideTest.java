@@ -9,23 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose disk fails or is full takes part in nothing, and comes back in the same process. */
 @Timeout(180)
-class StandAsideTest {
-
-  @TempDir Path directory;
-  private TestCluster cluster;
-
-  @AfterEach
-  void close() {
-    cluster.close();
-    assertThat(cluster.halts()).isEmpty();
-  }
+class StandAsideTest extends WithOwnCluster {
 
   @Test
   void aFollowerWhoseDiskFailsLeavesAndComesBack() throws IOException {
