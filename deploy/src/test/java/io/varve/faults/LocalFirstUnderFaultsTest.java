@@ -15,6 +15,7 @@ import io.varve.faults.LocalFirstChecker.Written;
 import io.varve.faults.ProcessCluster.Leader;
 import io.varve.faults.ProcessCluster.Options;
 import io.varve.testing.Eventually;
+import io.varve.testing.NodePackages;
 import io.varve.testkit.FreePorts;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -40,7 +41,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -77,7 +77,6 @@ class LocalFirstUnderFaultsTest {
   /** Nobody may append to it: what is written there is refused for good, and holds back nothing. */
   private static final String FORBIDDEN = "forbidden";
 
-  private static final boolean NODE_REQUIRED = Boolean.getBoolean("varve.node.required");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @RegisterExtension private final Clusters clusters = new Clusters();
@@ -108,7 +107,7 @@ class LocalFirstUnderFaultsTest {
 
   @Test
   void eachClientsEventsLandOnceAndInOrderAndAllShowTheSame() throws Exception {
-    needsNode();
+    NodePackages.requireNode();
     long begun = System.nanoTime();
     ProcessCluster cluster = clusters.create(Options.plain());
     cluster.nodes().forEach(NodeProcess::start);
@@ -150,22 +149,6 @@ class LocalFirstUnderFaultsTest {
       gateways.forEach(gateway -> System.err.println(gateway + "\n" + gateway.logTail(60)));
       throw e;
     }
-  }
-
-  private static void needsNode() throws InterruptedException {
-    String seen;
-    try {
-      Process node = new ProcessBuilder("node", "--version").redirectErrorStream(true).start();
-      seen = node.waitFor() == 0 ? "" : "node --version exits with " + node.exitValue();
-    } catch (IOException e) {
-      seen = e.toString();
-    }
-    if (NODE_REQUIRED) {
-      assertThat(seen).as("node --version (varve.node.required)").isEmpty();
-    }
-    Assumptions.assumeTrue(
-        seen.isEmpty(),
-        "SKIPPED: no local-first client is tried, as half of them need Node.js: " + seen);
   }
 
   // --- clients ---

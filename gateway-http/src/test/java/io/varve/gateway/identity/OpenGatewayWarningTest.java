@@ -35,8 +35,9 @@ class OpenGatewayWarningTest {
         new Cluster(VarveClient.builder().target("127.0.0.1:" + FreePorts.next())::build)) {
       IdentityService service =
           new IdentityService(cluster, IdentityOptions.open(), Clock.systemUTC());
-      Eventually.holds(() -> !logged.isEmpty());
-      service.close();
+      try (service) {
+        Eventually.holds(() -> !logged.isEmpty());
+      }
     } finally {
       logger.detachAppender(appender);
     }
