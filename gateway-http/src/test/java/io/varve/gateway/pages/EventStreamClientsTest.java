@@ -6,6 +6,7 @@ import com.launchdarkly.eventsource.ConnectStrategy;
 import com.launchdarkly.eventsource.ErrorStrategy;
 import com.launchdarkly.eventsource.EventSource;
 import com.launchdarkly.eventsource.MessageEvent;
+import com.launchdarkly.eventsource.RetryDelayStrategy;
 import com.launchdarkly.eventsource.StreamException;
 import io.varve.gateway.proxy.Proxy;
 import io.varve.testing.NodePackages;
@@ -41,6 +42,8 @@ class EventStreamClientsTest {
   private static final Path PACKAGES = Path.of("src/test/node/eventsource").toAbsolutePath();
   private static final String DIRECT = "gateway";
   private static final String JAVA = "okhttp-eventsource";
+  private static final String COOKIE = "varve_token";
+  private static final Duration SHORT_LIFETIME = Duration.ofSeconds(10);
   private static final long CLOSED = 2;
 
   @TempDir Path directory;
@@ -58,7 +61,7 @@ class EventStreamClientsTest {
     Browser.require();
     Path packages = Files.createDirectory(directory.resolve("packages"));
     NodePackages.install(PACKAGES, packages);
-    site = opened(new GatewaySite(directory, Duration.ofSeconds(10)));
+    site = opened(new GatewaySite(directory));
     int port = site.uri().getPort();
     place(DIRECT, port);
     place("nginx", opened(Proxy.nginx(directory, port, "")).port());
@@ -97,18 +100,20 @@ class EventStreamClientsTest {
     append();
     awaitAll(expected, true);
 
+    // The first tokens last long, so every client has an open stream and is told of the stop.
     site.stop();
     append();
     browser.await(
         () -> "those to give up that do: " + expected + " but closed are " + closed(),
         () -> closed().equals(expected.keySet().stream().filter(k -> !expected.get(k)).toList()));
-    site.start();
+    dropTokens();
+    site.start(SHORT_LIFETIME);
     append();
     awaitAll(expected, false);
 
     // Longer than a token lasts.
     browser.await(() -> "tokens to end", () -> heard().contains("reauthenticate"));
-    TimeUnit.SECONDS.sleep(11);
+    TimeUnit.SECONDS.sleep(SHORT_LIFETIME.toSeconds() + 1);
     append();
     awaitAll(expected, false);
     assertThat(heard())
@@ -163,9 +168,17 @@ class EventStreamClientsTest {
     return got;
   }
 
+  /** As if they had ended: a browser drops the cookie then. */
+  private void dropTokens() {
+    for (String tab : tabs.values()) {
+      browser.driver().switchTo().window(tab).manage().deleteCookieNamed(COOKIE);
+    }
+    followers.forEach(follower -> follower.token = "");
+  }
+
   /** The one that the current tab has by now. */
   private String token(String before) {
-    Cookie cookie = browser.driver().manage().getCookieNamed("varve_token");
+    Cookie cookie = browser.driver().manage().getCookieNamed(COOKIE);
     return cookie == null ? before : cookie.getValue();
   }
 
@@ -252,6 +265,11 @@ class EventStreamClientsTest {
                                   .header("Authorization", "Bearer " + this.token)
                                   .build()))
               .errorStrategy(ErrorStrategy.alwaysContinue())
+              // The tab's token is valid only part of the time: attempts that are half a minute
+              // apart
+              // could miss it again and again.
+              .retryDelayStrategy(
+                  RetryDelayStrategy.defaultStrategy().maxDelay(1, TimeUnit.SECONDS))
               .build();
       Thread reader = new Thread(this::read, "follower");
       reader.setDaemon(true);

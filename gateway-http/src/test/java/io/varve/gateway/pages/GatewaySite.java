@@ -27,18 +27,11 @@ import java.util.Optional;
 final class GatewaySite implements AutoCloseable {
   private final EmbeddedVarve varve = EmbeddedVarve.start();
   private final Path signingKeys;
-  private final Duration tokenLifetime;
   private final int port = FreePorts.next();
   private Optional<Gateway> gateway = Optional.empty();
 
   GatewaySite(Path directory) {
-    this(directory, Duration.ofMinutes(15));
-  }
-
-  /** With tokens that end after that time. */
-  GatewaySite(Path directory, Duration tokenLifetime) {
     signingKeys = directory.resolve("signing-keys.json");
-    this.tokenLifetime = tokenLifetime;
     start();
   }
 
@@ -55,8 +48,13 @@ final class GatewaySite implements AutoCloseable {
 
   /** Listens again: another gateway, at the same address. */
   void start() {
+    start(Duration.ofMinutes(15));
+  }
+
+  /** The same, and the tokens that it gives end after that time. */
+  void start(Duration tokenLifetime) {
     if (gateway.isEmpty()) {
-      gateway = Optional.of(open());
+      gateway = Optional.of(open(tokenLifetime));
     }
   }
 
@@ -84,7 +82,7 @@ final class GatewaySite implements AutoCloseable {
     varve.close();
   }
 
-  private Gateway open() {
+  private Gateway open(Duration tokenLifetime) {
     IdentityOptions identity =
         IdentityOptions.keys(signingKeys)
             .withCreateSigningKeys(true)
