@@ -63,8 +63,10 @@ page.follow = (source) => {
   fetchEventSource(address, {
     openWhenHidden: true,
     onmessage({ id, event, data }) {
-      if (event === 'reauthenticate') renew();
-      else if (event === '' && data !== '') page.got[name].push(Number(id));
+      if (event === 'reauthenticate') {
+        page.heard.add(event);
+        renew();
+      } else if (event === '' && data !== '') page.got[name].push(Number(id));
     },
     onclose() {
       throw new Error('the stream ended');

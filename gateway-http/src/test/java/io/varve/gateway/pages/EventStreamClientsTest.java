@@ -42,7 +42,6 @@ class EventStreamClientsTest {
   private static final Path PACKAGES = Path.of("src/test/node/eventsource").toAbsolutePath();
   private static final String DIRECT = "gateway";
   private static final String JAVA = "okhttp-eventsource";
-  private static final String COOKIE = "varve_token";
   private static final Duration SHORT_LIFETIME = Duration.ofSeconds(10);
   private static final long CLOSED = 2;
 
@@ -106,17 +105,21 @@ class EventStreamClientsTest {
     browser.await(
         () -> "those to give up that do: " + expected + " but closed are " + closed(),
         () -> closed().equals(expected.keySet().stream().filter(k -> !expected.get(k)).toList()));
-    dropTokens();
+    site.discardSigningKeys();
     site.start(SHORT_LIFETIME);
     append();
     awaitAll(expected, false);
+    for (String place : places.keySet()) {
+      assertThat(heard(place))
+          .as("the first token is refused, at " + place)
+          .contains("reauthenticate");
+    }
 
     // Longer than a token lasts.
-    browser.await(() -> "tokens to end", () -> heard().contains("reauthenticate"));
     TimeUnit.SECONDS.sleep(SHORT_LIFETIME.toSeconds() + 1);
     append();
     awaitAll(expected, false);
-    assertThat(heard())
+    assertThat(heard(DIRECT))
         .contains("hello", "caught-up", "reconnect")
         .doesNotContain("reset", "problem");
     assertThat(browser.driver().executeScript("return document.cookie"))
@@ -168,17 +171,9 @@ class EventStreamClientsTest {
     return got;
   }
 
-  /** As if they had ended: a browser drops the cookie then. */
-  private void dropTokens() {
-    for (String tab : tabs.values()) {
-      browser.driver().switchTo().window(tab).manage().deleteCookieNamed(COOKIE);
-    }
-    followers.forEach(follower -> follower.token = "");
-  }
-
   /** The one that the current tab has by now. */
   private String token(String before) {
-    Cookie cookie = browser.driver().manage().getCookieNamed(COOKIE);
+    Cookie cookie = browser.driver().manage().getCookieNamed("varve_token");
     return cookie == null ? before : cookie.getValue();
   }
 
@@ -200,8 +195,8 @@ class EventStreamClientsTest {
     return closed.stream().sorted().toList();
   }
 
-  private List<String> heard() {
-    browser.driver().switchTo().window(tabs.get(DIRECT));
+  private List<String> heard(String place) {
+    browser.driver().switchTo().window(tabs.get(place));
     return ((List<?>) browser.run("return [...page.heard]")).stream().map(String::valueOf).toList();
   }
 
@@ -265,9 +260,7 @@ class EventStreamClientsTest {
                                   .header("Authorization", "Bearer " + this.token)
                                   .build()))
               .errorStrategy(ErrorStrategy.alwaysContinue())
-              // The tab's token is valid only part of the time: attempts that are half a minute
-              // apart
-              // could miss it again and again.
+              // The tab's token is valid only part of the time; rare attempts could miss it.
               .retryDelayStrategy(
                   RetryDelayStrategy.defaultStrategy().maxDelay(1, TimeUnit.SECONDS))
               .build();

@@ -10,9 +10,11 @@ import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.FreePorts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +58,11 @@ final class GatewaySite implements AutoCloseable {
     if (gateway.isEmpty()) {
       gateway = Optional.of(open(tokenLifetime));
     }
+  }
+
+  /** Makes the next gateway refuse all tokens that were given so far. */
+  void discardSigningKeys() throws IOException {
+    Files.delete(signingKeys);
   }
 
   /** Appends an event as a service does, past the gateway, and answers its position. */
