@@ -21,6 +21,7 @@ import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.ScriptTimeoutException;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -239,10 +240,24 @@ public final class Browser implements AutoCloseable {
         () -> data(attribute).equals(value));
   }
 
-  /** Waits until something holds; what says what was waited for. */
+  /**
+   * Waits until something holds; what says what was waited for. The page may load another one
+   * meanwhile.
+   */
   public void await(Supplier<String> what, BooleanSupplier holds) {
     Eventually.holds(
-        "the page", PATIENCE, holds::getAsBoolean, () -> what.get() + "; the page says: " + log());
+        "the page",
+        PATIENCE,
+        () -> {
+          try {
+            return holds.getAsBoolean();
+          } catch (ScriptTimeoutException pageWasLeft) {
+            // ChromeDriver says this at once if the page goes while a script runs. A script that
+            // really takes too long has used up the patience, so the wait still fails.
+            return false;
+          }
+        },
+        () -> what.get() + "; the page says: " + log());
   }
 
   /** What the page's console has said since last asked; nothing once the browser is gone. */

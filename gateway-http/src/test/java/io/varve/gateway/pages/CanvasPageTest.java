@@ -203,6 +203,7 @@ class CanvasPageTest {
 
     // The tab that led is closed; the other goes on.
     first.paint(6, 5, BLUE);
+    first.awaitSaved(1);
     browser.driver().close();
     browser.driver().switchTo().window(List.copyOf(browser.driver().getWindowHandles()).get(0));
     second.awaitColour(6, 5, BLUE);
