@@ -1,5 +1,7 @@
 package io.varve.cli;
 
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

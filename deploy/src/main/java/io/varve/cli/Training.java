@@ -1,7 +1,11 @@
 package io.varve.cli;
 
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.Lifetime;
 import io.varve.cli.demo.DemoCluster;
 import io.varve.cli.demo.DemoPorts;
+import io.varve.cli.servers.NodeConfigOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

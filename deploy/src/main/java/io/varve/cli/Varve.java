@@ -1,5 +1,12 @@
 package io.varve.cli;
 
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Lifetime;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.command.Version;
 import io.varve.cli.logging.LogFormat;
 import io.varve.client.VarveException;
 import io.varve.client.json.JsonSyntaxException;
@@ -142,7 +149,7 @@ public final class Varve implements Callable<Integer> {
     }
     if (cause instanceof VarveException answered) {
       String code = answered.code().name();
-      return report(console, exit(answered), code, answered.getMessage(), answered.field());
+      return report(console, ExitCode.of(answered), code, answered.getMessage(), answered.field());
     }
     if (cause instanceof UsageException || cause instanceof JsonSyntaxException) {
       return usage(console, new ParameterException(command, cause.getMessage()));
@@ -160,15 +167,5 @@ public final class Varve implements Callable<Integer> {
       console.out().println(ResultJson.error(code, message, field));
     }
     return exit.code();
-  }
-
-  /** How a command ends that fails with this error. */
-  static ExitCode exit(VarveException error) {
-    return switch (error.code()) {
-      case CONFLICT -> ExitCode.CONFLICT;
-      case OUTCOME_UNKNOWN -> ExitCode.UNKNOWN;
-      case UNAVAILABLE, DEADLINE_EXCEEDED, OVERLOADED, STORAGE_FULL -> ExitCode.UNAVAILABLE;
-      default -> ExitCode.REFUSED;
-    };
   }
 }

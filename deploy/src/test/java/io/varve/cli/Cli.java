@@ -2,6 +2,8 @@ package io.varve.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.Lifetime;
 import io.varve.testing.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -16,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs the command line in this process and keeps what it printed. */
-final class Cli {
+public final class Cli {
   private static final JsonMapper JSON = new JsonMapper();
   private static final List<String> ALL_REACHABLE = List.of("true", "true", "true");
 
@@ -25,37 +27,37 @@ final class Cli {
   private boolean terminal;
 
   /** Sets an environment variable. */
-  Cli with(String name, String value) {
+  public Cli with(String name, String value) {
     environment.put(name, value);
     return this;
   }
 
   /** Sets several. */
-  Cli with(Map<String, String> variables) {
+  public Cli with(Map<String, String> variables) {
     environment.putAll(variables);
     return this;
   }
 
   /** What stands on standard input. */
-  Cli input(String text) {
+  public Cli input(String text) {
     input = text.getBytes(StandardCharsets.UTF_8);
     return this;
   }
 
   /** Somebody watches. */
-  Cli terminal() {
+  public Cli terminal() {
     terminal = true;
     return this;
   }
 
   /** Runs a command to its end. */
-  Result run(String... arguments) {
+  public Result run(String... arguments) {
     Running running = new Running();
     return running.run(arguments);
   }
 
   /** The cluster as it describes itself once three nodes answer each other and one leads. */
-  JsonNode wholeCluster() {
+  public JsonNode wholeCluster() {
     AtomicReference<JsonNode> seen = new AtomicReference<>();
     Eventually.holds(
         () -> {
@@ -68,7 +70,7 @@ final class Cli {
   }
 
   /** Starts a command that has no end of its own. */
-  Running start(String... arguments) {
+  public Running start(String... arguments) {
     Running running = new Running();
     running.result = CompletableFuture.supplyAsync(() -> running.run(arguments), Cli::thread);
     return running;
@@ -81,19 +83,19 @@ final class Cli {
   }
 
   /** How a command ended and what it printed. */
-  record Result(int exit, String out, String err) {
+  public record Result(int exit, String out, String err) {
 
-    List<String> lines() {
+    public List<String> lines() {
       return out.lines().toList();
     }
 
     /** Every line of standard output, as JSON. */
-    List<JsonNode> json() {
+    public List<JsonNode> json() {
       return lines().stream().map(Cli::json).toList();
     }
 
     /** The only line of standard output, as JSON. */
-    JsonNode onlyJson() {
+    public JsonNode onlyJson() {
       if (lines().size() != 1) {
         throw new AssertionError("not one line: " + this);
       }
@@ -101,7 +103,7 @@ final class Cli {
     }
   }
 
-  static JsonNode json(String line) {
+  public static JsonNode json(String line) {
     try {
       return JSON.readTree(line);
     } catch (IOException e) {
@@ -110,7 +112,7 @@ final class Cli {
   }
 
   /** A command under way. */
-  final class Running implements Lifetime {
+  public final class Running implements Lifetime {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -125,20 +127,20 @@ final class Cli {
       return new Result(exit, out(), err());
     }
 
-    String out() {
+    public String out() {
       return out.toString(StandardCharsets.UTF_8);
     }
 
-    String err() {
+    public String err() {
       return err.toString(StandardCharsets.UTF_8);
     }
 
-    CompletableFuture<Result> result() {
+    public CompletableFuture<Result> result() {
       return result;
     }
 
     /** As Ctrl-C does. */
-    void stop() {
+    public void stop() {
       stopping = true;
       stop.run();
       stopped.countDown();

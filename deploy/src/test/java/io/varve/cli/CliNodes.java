@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Three nodes that {@code varve node} runs in this process, each with a configuration file. */
-final class CliNodes implements AutoCloseable {
+public final class CliNodes implements AutoCloseable {
 
   private final Path directory;
   private final Map<String, String> environment = new HashMap<>();
@@ -22,42 +22,42 @@ final class CliNodes implements AutoCloseable {
   private final Map<Integer, Cli.Running> running = new TreeMap<>();
 
   /** Three nodes that do not run yet, with their files and data below a directory. */
-  CliNodes(Path directory) {
+  public CliNodes(Path directory) {
     this.directory = directory;
   }
 
   /** With more variables for each node that starts. */
-  CliNodes with(Map<String, String> variables) {
+  public CliNodes with(Map<String, String> variables) {
     environment.putAll(variables);
     return this;
   }
 
-  DemoPorts ports() {
+  public DemoPorts ports() {
     return ports;
   }
 
   /** A command line whose default target they are. */
-  Cli cli() {
+  public Cli cli() {
     return new Cli().with("VARVE_TARGET", ports.clientAddresses());
   }
 
   /** Where clients reach them. */
-  String addresses() {
+  public String addresses() {
     return ports.clientAddresses();
   }
 
   /** Where clients reach one of them, 0 to 2. */
-  String address(int node) {
+  public String address(int node) {
     return ports.clientAddress(node);
   }
 
   /** The data directory of one of them. */
-  Path data(int node) {
+  public Path data(int node) {
     return directory.resolve("data-" + (node + 1));
   }
 
   /** The configuration file of one of them, n1 to n3. */
-  Path config(int node) throws IOException {
+  public Path config(int node) throws IOException {
     StringBuilder yaml = new StringBuilder();
     yaml.append("nodeId: n").append(node + 1).append('\n');
     yaml.append("dataDirectory: ").append(data(node)).append('\n');
@@ -72,20 +72,20 @@ final class CliNodes implements AutoCloseable {
   }
 
   /** Starts one of them. */
-  void start(int node) throws IOException {
+  public void start(int node) throws IOException {
     running.put(
         node, new Cli().with(environment).start("node", "--config", config(node).toString()));
   }
 
   /** Stops one of them that runs. */
-  void stop(int node) {
+  public void stop(int node) {
     Cli.Running stopped = running.remove(node);
     stopped.stop();
     assertThat(stopped.result()).succeedsWithin(60, TimeUnit.SECONDS);
   }
 
   /** Starts those that do not run, and waits until all are of use. */
-  void startAll() throws IOException {
+  public void startAll() throws IOException {
     for (int node = 0; node < 3; node++) {
       if (!running.containsKey(node)) {
         start(node);
@@ -98,7 +98,7 @@ final class CliNodes implements AutoCloseable {
   }
 
   /** Waits until one of them answers local reads. */
-  void awaitReads(int node) {
+  public void awaitReads(int node) {
     Cli.Running started = running.get(node);
     Eventually.holds(
         () ->
@@ -108,7 +108,7 @@ final class CliNodes implements AutoCloseable {
   }
 
   /** Stops all. */
-  void stop() {
+  public void stop() {
     running.values().forEach(Cli.Running::stop);
     running
         .values()
@@ -117,7 +117,7 @@ final class CliNodes implements AutoCloseable {
   }
 
   /** Takes the disk of a stopped one away. */
-  void loseDisk(int node) {
+  public void loseDisk(int node) {
     FileTrees.delete(data(node));
   }
 

@@ -23,7 +23,7 @@ public final class DocumentedCommands {
    *
    * @param directory where; gets a launcher
    */
-  DocumentedCommands(Path directory) throws IOException {
+  public DocumentedCommands(Path directory) throws IOException {
     this.directory = directory;
     Path launcher = directory.resolve("varve");
     Files.writeString(
@@ -41,7 +41,7 @@ public final class DocumentedCommands {
   }
 
   /** Runs a script, every command of which must succeed, and returns what it printed. */
-  String run(String script, Map<String, String> environment)
+  public String run(String script, Map<String, String> environment)
       throws IOException, InterruptedException {
     ProcessBuilder builder =
         new ProcessBuilder("bash", "-c", "set -e\n" + script)

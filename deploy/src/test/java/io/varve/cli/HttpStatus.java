@@ -5,11 +5,11 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 
 /** What a server answers to a GET, for tests that wait for it. */
-final class HttpStatus {
+public final class HttpStatus {
   private HttpStatus() {}
 
   /** The status; 0 = nobody answers. */
-  static int of(String url) {
+  public static int of(String url) {
     try {
       HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
       return connection.getResponseCode();

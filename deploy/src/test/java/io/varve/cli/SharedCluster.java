@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * process. The class has the cluster to itself, and the next class gets it afterwards. So tests use
  * sources of their own and leave the nodes alone.
  */
-final class SharedCluster implements ParameterResolver {
+public final class SharedCluster implements ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedCluster.class);
 

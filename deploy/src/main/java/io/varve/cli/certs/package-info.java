@@ -1,4 +1,4 @@
-/** Certificates and tokens with which a secured cluster can be tried. */
+/** {@code varve certs}: certificates and tokens with which a secured cluster can be tried. */
 @NullMarked
 package io.varve.cli.certs;
 

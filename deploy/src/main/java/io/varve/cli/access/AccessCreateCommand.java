@@ -1,0 +1,118 @@
+package io.varve.cli.access;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.VarveClient;
+import io.varve.node.security.AccessToken;
+import io.varve.node.security.Grant;
+import io.varve.node.security.Right;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve access create}: a token for a service. */
+@Command(
+    name = "create",
+    sortOptions = false,
+    description = "Make an access token and print it. Only its hash is kept.",
+    footer = {
+      "",
+      "Examples:",
+      "  varve access create billing --rights read,append --prefix invoices/ --expires 90d"
+    })
+public final class AccessCreateCommand extends ClientCommand {
+  @Parameters(paramLabel = "NAME", description = "What lists, errors and metrics call it.")
+  private String name = "";
+
+  @Option(
+      names = "--rights",
+      required = true,
+      split = ",",
+      paramLabel = "RIGHT",
+      description = "Of read, append, gateway, administer.")
+  private List<String> rights = new ArrayList<>();
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "PREFIX",
+      description = "Only for sources that begin with this; repeatable. Default: all sources.")
+  private List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--expires",
+      paramLabel = "WHEN",
+      description = "Its end: in 12h or 90d, or at 2027-06-30T00:00:00Z. Default: never.")
+  private @Nullable String expires;
+
+  public AccessCreateCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    String secret = AccessToken.newSecret();
+    AccessToken token = token(secret);
+    AccessRecords records = new AccessRecords(client);
+    if (records
+        .named(name)
+        .filter(old -> !old.revoked() && !old.hasExpired(Instant.now()))
+        .isPresent()) {
+      throw CommandException.refused(
+          "there is a token named '" + name + "' already: take another name, or revoke it first");
+    }
+    records.put(token);
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "created");
+          AccessRecords.write(out, token);
+          out.writeStringField("token", secret);
+        },
+        secret);
+    return ExitCode.DONE;
+  }
+
+  private AccessToken token(String secret) {
+    try {
+      Grant grant =
+          new Grant(name, rights.stream().map(Right::of).collect(Collectors.toSet()), prefixes);
+      return new AccessToken(
+          grant,
+          AccessToken.hashOf(secret),
+          Optional.ofNullable(expires).map(AccessCreateCommand::end),
+          false);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(e.getMessage());
+    }
+  }
+
+  private static Instant end(String text) {
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Instant end;
+    try {
+      end =
+          text.matches("[0-9]{1,6}[smhd]")
+              ? now.plus(Duration.parse((text.endsWith("d") ? "P" : "PT") + text))
+              : Instant.parse(text);
+    } catch (DateTimeParseException e) {
+      throw new UsageException("--expires must be like 12h, 90d or 2027-06-30T00:00:00Z: " + text);
+    }
+    if (!end.isAfter(now)) {
+      throw new UsageException("--expires must be in the future: " + text);
+    }
+    return end;
+  }
+}

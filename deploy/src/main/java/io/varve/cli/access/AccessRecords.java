@@ -1,0 +1,76 @@
+package io.varve.cli.access;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.client.Event;
+import io.varve.client.ExpectedVersion;
+import io.varve.client.LatestOptions;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.node.security.AccessToken;
+import io.varve.node.security.Right;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The access tokens of a log as they are at one moment, and changes that hold only if they still
+ * are.
+ */
+final class AccessRecords {
+  private final VarveClient client;
+  private final long version;
+  private final Map<String, AccessToken> byName = new TreeMap<>();
+
+  AccessRecords(VarveClient client) {
+    this.client = client;
+    this.version = client.version(AccessToken.SOURCE);
+    for (Event event : client.readLatest(LatestOptions.builder(AccessToken.SOURCE).build())) {
+      AccessToken.read(event.type(), event.key(), event.data().toUtf8())
+          .ifPresent(token -> byName.put(event.key(), token));
+    }
+  }
+
+  List<AccessToken> all() {
+    return List.copyOf(byName.values());
+  }
+
+  Optional<AccessToken> named(String name) {
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  void put(AccessToken token) {
+    client
+        .append(
+            NewEvent.builder(AccessToken.SOURCE, token.type())
+                .key(token.grant().name())
+                .contentType("application/json")
+                .data(token.data())
+                .build(),
+            ExpectedVersion.exactly(AccessToken.SOURCE, version))
+        .orThrow();
+  }
+
+  static String status(AccessToken token) {
+    return token.revoked() ? "revoked" : token.hasExpired(Instant.now()) ? "expired" : "active";
+  }
+
+  static String[] rights(AccessToken token) {
+    return token.grant().rights().stream().sorted().map(Right::word).toArray(String[]::new);
+  }
+
+  static void write(JsonGenerator out, AccessToken token) throws IOException {
+    out.writeStringField("name", token.grant().name());
+    out.writeStringField("status", status(token));
+    out.writeFieldName("rights");
+    out.writeArray(rights(token), 0, token.grant().rights().size());
+    out.writeFieldName("prefixes");
+    out.writeArray(
+        token.grant().prefixes().toArray(String[]::new), 0, token.grant().prefixes().size());
+    if (token.expires().isPresent()) {
+      out.writeStringField("expires", token.expires().get().toString());
+    }
+  }
+}

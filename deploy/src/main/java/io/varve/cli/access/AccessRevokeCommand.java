@@ -1,0 +1,48 @@
+package io.varve.cli.access;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.client.VarveClient;
+import io.varve.node.security.AccessToken;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve access revoke}: ends a service's token. */
+@Command(
+    name = "revoke",
+    sortOptions = false,
+    description = "End an access token on every node within a second, its open streams too.",
+    footer = {"", "Examples:", "  varve access revoke billing"})
+public final class AccessRevokeCommand extends ClientCommand {
+  @Parameters(paramLabel = "NAME", description = "As 'varve access list' names it.")
+  private String name = "";
+
+  public AccessRevokeCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    AccessRecords records = new AccessRecords(client);
+    // Not quoted: somebody may have given the token for its name.
+    AccessToken token =
+        records
+            .named(name)
+            .orElseThrow(
+                () -> CommandException.refused("no token has this name: see 'varve access list'"));
+    if (!token.revoked()) {
+      records.put(token.revoke());
+    }
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "revoked");
+          AccessRecords.write(out, token.revoke());
+        },
+        "revoked token " + name);
+    return ExitCode.DONE;
+  }
+}

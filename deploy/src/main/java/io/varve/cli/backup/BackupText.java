@@ -1,0 +1,40 @@
+package io.varve.cli.backup;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.backup.Backup;
+import io.varve.client.json.Json;
+import java.io.IOException;
+import java.util.Locale;
+
+/** How commands tell what a backup is. */
+final class BackupText {
+  private static final double KIB = 1024;
+
+  private BackupText() {}
+
+  /** The fields that all commands give. */
+  static void write(Backup backup, JsonGenerator out) throws IOException {
+    out.writeStringField("backup", backup.name());
+    out.writeStringField("taken", Json.time(backup.taken()));
+    out.writeStringField("node", backup.node());
+    out.writeStringField("logIdentity", backup.logIdentity().toString());
+    out.writeNumberField("head", backup.head());
+    out.writeStringField("chainHash", backup.chainHash());
+    if (backup.recorded().isPresent()) {
+      out.writeStringField("recorded", Json.time(backup.recorded().get()));
+    }
+    out.writeNumberField("bytes", backup.bytes());
+  }
+
+  /** Bytes for people. */
+  static String size(long bytes) {
+    double size = bytes;
+    for (String unit : new String[] {"B", "KiB", "MiB"}) {
+      if (size < KIB) {
+        return String.format(Locale.ROOT, size == bytes ? "%.0f %s" : "%.1f %s", size, unit);
+      }
+      size /= KIB;
+    }
+    return String.format(Locale.ROOT, "%.1f GiB", size);
+  }
+}

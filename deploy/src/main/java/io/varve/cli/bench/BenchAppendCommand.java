@@ -1,0 +1,203 @@
+package io.varve.cli.bench;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.load.AppendBench;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.Spread;
+import io.varve.cli.load.Timing;
+import io.varve.client.ClusterDescription;
+import io.varve.client.VarveClient;
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve bench append}: a closed loop of appends. */
+@Command(
+    name = "append",
+    sortOptions = false,
+    description = {
+      "Append in a closed loop: N slots, each with one append under way, each owning its sources.",
+      "Latency is from issue to reply. Events carry a type, a source type and one tag."
+    })
+public final class BenchAppendCommand extends BenchLoadCommand {
+
+  private static final int MAX_EVENTS = 4_096;
+  private static final int MAX_PAYLOAD_BYTES = 1 << 20;
+  private static final int SOURCES_PER_SLOT = 32;
+  private static final int MAX_TAGS = 32;
+  private static final int MAX_SUBSCRIBERS = 256;
+
+  @Option(
+      names = "--in-flight",
+      paramLabel = "N",
+      defaultValue = "256",
+      description = "Appends under way. Default: ${DEFAULT-VALUE}.")
+  private int inFlight;
+
+  @Option(
+      names = "--size",
+      paramLabel = "BYTES",
+      defaultValue = "128",
+      description = "Payload of an event, random bytes. Default: ${DEFAULT-VALUE}.")
+  private int size;
+
+  @Option(
+      names = "--events-per-append",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Events of an append. Default: ${DEFAULT-VALUE}.")
+  private int eventsPerAppend;
+
+  @Option(
+      names = "--conditional",
+      arity = "1",
+      paramLabel = "true|false",
+      defaultValue = "true",
+      description = "Whether appends expect their source's exact version. Default: true.")
+  private boolean conditional;
+
+  @Option(
+      names = "--sources",
+      paramLabel = "K",
+      description = "Sources in all. Default: 32 for each append under way.")
+  private @Nullable Integer sources;
+
+  @Option(
+      names = "--spread",
+      paramLabel = "owned|uniform|zipf|hot",
+      defaultValue = "owned",
+      description =
+          "Which sources are appended to. Shared ones conflict. Default: ${DEFAULT-VALUE}.")
+  private String spread = "";
+
+  @Option(
+      names = "--conditional-share",
+      paramLabel = "PERCENT",
+      defaultValue = "100",
+      description = "How many of the appends are conditional. Default: ${DEFAULT-VALUE}.")
+  private int conditionalPercent;
+
+  @Option(
+      names = "--max-size",
+      paramLabel = "BYTES",
+      description = "Payloads have any size from --size up to this.")
+  private @Nullable Integer maxSize;
+
+  @Option(
+      names = "--tags",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Tags of an event. Default: ${DEFAULT-VALUE}.")
+  private int tags;
+
+  @Option(
+      names = "--subscribers",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Subscriptions at a follower; delivery is timed from the acknowledgement.")
+  private int subscribers;
+
+  public BenchAppendCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    super.check();
+    range("--size", size, 0, MAX_PAYLOAD_BYTES);
+    range("--events-per-append", eventsPerAppend, 1, MAX_EVENTS);
+    range("--sources", sources(), spread() == Spread.OWNED ? inFlight : 1, Integer.MAX_VALUE);
+    range("--conditional-share", conditionalPercent, 0, 100);
+    range("--max-size", maxSize(), size, MAX_PAYLOAD_BYTES);
+    range("--tags", tags, 0, MAX_TAGS);
+    range("--subscribers", subscribers, 0, MAX_SUBSCRIBERS);
+  }
+
+  @Override
+  protected VarveClient.Builder configure(VarveClient.Builder builder) {
+    return builder.appendWindow(inFlight).appendQueue(inFlight);
+  }
+
+  @Override
+  String scenario() {
+    return "append";
+  }
+
+  @Override
+  int inFlight() {
+    return inFlight;
+  }
+
+  @Override
+  int size() {
+    return size;
+  }
+
+  @Override
+  LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
+    return AppendBench.run(
+        client,
+        () -> atAFollower(client),
+        new AppendBench.Plan(
+            inFlight,
+            size,
+            maxSize(),
+            tags,
+            eventsPerAppend,
+            timing,
+            conditional ? conditionalPercent / 100.0 : 0,
+            sources(),
+            spread(),
+            subscribers,
+            UUID.randomUUID().toString().substring(0, 8)));
+  }
+
+  @Override
+  String text(LoadResult measured) {
+    return String.format(
+        Locale.ROOT,
+        "%,d appends/s (%,d events/s) of %d × %s bytes, %d in flight, %s%s",
+        Math.round(measured.operations().operationsPerSecond()),
+        Math.round(measured.operations().eventsPerSecond()),
+        eventsPerAppend,
+        size + (maxSize() > size ? " to " + maxSize() : ""),
+        inFlight,
+        conditional
+            ? (conditionalPercent == 100 ? "each" : conditionalPercent + " %")
+                + " expecting an exact version"
+            : "without conditions",
+        LoadReport.deliveries(measured, subscribers + " subscribers"));
+  }
+
+  private int sources() {
+    return sources == null ? SOURCES_PER_SLOT * inFlight : sources;
+  }
+
+  private int maxSize() {
+    return maxSize == null ? size : maxSize;
+  }
+
+  private Spread spread() {
+    try {
+      return Spread.valueOf(spread.toUpperCase(Locale.ROOT));
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("--spread must be owned, uniform, zipf or hot: " + spread);
+    }
+  }
+
+  /** A client of one follower; of the leader if there is none. */
+  private VarveClient atAFollower(VarveClient client) {
+    ClusterDescription cluster = client.describe();
+    ClusterDescription.Member node =
+        cluster.members().stream()
+            .filter(ClusterDescription.Member::reachable)
+            .min(Comparator.comparing(member -> member.role() != ClusterDescription.Role.FOLLOWER))
+            .orElseThrow();
+    return client(node.clientAddress()).learnAddresses(false).build();
+  }
+}

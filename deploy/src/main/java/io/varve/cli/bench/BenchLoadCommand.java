@@ -1,0 +1,62 @@
+package io.varve.cli.bench;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.Timing;
+import io.varve.client.VarveClient;
+import picocli.CommandLine.Mixin;
+
+/** What every {@code varve bench} scenario takes, and how it tells what it measured. */
+abstract class BenchLoadCommand extends ClientCommand {
+
+  private static final int MAX_IN_FLIGHT = 65_536;
+
+  @Mixin private final LoadTimes times = new LoadTimes();
+
+  BenchLoadCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  /** The scenario's name. */
+  abstract String scenario();
+
+  /** How many operations are under way. */
+  abstract int inFlight();
+
+  /** Bytes of a payload; 0 where the log decides. */
+  abstract int size();
+
+  abstract LoadResult measure(VarveClient client, Timing timing) throws InterruptedException;
+
+  /** The first line for people. */
+  abstract String text(LoadResult measured);
+
+  @Override
+  protected void check() {
+    range("--in-flight", inFlight(), 1, MAX_IN_FLIGHT);
+    times.runs();
+  }
+
+  @Override
+  protected final ExitCode run(VarveClient client, Output output) throws InterruptedException {
+    for (Timing timing : times.runs()) {
+      LoadResult measured = measure(client, timing);
+      output.result(
+          out -> LoadReport.write(out, scenario(), inFlight(), size(), measured),
+          LoadReport.text(text(measured), measured));
+      output.flush();
+    }
+    return ExitCode.DONE;
+  }
+
+  static void range(String option, int value, int least, int most) {
+    if (value < least || value > most) {
+      throw new UsageException(option + " must be " + least + " to " + most + ": " + value);
+    }
+  }
+}

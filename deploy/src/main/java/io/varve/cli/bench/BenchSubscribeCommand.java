@@ -1,0 +1,63 @@
+package io.varve.cli.bench;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.SubscribeBench;
+import io.varve.cli.load.Timing;
+import io.varve.client.VarveClient;
+import java.util.Locale;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve bench subscribe}: subscriptions that catch up. */
+@Command(
+    name = "subscribe",
+    sortOptions = false,
+    description = {
+      "Catch up by subscription: N slots, each following the whole log from its first event until",
+      "it has caught up, again and again. An operation is a whole catch-up."
+    })
+public final class BenchSubscribeCommand extends BenchLoadCommand {
+
+  @Option(
+      names = "--in-flight",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Subscriptions at a time. Default: ${DEFAULT-VALUE}.")
+  private int inFlight;
+
+  public BenchSubscribeCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  String scenario() {
+    return "subscribe";
+  }
+
+  @Override
+  int inFlight() {
+    return inFlight;
+  }
+
+  @Override
+  int size() {
+    return 0;
+  }
+
+  @Override
+  LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
+    return SubscribeBench.run(client, inFlight, timing);
+  }
+
+  @Override
+  String text(LoadResult measured) {
+    return String.format(
+        Locale.ROOT,
+        "%,d events/s to %d subscriptions that catch up, %.2f catch-ups/s",
+        Math.round(measured.operations().eventsPerSecond()),
+        inFlight,
+        measured.operations().operationsPerSecond());
+  }
+}

@@ -1,0 +1,94 @@
+package io.varve.cli.bench;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.cli.load.LoadResult;
+import io.varve.cli.load.Measurement;
+import io.varve.cli.load.WarmUp;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** How every {@code varve bench} scenario tells what it measured. */
+final class LoadReport {
+
+  private LoadReport() {}
+
+  /** The fields that all scenarios have, then those of deliveries and of a detected warm-up. */
+  static void write(JsonGenerator out, String scenario, int inFlight, int size, LoadResult result)
+      throws IOException {
+    Measurement measured = result.operations();
+    out.writeStringField("scenario", scenario);
+    out.writeNumberField("in_flight", inFlight);
+    out.writeNumberField("size", size);
+    out.writeNumberField("ops_per_s", Math.round(measured.operationsPerSecond()));
+    out.writeNumberField("events_per_s", Math.round(measured.eventsPerSecond()));
+    out.writeNumberField("p50_us", measured.p50Micros());
+    out.writeNumberField("p99_us", measured.p99Micros());
+    out.writeNumberField("p999_us", measured.p999Micros());
+    out.writeNumberField("max_us", measured.maxMicros());
+    out.writeNumberField("errors", result.errors());
+    out.writeNumberField("conflicts", measured.conflicts());
+    if (result.deliveries().isPresent()) {
+      out.writeNumberField("delivery_p50_us", result.deliveries().get().p50Micros());
+      out.writeNumberField("delivery_p99_us", result.deliveries().get().p99Micros());
+    }
+    if (!result.warmUp().isEmpty()) {
+      long[] rates = rates(result.warmUp());
+      out.writeNumberField("warmup_s", rates.length);
+      out.writeBooleanField("steady", WarmUp.isSteady(result.warmUp()));
+      out.writeFieldName("warmup_events_per_s");
+      out.writeArray(rates, 0, rates.length);
+    }
+  }
+
+  private static long[] rates(List<Measurement> seconds) {
+    return seconds.stream().mapToLong(second -> Math.round(second.eventsPerSecond())).toArray();
+  }
+
+  private static String warmUp(List<Measurement> seconds) {
+    return seconds.isEmpty()
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "%s after %d s of warm-up, events/s: %s%n",
+            WarmUp.isSteady(seconds) ? "steady" : "NOT steady",
+            seconds.size(),
+            Arrays.toString(rates(seconds)));
+  }
+
+  /** A line on the events that arrived at {@code whom}; empty if nobody followed. */
+  static String deliveries(LoadResult result, String whom) {
+    return result
+        .deliveries()
+        .map(
+            delivered ->
+                String.format(
+                    Locale.ROOT,
+                    "%n%,d deliveries/s to %s, ms: p50 %.2f  p99 %.2f",
+                    Math.round(delivered.operationsPerSecond()),
+                    whom,
+                    delivered.p50Micros() / 1e3,
+                    delivered.p99Micros() / 1e3))
+        .orElse("");
+  }
+
+  /**
+   * The same for people.
+   *
+   * @param first the first line: what was done
+   */
+  static String text(String first, LoadResult result) {
+    Measurement measured = result.operations();
+    return String.format(
+        Locale.ROOT,
+        "%s%nlatency ms: p50 %.2f  p99 %.2f  p99.9 %.2f  max %.2f%nerrors %d, conflicts %d",
+        warmUp(result.warmUp()) + first,
+        measured.p50Micros() / 1e3,
+        measured.p99Micros() / 1e3,
+        measured.p999Micros() / 1e3,
+        measured.maxMicros() / 1e3,
+        result.errors(),
+        measured.conflicts());
+  }
+}

@@ -1,0 +1,101 @@
+package io.varve.cli.certs;
+
+import com.google.common.net.InetAddresses;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.Reasons;
+import io.varve.cli.command.UsageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve certs}: all that a secured cluster needs, for trials. */
+@Command(
+    name = "certs",
+    sortOptions = false,
+    description = {
+      "Make an authority, certificates and first tokens for trying a secured cluster.",
+      "Run again, it renews the certificates and keeps all else."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve certs --out secrets --host node-1.example,node-2.example,node-3.example"
+    })
+public final class CertsCommand implements Callable<Integer> {
+  private static final int MAX_DAYS = 3_650;
+
+  @Option(
+      names = "--out",
+      required = true,
+      paramLabel = "DIR",
+      description = "The directory to write, which only its owner can enter.")
+  private Path out = Path.of("");
+
+  @Option(
+      names = "--host",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Names and addresses of the nodes, beside localhost.")
+  private List<String> nodeHosts = new ArrayList<>();
+
+  @Option(
+      names = "--gateway-host",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Names and addresses of the gateways, beside localhost.")
+  private List<String> gatewayHosts = new ArrayList<>();
+
+  @Option(
+      names = "--days",
+      paramLabel = "N",
+      description = "How long they are valid. Default: 365.")
+  private int days = 365;
+
+  private final GlobalOptions globals;
+  private final Console console;
+
+  public CertsCommand(GlobalOptions globals, Console console) {
+    this.globals = globals;
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (days < 1 || days > MAX_DAYS) {
+      throw new UsageException("--days must be 1 to " + MAX_DAYS + ": " + days);
+    }
+    nodeHosts.forEach(host -> requireHost("--host", host));
+    gatewayHosts.forEach(host -> requireHost("--gateway-host", host));
+    String outcome;
+    try {
+      outcome = TrialSecrets.write(out, nodeHosts, gatewayHosts, days) ? "renewed" : "made";
+    } catch (IOException e) {
+      throw CommandException.invalid("cannot write " + out + ": " + Reasons.of(e), "--out");
+    }
+    Output output = new Output(console, globals.json());
+    output.result(
+        fields -> {
+          fields.writeStringField("outcome", outcome);
+          fields.writeStringField("directory", out.toString());
+        },
+        "%s certificates in %s. To be the administrator in this shell: . %s"
+            .formatted(outcome, out, out.resolve("administrator.sh")));
+    output.flush();
+    return ExitCode.DONE.code();
+  }
+
+  private static void requireHost(String flag, String host) {
+    if (!InetAddresses.isInetAddress(host) && !host.matches("(\\*\\.)?[A-Za-z0-9][A-Za-z0-9.-]*")) {
+      throw new UsageException(
+          flag + ": '" + host + "' is no host name or address; leave a port out");
+    }
+  }
+}

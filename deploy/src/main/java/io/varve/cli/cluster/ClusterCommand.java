@@ -1,0 +1,22 @@
+package io.varve.cli.cluster;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code varve cluster}: looks at the cluster, and changes it. */
+@Command(
+    name = "cluster",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Look at the cluster, and change who belongs to it.")
+public final class ClusterCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(spec.commandLine(), "a command is missing");
+  }
+}

@@ -1,0 +1,62 @@
+package io.varve.cli.cluster;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.ExitCode;
+import io.varve.client.ClusterDescription;
+import io.varve.client.ClusterDescription.Member;
+import io.varve.client.ClusterDescription.Role;
+import io.varve.client.VarveClient;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** What commands that change the cluster wait for. */
+final class ClusterProgress {
+
+  private static final long LOOK_MILLIS = 250;
+
+  /** Several elections of a busy cluster. */
+  private static final Duration ELECTION = Duration.ofSeconds(5);
+
+  private ClusterProgress() {}
+
+  /** The id of the node that leads; waits for the end of an election. */
+  static String leader(VarveClient client) throws InterruptedException {
+    long deadline = System.nanoTime() + ELECTION.toNanos();
+    Optional<String> leader = client.describe().leaderId();
+    while (leader.isEmpty()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new CommandException(
+            ExitCode.UNAVAILABLE, "UNAVAILABLE", "no node leads; see that a majority runs", "");
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      leader = client.describe().leaderId();
+    }
+    return leader.get();
+  }
+
+  /**
+   * Waits until a member votes.
+   *
+   * @return whether it does
+   */
+  static boolean votes(VarveClient client, String id, Duration patience)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + patience.toNanos();
+    while (!votes(client.describe(), id)) {
+      if (System.nanoTime() - deadline > 0) {
+        return false;
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+    }
+    return true;
+  }
+
+  private static boolean votes(ClusterDescription cluster, String id) {
+    Optional<Member> member =
+        cluster.members().stream().filter(one -> one.id().equals(id)).findFirst();
+    return member
+        .filter(one -> one.role() == Role.FOLLOWER || one.role() == Role.LEADER)
+        .isPresent();
+  }
+}

@@ -1,0 +1,64 @@
+package io.varve.cli.cluster;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.client.ClusterAdmin;
+import io.varve.client.VarveClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve cluster remove}: takes members out. */
+@Command(
+    name = "remove",
+    sortOptions = false,
+    description = {
+      "Take members out for good, one after the other, whether they run or not.",
+      "If one leads, another one leads first. They are not let in again until they are added."
+    },
+    footer = {
+      "",
+      ClusterChangeCommand.REPEATABLE,
+      "",
+      "Example:",
+      "  varve cluster remove node-3 --expect node-1,node-2,node-3,node-4"
+    })
+public final class ClusterRemoveCommand extends ClusterChangeCommand {
+
+  @Parameters(paramLabel = "ID", arity = "1..*", description = "The members' ids.")
+  private List<String> ids = new ArrayList<>();
+
+  @Option(
+      names = "--even-without-majority",
+      description =
+          "Do it even if too few of the other voters answer. Nothing can be appended then until"
+              + " more of them do.")
+  private boolean evenWithoutMajority;
+
+  public ClusterRemoveCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Set<String> expected = new TreeSet<>(expected());
+    for (String id : ids) {
+      ClusterAdmin admin = client.admin().expecting(expected);
+      if (evenWithoutMajority) {
+        admin.removeMemberEvenWithoutMajority(id);
+      } else {
+        admin.removeMember(id);
+      }
+      expected.remove(id);
+      print(output, "removed", id);
+      output.flush();
+    }
+    return ExitCode.DONE;
+  }
+}

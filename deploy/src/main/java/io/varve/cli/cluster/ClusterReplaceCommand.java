@@ -1,0 +1,111 @@
+package io.varve.cli.cluster;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.ClusterDescription;
+import io.varve.client.VarveClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve cluster replace}: a new node takes the place of a member. */
+@Command(
+    name = "replace",
+    sortOptions = false,
+    description = {
+      "Replace a member, dead or alive, by a new node.",
+      "The new node becomes a member, and the old one is removed once the new one votes."
+    },
+    footer = {
+      "",
+      "Start the new node, with 'join' in its configuration, before or while this command runs.",
+      ClusterChangeCommand.REPEATABLE,
+      "",
+      "Example:",
+      "  varve cluster replace node-3 node-4 --peer-address db4:4521 --client-address db4:4520"
+    })
+public final class ClusterReplaceCommand extends ClusterChangeCommand {
+
+  @Parameters(index = "0", paramLabel = "OLD", description = "The id of the member that goes.")
+  private String old = "";
+
+  @Parameters(index = "1", paramLabel = "NEW", description = "The id of the node that comes.")
+  private String next = "";
+
+  @Mixin private MemberAddresses addresses = new MemberAddresses();
+
+  @Option(
+      names = "--wait",
+      paramLabel = "SECONDS",
+      defaultValue = "600",
+      description = "How long the new node may take to catch up. Default: ${DEFAULT-VALUE}.")
+  private int waitSeconds;
+
+  public ClusterReplaceCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    if (old.equals(next)) {
+      throw new UsageException("OLD and NEW are the same; a new node needs an id of its own");
+    }
+    if (waitSeconds < 0) {
+      throw new UsageException("--wait: must be 0 or more, not " + waitSeconds);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
+    requireKnown(client.describe());
+    admin(client).addMember(next, addresses.peer(), addresses.client());
+    output.remark("waiting until " + next + " has caught up and votes");
+    if (!ClusterProgress.votes(client, next, Duration.ofSeconds(waitSeconds))) {
+      throw new CommandException(
+          ExitCode.UNAVAILABLE,
+          "DEADLINE_EXCEEDED",
+          next
+              + " does not vote yet, and "
+              + old
+              + " is still a member. See that "
+              + next
+              + " runs, and repeat the command",
+          "");
+    }
+    List<String> between = new ArrayList<>(expected());
+    if (!between.isEmpty() && !between.contains(next)) {
+      between.add(next);
+    }
+    client.admin().expecting(between).removeMember(old);
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "replaced");
+          out.writeStringField("id", next);
+          out.writeStringField("replacedId", old);
+        },
+        "replaced " + old + " by " + next);
+    return ExitCode.DONE;
+  }
+
+  /** Before anything is changed: a misspelt id would leave one member too many. */
+  private void requireKnown(ClusterDescription cluster) {
+    boolean known =
+        cluster.removedMembers().contains(old)
+            || cluster.members().stream().anyMatch(member -> member.id().equals(old));
+    if (!known) {
+      throw CommandException.refused(
+          "there is no member "
+              + old
+              + "; the members are "
+              + cluster.members().stream().map(ClusterDescription.Member::id).sorted().toList());
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.varve.cli.command;
+
+import io.varve.client.VarveException;
+
+/** How a command ended, as its exit code says it. */
+public enum ExitCode {
+  /** What was asked for is done. */
+  DONE(0),
+  /** The request is invalid or was refused; nothing was appended. */
+  REFUSED(1),
+  /** The command line itself is wrong. */
+  USAGE(2),
+  /** A condition did not hold; nothing was appended. */
+  CONFLICT(3),
+  /** The cluster was not reached, or did not answer, in time; nothing was appended. */
+  UNAVAILABLE(4),
+  /** The append was sent and its answer was lost: it may have landed, or may land yet. */
+  UNKNOWN(5);
+
+  private final int code;
+
+  ExitCode(int code) {
+    this.code = code;
+  }
+
+  /** How a command ends that fails with this error. */
+  public static ExitCode of(VarveException error) {
+    return switch (error.code()) {
+      case CONFLICT -> CONFLICT;
+      case OUTCOME_UNKNOWN -> UNKNOWN;
+      case UNAVAILABLE, DEADLINE_EXCEEDED, OVERLOADED, STORAGE_FULL -> UNAVAILABLE;
+      default -> REFUSED;
+    };
+  }
+
+  public int code() {
+    return code;
+  }
+}

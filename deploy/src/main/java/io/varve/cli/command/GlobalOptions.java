@@ -1,0 +1,186 @@
+package io.varve.cli.command;
+
+import io.varve.cli.demo.DemoPorts;
+import io.varve.client.TlsOptions;
+import io.varve.client.VarveClient;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** The flags every command takes, before or after its name. */
+public final class GlobalOptions {
+
+  private static final double MIN_DEADLINE_SECONDS = 0.001;
+  private static final double MAX_DEADLINE_SECONDS = 86_400;
+
+  @Option(
+      names = "--target",
+      paramLabel = "HOST:PORT[,…]",
+      scope = ScopeType.INHERIT,
+      description =
+          "Nodes to speak to. Default: the environment's VARVE_TARGET, else the demo's nodes.")
+  private @Nullable String target;
+
+  @Option(
+      names = "--json",
+      scope = ScopeType.INHERIT,
+      description = "Print one JSON object per result line.")
+  private boolean json;
+
+  @Option(
+      names = "--deadline",
+      paramLabel = "SECONDS",
+      defaultValue = "10",
+      scope = ScopeType.INHERIT,
+      description = "How long one call may take, retries included. Default: ${DEFAULT-VALUE}.")
+  private double deadlineSeconds;
+
+  @Option(
+      names = "--token",
+      paramLabel = "TOKEN",
+      scope = ScopeType.INHERIT,
+      description =
+          "Who you are: sent with every call. Default: the environment's VARVE_TOKEN, which others"
+              + " on this machine cannot read.")
+  private @Nullable String token;
+
+  @Option(
+      names = "--tls-ca",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "Encrypt, and trust the authorities in this PEM file. Default: VARVE_TLS_CA.")
+  private @Nullable Path tlsAuthorities;
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "Encrypt, and present this PEM certificate chain. Default: VARVE_TLS_CERT.")
+  private @Nullable Path tlsCertificate;
+
+  @Option(
+      names = "--tls-key",
+      paramLabel = "FILE",
+      scope = ScopeType.INHERIT,
+      description = "The certificate's private key (PEM). Default: VARVE_TLS_KEY.")
+  private @Nullable Path tlsKey;
+
+  @Option(
+      names = {"-h", "--help"},
+      usageHelp = true,
+      scope = ScopeType.INHERIT,
+      description = "Say how a command is used.")
+  @SuppressWarnings("unused") // picocli itself acts on it.
+  private boolean help;
+
+  public boolean json() {
+    return json;
+  }
+
+  /** Whether somebody said which nodes to speak to. */
+  public boolean namesTarget(Map<String, String> environment) {
+    return target != null || !environment.getOrDefault("VARVE_TARGET", "").isBlank();
+  }
+
+  /** The nodes to speak to, HOST:PORT separated by commas. */
+  public String target(Map<String, String> environment) {
+    if (target != null) {
+      return target;
+    }
+    String named = environment.getOrDefault("VARVE_TARGET", "");
+    return named.isBlank() ? DemoPorts.defaults().clientAddresses() : named;
+  }
+
+  /**
+   * Starts building a client as these flags say.
+   *
+   * @throws UsageException if they contradict each other
+   */
+  VarveClient.Builder client(Map<String, String> environment) {
+    return client(environment, target(environment));
+  }
+
+  /**
+   * The same, but speaking to other nodes.
+   *
+   * @param target the nodes, HOST:PORT separated by commas
+   */
+  public VarveClient.Builder client(Map<String, String> environment, String target) {
+    VarveClient.Builder builder = VarveClient.builder().target(target).deadline(deadline());
+    tls(environment).ifPresent(builder::tls);
+    token(builder, environment);
+    return builder;
+  }
+
+  /**
+   * An HTTP client for gateways, with the same certificates.
+   *
+   * @throws UsageException if the flags contradict each other, or the files are of no use
+   */
+  public HttpClient http(Map<String, String> environment) {
+    return GatewayHttp.client(tls(environment));
+  }
+
+  /**
+   * How long one call may take.
+   *
+   * @throws UsageException if it is out of bounds
+   */
+  public Duration deadline() {
+    if (!(deadlineSeconds >= MIN_DEADLINE_SECONDS && deadlineSeconds <= MAX_DEADLINE_SECONDS)) {
+      throw new UsageException(
+          "--deadline must be "
+              + MIN_DEADLINE_SECONDS
+              + " to "
+              + MAX_DEADLINE_SECONDS
+              + " seconds: "
+              + deadlineSeconds);
+    }
+    return Duration.ofMillis((long) (deadlineSeconds * 1_000));
+  }
+
+  private void token(VarveClient.Builder builder, Map<String, String> environment) {
+    boolean given = token != null;
+    String value = token != null ? token : environment.getOrDefault("VARVE_TOKEN", "");
+    if (!given && value.isEmpty()) {
+      return;
+    }
+    try {
+      builder.token(value);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException((given ? "--token: " : "VARVE_TOKEN: ") + e.getMessage());
+    }
+  }
+
+  /** The certificates that flags or the environment name; empty = nothing is encrypted. */
+  public Optional<TlsOptions> tls(Map<String, String> environment) {
+    Optional<Path> authorities = file(tlsAuthorities, environment.get("VARVE_TLS_CA"));
+    Optional<Path> certificate = file(tlsCertificate, environment.get("VARVE_TLS_CERT"));
+    Optional<Path> key = file(tlsKey, environment.get("VARVE_TLS_KEY"));
+    if (certificate.isPresent() != key.isPresent()) {
+      throw new UsageException("--tls-cert and --tls-key go together");
+    }
+    List<Path> files = Stream.of(authorities, certificate, key).flatMap(Optional::stream).toList();
+    for (Path file : files) {
+      if (!Files.isReadable(file)) {
+        throw new UsageException("cannot read " + file);
+      }
+    }
+    return files.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new TlsOptions(authorities, certificate, key));
+  }
+
+  private static Optional<Path> file(@Nullable Path flag, @Nullable String variable) {
+    return Optional.ofNullable(flag)
+        .or(() -> Optional.ofNullable(variable).filter(text -> !text.isEmpty()).map(Path::of));
+  }
+}

@@ -1,0 +1,197 @@
+package io.varve.cli.doctor;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GatewayHttp;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.command.Version;
+import io.varve.cli.doctor.Finding.Severity;
+import io.varve.client.NodeReport;
+import io.varve.client.VarveClient;
+import io.varve.node.NodeConfig;
+import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.ConfigException;
+import io.varve.node.config.Overrides;
+import io.varve.node.memory.ProcessMemory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve doctor}: looks for what is wrong, and says what to do. */
+@Command(
+    name = "doctor",
+    sortOptions = false,
+    description = {
+      "Look for what is wrong with a cluster, a node or a machine, and say what to do.",
+      "With --config it looks at that node's settings, disk, ports and names, whether the node runs"
+          + " or not, and asks the members. Without, it asks the nodes of --target."
+    },
+    footer = {
+      "",
+      "Ends with 1 if something is a problem.",
+      "",
+      "Examples:",
+      "  varve doctor --target node-1.example:4520",
+      "  varve doctor --config /etc/varve/node.yaml",
+      "  varve doctor --config /etc/varve/node.yaml --bundle support.zip"
+    })
+public final class DoctorCommand implements Callable<Integer> {
+
+  /** A node that takes longer to describe itself is not well. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "A node's configuration, on the machine where it runs or shall run.")
+  private @Nullable Path file;
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description =
+          "Override a key of the configuration, as the node is told, such as --set nodeId=node-2;"
+              + " may be repeated.")
+  private List<String> settings = new ArrayList<>();
+
+  @Option(
+      names = "--bundle",
+      paramLabel = "FILE.zip",
+      description =
+          "Also write what was found, and what the nodes say of themselves, into a new file for"
+              + " those who are asked for help. It holds no events and no secrets.")
+  private @Nullable Path bundle;
+
+  private final GlobalOptions globals;
+  private final Console console;
+
+  public DoctorCommand(GlobalOptions globals, Console console) {
+    this.globals = globals;
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Output output = new Output(console, globals.json());
+    List<Finding> findings = new ArrayList<>();
+    Optional<NodeConfig> config = file == null ? Optional.empty() : load(file, findings);
+    boolean named = file == null || globals.namesTarget(console.environment());
+    Set<String> addresses = new LinkedHashSet<>();
+    config.ifPresent(
+        node -> {
+          addresses.add(here(node));
+          node.members().forEach(member -> addresses.add(member.clientAddress()));
+          node.joining().ifPresent(joining -> addresses.addAll(joining.contacts()));
+        });
+    if (named) {
+      addresses.addAll(List.of(globals.target(console.environment()).split(",")));
+    }
+    Survey survey =
+        Survey.ask(
+            addresses, this::connect, globals.tls(console.environment()).map(GatewayHttp::context));
+    config.ifPresent(node -> findings.addAll(local(node, survey)));
+    if (!addresses.isEmpty()) {
+      findings.addAll(ClusterCheckup.of(survey, named));
+    }
+    // What is worst is read first.
+    findings.sort(Comparator.comparing(Finding::severity).reversed());
+    findings.forEach(finding -> output.line(output.json() ? finding.json() : finding.text()));
+    if (bundle != null) {
+      write(bundle, findings, survey, config);
+    }
+    output.flush();
+    boolean wrong = findings.stream().anyMatch(one -> one.severity() == Severity.PROBLEM);
+    return (wrong ? ExitCode.REFUSED : ExitCode.DONE).code();
+  }
+
+  private Optional<NodeConfig> load(Path from, List<Finding> findings) {
+    try {
+      NodeConfig config =
+          NodeConfig.load(from, overrides(), ProcessMemory.ofNode(console.environment()));
+      findings.add(Finding.accepted(from.toString()));
+      return Optional.of(config);
+    } catch (ConfigException e) {
+      findings.add(Finding.refused(String.valueOf(e.getMessage())));
+      return Optional.empty();
+    }
+  }
+
+  private Overrides overrides() {
+    Overrides overrides = NodeConfig.overrides().environment(console.environment());
+    settings.forEach(overrides::set);
+    return overrides;
+  }
+
+  private List<Finding> local(NodeConfig node, Survey survey) {
+    boolean runs = survey.reportAt(node.nodeId(), here(node)).isPresent();
+    List<Finding> findings = new ArrayList<>();
+    if (!runs) {
+      findings.addAll(MachineCheckup.of(console.environment()));
+    }
+    findings.addAll(DiskCheckup.of(node, survey.clusterWithout(node.nodeId()), runs));
+    findings.addAll(NetworkCheckup.of(node, survey, runs));
+    return findings;
+  }
+
+  /** Where a node that runs on this machine is reached by it. */
+  private static String here(NodeConfig node) {
+    HostAndPort listen = node.listen();
+    InetAddress address =
+        new InetSocketAddress(listen.host(), 0).getAddress(); // null = no such name
+    return address != null && address.isAnyLocalAddress()
+        ? new HostAndPort("127.0.0.1", listen.port()).text()
+        : listen.text();
+  }
+
+  /** A client that speaks to one node and to no other. */
+  private VarveClient connect(String address) {
+    Duration deadline = globals.deadline();
+    try {
+      return globals
+          .client(console.environment(), address)
+          .learnAddresses(false)
+          .deadline(deadline.compareTo(PATIENCE) < 0 ? deadline : PATIENCE)
+          .build();
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("--target: " + e.getMessage());
+    }
+  }
+
+  private void write(Path to, List<Finding> findings, Survey survey, Optional<NodeConfig> config)
+      throws InterruptedException {
+    try (Bundle file = Bundle.create(to)) {
+      file.add("release.txt", new Version().getVersion()[0] + ", Java " + Runtime.version() + "\n");
+      file.findings(findings);
+      file.nodes(survey);
+      if (this.file != null) {
+        file.settings(this.file, this::overrides);
+      }
+      Optional<NodeReport> here =
+          config.flatMap(node -> survey.reportAt(node.nodeId(), here(node)));
+      if (here.isPresent()) {
+        file.threads(here.get());
+      }
+    } catch (FileAlreadyExistsException e) {
+      throw CommandException.invalid(to + " exists; name another file", "--bundle");
+    } catch (IOException e) {
+      throw CommandException.invalid("cannot write " + to + ": " + e.getMessage(), "--bundle");
+    }
+    console.err().println("wrote " + to + "; it holds no events and no secrets");
+  }
+}

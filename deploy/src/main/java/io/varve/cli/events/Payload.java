@@ -1,0 +1,72 @@
+package io.varve.cli.events;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.text.EventText;
+import io.varve.client.Bytes;
+import io.varve.client.json.EventJson;
+import io.varve.client.json.Json;
+import io.varve.client.json.JsonSyntaxException;
+import io.varve.node.text.NotTextException;
+import io.varve.node.text.SavedText;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * A payload that somebody handed in, and what it is.
+ *
+ * @param data the bytes to append
+ * @param contentType their media type; empty = JSON, or nothing
+ */
+record Payload(Bytes data, String contentType) {
+  private static final String BYTES = "application/octet-stream";
+
+  /** How JSON begins, and hardly anything else: not {@code [section]}, {@code [2026-11-21]}. */
+  private static final Pattern JSON_BEGINS = Pattern.compile("\\s*(\\{\\s*[\"'}]|\\[\\s*[\\[{\"])");
+
+  private static final int BEGINNING_BYTES = 1_024;
+
+  /**
+   * Takes a file's content. JSON becomes UTF-8 without a byte-order mark, and is otherwise as it
+   * stands; everything else stays as it is.
+   *
+   * @param name whose content it is, for people
+   * @param contentType what it is; empty = what it seems to be
+   * @throws CommandException if it is meant to be JSON and is not; the message names the place
+   */
+  static Payload of(byte[] content, String name, String contentType) {
+    if (!EventJson.isJson(contentType)) {
+      return new Payload(Bytes.wrap(content), contentType);
+    }
+    boolean meant = !contentType.isEmpty() || seemsJson(content, name);
+    if (content.length == 0 && !meant) {
+      return new Payload(Bytes.empty(), "");
+    }
+    try {
+      String text = SavedText.decode(content);
+      String unused = Json.compact(text);
+      return new Payload(Bytes.utf8(text), contentType);
+    } catch (JsonSyntaxException | NotTextException e) {
+      if (!meant) {
+        return new Payload(Bytes.wrap(content), BYTES);
+      }
+      throw CommandException.invalid(
+          name
+              + " is not JSON: "
+              + EventText.printable(String.valueOf(e.getMessage()))
+              + "; to append it as it is, say what it is, such as --content-type "
+              + BYTES,
+          "--data");
+    }
+  }
+
+  private static boolean seemsJson(byte[] content, String name) {
+    String beginning =
+        new String(
+            content, 0, Math.min(content.length, BEGINNING_BYTES), StandardCharsets.ISO_8859_1);
+    // Of UTF-16 and marks, only what is ASCII counts.
+    String ascii = beginning.replaceAll("[^\\x01-\\x7f]", "");
+    return name.toLowerCase(Locale.ROOT).endsWith(".json")
+        || JSON_BEGINS.matcher(ascii).lookingAt();
+  }
+}

@@ -1,0 +1,79 @@
+package io.varve.cli.servers;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.Reasons;
+import io.varve.node.NodeConfig;
+import io.varve.node.VarveNode;
+import io.varve.node.cluster.HostAndPort;
+import io.varve.node.memory.MemoryBudget;
+import io.varve.node.memory.MemoryReport;
+import io.varve.node.memory.ProcessMemory;
+import io.varve.statemachine.StoreOptions;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code varve node}: one node of a deployment, as this process. */
+@Command(
+    name = "node",
+    sortOptions = false,
+    description = {
+      "Run one node until SIGTERM or Ctrl-C.",
+      "Prints a line starting with 'ready' once it is of use: it has found its cluster and caught"
+          + " up."
+    })
+public final class NodeCommand implements Callable<Integer> {
+
+  private static final long POLL_MILLIS = 50;
+
+  @Mixin private final NodeConfigOptions config = new NodeConfigOptions();
+
+  private final Console console;
+
+  public NodeCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    NodeConfig loaded = config.load(console.environment());
+    MemoryBudget memory = ProcessMemory.ofNode(console.environment());
+    StoreOptions store = loaded.raft().store();
+    MemoryReport.log(memory.withStore(store.blockCacheBytes(), store.writeBufferBytes()));
+    try (VarveNode node = start(loaded)) {
+      Runnable close = node::close;
+      AtomicBoolean stopped = new AtomicBoolean();
+      console
+          .lifetime()
+          .onStop(
+              () -> {
+                stopped.set(true);
+                close.run();
+              });
+      while (!node.ready() && !stopped.get()) {
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      }
+      if (!stopped.get()) {
+        String address = new HostAndPort(loaded.listen().host(), node.port()).text();
+        String admin = node.adminAddress().map(at -> " admin=" + at.text()).orElse("");
+        console.out().println("ready node=" + loaded.nodeId() + " grpc=" + address + admin);
+        console.out().flush();
+      }
+      console.lifetime().awaitStop();
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private static VarveNode start(NodeConfig settings) {
+    try {
+      return VarveNode.start(settings);
+    } catch (RuntimeException e) {
+      throw CommandException.refused(
+          "node " + settings.nodeId() + " cannot start: " + Reasons.of(e));
+    }
+  }
+}

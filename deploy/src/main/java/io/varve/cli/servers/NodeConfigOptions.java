@@ -1,0 +1,66 @@
+package io.varve.cli.servers;
+
+import io.varve.cli.command.CommandException;
+import io.varve.node.NodeConfig;
+import io.varve.node.config.ConfigException;
+import io.varve.node.config.Overrides;
+import io.varve.node.memory.ProcessMemory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Which node a command is about, as its configuration says. */
+public final class NodeConfigOptions {
+
+  @Option(
+      names = "--config",
+      required = true,
+      paramLabel = "FILE",
+      description = "The node's configuration, YAML.")
+  private Path config = Path.of("");
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description =
+          "Override a key of the configuration, as in --set tuning.readWorkers=4; may be repeated."
+              + " Flags win over environment variables (VARVE_TUNING_READ_WORKERS), these over the"
+              + " file.")
+  private List<String> settings = new ArrayList<>();
+
+  @Option(
+      names = "--node-id",
+      paramLabel = "ID",
+      description = "The same as --set nodeId=ID: which of the members this is.")
+  private @Nullable String nodeId;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "The same as --set dataDirectory=DIR.")
+  private @Nullable String data;
+
+  /**
+   * Reads the configuration.
+   *
+   * @throws CommandException if it is not valid
+   */
+  public NodeConfig load(Map<String, String> environment) {
+    try {
+      Overrides overrides = NodeConfig.overrides().environment(environment);
+      settings.forEach(overrides::set);
+      if (nodeId != null) {
+        overrides.flag("--node-id", "nodeId", nodeId);
+      }
+      if (data != null) {
+        overrides.flag("--data", "dataDirectory", data);
+      }
+      return NodeConfig.load(config, overrides, ProcessMemory.ofNode(environment));
+    } catch (ConfigException e) {
+      throw CommandException.invalid(String.valueOf(e.getMessage()), "--config");
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.varve.cli.token;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code varve token}: who may come in through gateways. */
+@Command(
+    name = "token",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Say who may come in through gateways, and what they may do.")
+public final class TokenCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(spec.commandLine(), "a command is missing");
+  }
+}

@@ -1,0 +1,226 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.FileProblems;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.entries.Entries;
+import io.varve.cli.entries.EventFile;
+import io.varve.cli.entries.Format;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve import}: the events of a file, each landing once. */
+@Command(
+    name = "import",
+    sortOptions = false,
+    description = {
+      "Append the events of a file, each exactly once, in their order: JSON Lines, other JSON, CSV"
+          + " or TSV, packed with gzip or not."
+    },
+    footer = {
+      "",
+      "In JSON, an event is as 'varve export' and 'varve read --json' print it; position, version"
+          + " and",
+      "recorded are read over. A table has a header, and each row is an event.",
+      "The log remembers what of a file has landed: importing again lands nothing twice, and an",
+      "import that was cut goes on where it stopped.",
+      "",
+      "Examples:",
+      "  varve import events.jsonl",
+      "  varve import orders.csv --source 'order/{id}' --type OrderPlaced --numbers amount"
+          + " --dry-run",
+      "  psql -c '…' --csv | varve import --as 2026-11-orders",
+      "  varve import events.jsonl --as 2026-11-again      # another name: it lands another time"
+    })
+public final class ImportCommand extends ClientCommand {
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE|-",
+      description = "The file; - or none = standard input.")
+  private String file = "-";
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description =
+          "Names what is imported: under one name, each line, value or row lands once. Default: the"
+              + " SHA-256 of the content; standard input needs a name.")
+  private @Nullable String name;
+
+  @Option(
+      names = "--void-invalid",
+      description =
+          "Pass over what can never be accepted (no event, over a limit): its number is taken"
+              + " without an event. Otherwise it ends the import.")
+  private boolean voidInvalid;
+
+  @Option(
+      names = "--dry-run",
+      description = "Read the whole file, print its first events, and append nothing.")
+  private boolean dryRun;
+
+  @Option(
+      names = "--format",
+      paramLabel = "jsonl|json|csv|tsv",
+      description = "How the file holds its events. Default: what it seems to be.")
+  private @Nullable String format;
+
+  @Option(
+      names = "--encoding",
+      paramLabel = "NAME",
+      defaultValue = "UTF-8",
+      description =
+          "The encoding of a file without a byte-order mark, such as windows-1252. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private String encoding = "UTF-8";
+
+  @Option(
+      names = "--recorded-as-occurred",
+      description =
+          "Keep the recorded times of an export as the times the events occurred, where these are"
+              + " not set.")
+  private boolean recordedAsOccurred;
+
+  @Option(
+      names = "--keep-recorded",
+      description =
+          "Keep the recorded times of an export. The log then must have nothing that is newer: copy"
+              + " whole exports into an empty cluster.")
+  private boolean keepRecorded;
+
+  @Mixin private ColumnFlags columnFlags = new ColumnFlags();
+
+  private final Console console;
+
+  public ImportCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+    this.console = console;
+  }
+
+  @Override
+  protected void check() {
+    if (name != null && name.isEmpty()) {
+      throw new UsageException("--as: a name is not empty");
+    }
+    if (name == null && file.equals("-") && !dryRun) {
+      throw new UsageException("standard input needs a name: --as NAME says what is imported");
+    }
+    if (keepRecorded && recordedAsOccurred) {
+      throw new UsageException("either --keep-recorded or --recorded-as-occurred");
+    }
+    EventFile unused = eventFile();
+  }
+
+  private EventFile eventFile() {
+    Optional<Format> named = Optional.empty();
+    if (format != null) {
+      named = Format.named(format);
+      if (named.isEmpty()) {
+        throw new UsageException("--format is jsonl, json, csv or tsv: " + format);
+      }
+    }
+    try {
+      return new EventFile(
+          named, Charset.forName(encoding), columnFlags.columns(), recordedAsOccurred);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(
+          "--encoding is an encoding such as UTF-8 or windows-1252: " + encoding);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    if (file.equals("-")) {
+      return run(client, output, console.in(), () -> Double.NaN);
+    }
+    Path path = Path.of(file);
+    if (!Files.exists(path)) {
+      throw CommandException.invalid("there is no file " + file, "");
+    }
+    if (name == null && !dryRun && !Files.isRegularFile(path)) {
+      throw new UsageException(file + " is no plain file: --as NAME says what is imported");
+    }
+    try (FileChannel channel = FileChannel.open(path)) {
+      DoubleSupplier done = Files.isRegularFile(path) ? () -> part(channel) : () -> Double.NaN;
+      return run(client, output, Channels.newInputStream(channel), done);
+    } catch (IOException e) {
+      throw problems().unreadable(e);
+    }
+  }
+
+  /** How much of a file has been read, 0 to 1. */
+  private static double part(FileChannel channel) {
+    try {
+      return (double) channel.position() / channel.size();
+    } catch (IOException e) {
+      return Double.NaN;
+    }
+  }
+
+  private ExitCode run(VarveClient client, Output output, InputStream in, DoubleSupplier done) {
+    Entries entries;
+    try {
+      entries = eventFile().open(in, file);
+    } catch (IOException e) {
+      throw problems().unreadable(e);
+    }
+    if (dryRun) {
+      new ImportPreview(output, problems(), voidInvalid).show(entries);
+    } else {
+      new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
+          .append(entries, buffer(), done);
+    }
+    return ExitCode.DONE;
+  }
+
+  private FileProblems problems() {
+    return new FileProblems(file.equals("-") ? "standard input" : file, "");
+  }
+
+  /** Packed or not, a file has one name. */
+  private String buffer() {
+    if (name != null) {
+      return name;
+    }
+    MessageDigest digest = sha256();
+    try (InputStream in = EventFile.unpack(Files.newInputStream(Path.of(file)))) {
+      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (IOException e) {
+      throw problems().unreadable(e);
+    }
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      // Every Java platform has it.
+      throw new IllegalStateException(e);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.FileProblems;
+import io.varve.cli.command.Output;
+import io.varve.cli.entries.Entries;
+import io.varve.cli.entries.Entry;
+import io.varve.cli.entries.EntryException;
+import io.varve.client.NewEvent;
+import io.varve.client.json.EventJson;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Shows what an import would append. */
+final class ImportPreview {
+
+  /** So many events are printed. */
+  private static final int SHOWN = 10;
+
+  private final Output output;
+  private final FileProblems problems;
+  private final boolean voidInvalid;
+
+  ImportPreview(Output output, FileProblems problems, boolean voidInvalid) {
+    this.output = output;
+    this.problems = problems;
+    this.voidInvalid = voidInvalid;
+  }
+
+  /**
+   * Reads everything.
+   *
+   * @throws CommandException if something is no event, or cannot be read
+   */
+  void show(Entries entries) {
+    long count = 0;
+    long events = 0;
+    try {
+      for (Optional<Entry> entry = entries.next(); entry.isPresent(); entry = entries.next()) {
+        count++;
+        Optional<NewEvent> event = read(entry.get());
+        if (event.isPresent() && events++ < SHOWN) {
+          output.line(EventJson.writeExactly(event.get()));
+        }
+      }
+    } catch (IOException e) {
+      throw problems.unreadable(e);
+    }
+    long all = count;
+    long found = events;
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "dry-run");
+          out.writeNumberField("lines", all);
+          out.writeNumberField("events", found);
+          out.writeNumberField("voids", all - found);
+        },
+        String.format(
+            Locale.ROOT,
+            "a dry run: %,d %s with %,d events; nothing was appended",
+            all,
+            entries.noun(),
+            found));
+  }
+
+  private Optional<NewEvent> read(Entry entry) {
+    try {
+      return entry.content().event();
+    } catch (EntryException e) {
+      if (voidInvalid) {
+        return Optional.empty();
+      }
+      throw problems.invalid(entry.place() + ": " + e.getMessage());
+    }
+  }
+}

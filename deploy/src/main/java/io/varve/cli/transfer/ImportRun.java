@@ -1,0 +1,183 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.FileProblems;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.Progress;
+import io.varve.cli.entries.Entries;
+import io.varve.cli.entries.Entry;
+import io.varve.client.ErrorCode;
+import io.varve.client.OriginProgress;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.DoubleSupplier;
+
+/** One import: appends entries, shows how far it is, and says what became of them. */
+final class ImportRun {
+  /** How often it is asked how far it is, in entries. */
+  private static final int SHOW_EVERY = 100;
+
+  /** The format level from which on a log takes another one's times. */
+  private static final int RECORDED_TIMES = 2;
+
+  private final VarveClient client;
+  private final Output output;
+  private final FileProblems problems;
+  private final boolean voidInvalid;
+  private final boolean keepRecorded;
+
+  ImportRun(
+      VarveClient client,
+      Output output,
+      FileProblems problems,
+      boolean voidInvalid,
+      boolean keepRecorded) {
+    this.client = client;
+    this.output = output;
+    this.problems = problems;
+    this.voidInvalid = voidInvalid;
+    this.keepRecorded = keepRecorded;
+  }
+
+  /**
+   * Appends what has not landed yet.
+   *
+   * @param buffer names what is imported
+   * @param done which part of the file has been read, 0 to 1; NaN = the whole is not known
+   * @throws CommandException if something was refused; the message says what has landed
+   */
+  void append(Entries entries, String buffer, DoubleSupplier done) {
+    if (keepRecorded) {
+      requireRecordedTimes();
+    }
+    OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
+    Progress progress = new Progress(output);
+    // The last entry that has landed is sent again: the log compares it, and so tells when another
+    // file goes by the same name.
+    long known = Math.max(0, before.lastSequence() - 1);
+    OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
+    long count = 0;
+    try {
+      Optional<Entry> passed = Optional.empty();
+      for (Optional<Entry> entry = next(entries, importing);
+          entry.isPresent();
+          entry = next(entries, importing)) {
+        count = entry.get().number();
+        if (count <= known) {
+          passed = entry;
+        } else {
+          passed = Optional.empty();
+          importing.add(entry.get());
+          if (count % SHOW_EVERY == 0) {
+            progress.show(importing.events(), done.getAsDouble());
+          }
+        }
+      }
+      // Fewer entries than have landed under this name: the last of them must be the same at least.
+      passed.ifPresent(importing::add);
+      importing.finish();
+    } catch (CommandException e) {
+      importing.abandon();
+      progress.clear();
+      throw new CommandException(
+          e.exit(), e.code(), e.getMessage() + "; " + goingOn(importing, e, buffer), e.field());
+    }
+    progress.clear();
+    report(importing, progress, buffer, count, entries.noun());
+  }
+
+  /** Nodes of the first releases would read over the times. */
+  private void requireRecordedTimes() {
+    int level = client.describe().formatLevel();
+    if (level < RECORDED_TIMES) {
+      throw new CommandException(
+          ExitCode.REFUSED,
+          ErrorCode.FAILED_PRECONDITION.name(),
+          "the cluster keeps recorded times from format level "
+              + RECORDED_TIMES
+              + " on, and has "
+              + level
+              + ": varve cluster activate",
+          "");
+    }
+  }
+
+  private Optional<Entry> next(Entries entries, OriginImport importing) {
+    try {
+      return entries.next();
+    } catch (IOException e) {
+      // What stands before it lands.
+      importing.finish();
+      throw problems.unreadable(e);
+    }
+  }
+
+  /** How far it went, and what to do. */
+  private static String goingOn(OriginImport importing, CommandException refused, String buffer) {
+    String landed =
+        importing.landed() == 0
+            ? "nothing has landed"
+            : "everything before "
+                + (importing.stoppedAt().isEmpty() ? "that" : importing.stoppedAt())
+                + " has landed";
+    if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
+      return "another file, or this one read otherwise, has landed as "
+          + buffer
+          + "; under another name, --as NAME, this lands beside it";
+    }
+    if (refused.exit() == ExitCode.UNAVAILABLE || refused.exit() == ExitCode.UNKNOWN) {
+      return landed + "; the same command goes on from there";
+    }
+    // A file that was mended has another SHA-256.
+    return importing.landed() == 0
+        ? landed
+        : landed + "; mend the file and import it with --as " + buffer + " to go on from there";
+  }
+
+  private void report(
+      OriginImport importing, Progress progress, String buffer, long count, String noun) {
+    double seconds = progress.seconds();
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "imported");
+          out.writeStringField("as", buffer);
+          out.writeNumberField("lines", count);
+          out.writeNumberField("events", importing.events());
+          out.writeNumberField("voids", importing.voids());
+          if (importing.events() > 0) {
+            out.writeNumberField("firstPosition", importing.firstPosition());
+            out.writeNumberField("lastPosition", importing.lastPosition());
+          }
+          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
+          out.writeNumberField("eventsPerSecond", progress.rate(importing.events()));
+        },
+        text(importing, progress, count, noun));
+  }
+
+  private static String text(OriginImport importing, Progress progress, long count, String noun) {
+    String voids =
+        importing.voids() == 0
+            ? ""
+            : String.format(Locale.ROOT, "; %,d %s are no events", importing.voids(), noun);
+    if (importing.events() == 0) {
+      return (count == 0
+              ? "imported nothing: there was no line"
+              : "imported nothing: no line had an event that had not landed before")
+          + voids;
+    }
+    return String.format(
+            Locale.ROOT,
+            "imported %,d events of %,d %s at positions %d to %d in %.1f s (%,d a second)",
+            importing.events(),
+            count,
+            noun,
+            importing.firstPosition(),
+            importing.lastPosition(),
+            progress.seconds(),
+            progress.rate(importing.events()))
+        + voids;
+  }
+}

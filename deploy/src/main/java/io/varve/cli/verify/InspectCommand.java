@@ -1,0 +1,121 @@
+package io.varve.cli.verify;
+
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.statemachine.EmptyStoreException;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.audit.StoreAudit;
+import io.varve.statemachine.snapshot.LiveStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve inspect}: checks what a stopped node has on its disk. */
+@Command(
+    name = "inspect",
+    sortOptions = false,
+    description = "Check the store of a stopped node: every event, and every index against them.",
+    footer = {
+      "",
+      "Reads everything and changes nothing. Ends with 1 if something is wrong.",
+      "",
+      "Examples:",
+      "  varve inspect /var/lib/varve",
+      "  varve inspect /var/lib/varve --position 4711 --json"
+    })
+public final class InspectCommand implements Callable<Integer> {
+
+  @Parameters(
+      paramLabel = "DIR",
+      description = "The node's data directory, as dataDirectory in its configuration names it.")
+  private Path directory = Path.of("");
+
+  @Option(
+      names = "--position",
+      paramLabel = "P",
+      description =
+          "Print the chain hash at this position, to compare nodes that stopped at different heads."
+              + " Default: the head.")
+  private long position = Long.MAX_VALUE;
+
+  private final GlobalOptions globals;
+  private final Console console;
+
+  public InspectCommand(GlobalOptions globals, Console console) {
+    this.globals = globals;
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if (position < 1) {
+      throw new UsageException("--position must be 1 or more: " + position);
+    }
+    Output output = new Output(console, globals.json());
+    StoreAudit.Report report = audit();
+    output.result(
+        fields -> {
+          fields.writeStringField("outcome", report.clean() ? "sound" : "damaged");
+          fields.writeNumberField("head", report.head());
+          fields.writeNumberField("position", report.chainPosition());
+          fields.writeStringField("chainHash", report.chainHash());
+          fields.writeNumberField("appliedTerm", report.appliedTerm());
+          fields.writeNumberField("appliedIndex", report.appliedIndex());
+          fields.writeNumberField("problemCount", report.problemCount());
+          fields.writeArrayFieldStart("problems");
+          for (String problem : report.problems()) {
+            fields.writeString(problem);
+          }
+          fields.writeEndArray();
+        },
+        people(report));
+    output.flush();
+    return (report.clean() ? ExitCode.DONE : ExitCode.REFUSED).code();
+  }
+
+  private StoreAudit.Report audit() {
+    Path stores = directory.resolve("store");
+    Path store =
+        (Files.isDirectory(stores) ? LiveStore.locate(stores) : Optional.<Path>empty())
+            .orElseThrow(
+                () ->
+                    CommandException.invalid(
+                        directory + " is no node's data directory: it has no store", "DIR"));
+    try {
+      return StoreAudit.run(store, position);
+    } catch (EmptyStoreException e) {
+      throw CommandException.refused(
+          "the store is empty: the node was killed before its first flush, and everything it had is in"
+              + " its Raft log");
+    } catch (StoreException e) {
+      throw CommandException.refused(
+          "the store cannot be read through: "
+              + e.getMessage()
+              + " (if the node is running, stop it first)");
+    }
+  }
+
+  private static String people(StoreAudit.Report report) {
+    String found =
+        report.clean()
+            ? "sound: "
+            : report.problemCount()
+                + " problems:\n  "
+                + String.join("\n  ", report.problems())
+                + "\n";
+    return found
+        + report.head()
+        + " events; the chain hash at position "
+        + report.chainPosition()
+        + " is "
+        + report.chainHash();
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
+import io.varve.client.TlsOptions;
+import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.LoggerFactory;
+
+/** Three nodes in this process with what {@code varve certs} makes, and what they log. */
+final class SecuredNodes implements AutoCloseable {
+  final Path secrets;
+  final CliNodes nodes;
+  final String administrator;
+
+  private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+
+  SecuredNodes(Path directory) throws IOException {
+    logged.list = new CopyOnWriteArrayList<>();
+    logged.start();
+    root.addAppender(logged);
+    secrets = directory.resolve("secrets");
+    makeCertificates();
+    administrator = variables("administrator.sh").get("VARVE_TOKEN");
+    nodes =
+        new CliNodes(directory)
+            .with(variables("node.env"))
+            .with(
+                Map.of(
+                    "VARVE_SECURITY_TOKEN_GRACE",
+                    "5s",
+                    "VARVE_TLS_CERTIFICATE_CHAIN",
+                    secrets + "/node/tls.crt",
+                    "VARVE_TLS_PRIVATE_KEY",
+                    secrets + "/node/tls.key",
+                    "VARVE_TLS_TRUSTED_CERTIFICATES",
+                    secrets + "/node/ca.crt"));
+    nodes.startAll();
+  }
+
+  void makeCertificates() {
+    Cli.Result made =
+        new Cli().run("certs", "--out", secrets.toString(), "--host", "*.varve-nodes");
+    assertThat(made.exit()).as(made.toString()).isZero();
+  }
+
+  /** What one of the files with variables sets. */
+  Map<String, String> variables(String file) throws IOException {
+    return Pattern.compile("(?m)(\\w+)='?(.*?)'?$")
+        .matcher(Files.readString(secrets.resolve(file)))
+        .results()
+        .collect(Collectors.toMap(line -> line.group(1), line -> line.group(2)));
+  }
+
+  /** The administrator's command line. */
+  Cli cli() throws IOException {
+    return nodes.cli().with(variables("administrator.sh"));
+  }
+
+  /** Runs a command as the administrator, which must succeed; returns what it printed. */
+  String administer(String words) throws IOException {
+    Cli.Result result = cli().run((words + " --deadline 60").split(" "));
+    assertThat(result.exit()).as(result.toString()).isZero();
+    return result.out().strip();
+  }
+
+  /** Trusts the cluster, and shows no certificate. */
+  TlsOptions trusting() {
+    return TlsOptions.trusting(secrets.resolve("client/ca.crt"));
+  }
+
+  /** The same with the certificate in one directory of the secrets. */
+  TlsOptions showing(String name) {
+    return trusting()
+        .withCertificate(secrets.resolve(name + "/tls.crt"), secrets.resolve(name + "/tls.key"));
+  }
+
+  VarveClient.Builder client(String token) {
+    return VarveClient.builder()
+        .target(nodes.addresses())
+        .deadline(Duration.ofMinutes(1))
+        .tls(showing("client"))
+        .token(token);
+  }
+
+  String log() {
+    return logged.list.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .collect(Collectors.joining("\n"));
+  }
+
+  @Override
+  public void close() {
+    root.detachAppender(logged);
+    nodes.close();
+  }
+}
