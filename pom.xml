@@ -15,12 +15,17 @@
     <module>proto</module>
     <module>statemachine</module>
     <module>node</module>
+    <module>deploy/test-support</module>
     <module>client</module>
     <module>client/transport</module>
     <module>client/spring-boot-starter</module>
     <module>deploy/testkit/junit</module>
     <module>deploy/testkit</module>
     <module>gateway-http</module>
+    <module>deploy/backup</module>
+    <module>deploy/cli</module>
+    <module>deploy/faults</module>
+    <module>deploy/distribution</module>
     <module>deploy</module>
     <module>deploy/bom</module>
     <module>docs/examples</module>
@@ -41,6 +46,7 @@
     <awaitility.version>4.4.0</awaitility.version>
     <aws-sdk.version>2.54.2</aws-sdk.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <h2.version>2.4.240</h2.version>
@@ -73,6 +79,7 @@
     <!-- The oldest that the starter supports. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <xz.version>1.10</xz.version>
 
     <!--
       The oldest Protocol Buffers that an application may have beside the client: generated code runs on newer ones, and
@@ -84,8 +91,8 @@
 
     <google-java-format.version>1.28.0</google-java-format.version>
 
-    <!-- Set by .ci/run: there, a warning fails the build. -->
-    <varve.failOnWarning>false</varve.failOnWarning>
+    <!-- The tags of the tests that run; each other tier has a profile below. See docs/testing.md. -->
+    <varve.test.tags>!(system | faults | lint) | smoke</varve.test.tags>
     <!--
       How many test classes of a module run at the same time: so many JVMs with so many threads each. Most tests wait most of the
       time. Threads are cheaper, because every JVM loads and compiles the same classes again.
@@ -93,7 +100,7 @@
     <varve.test.forks>1</varve.test.forks>
     <varve.test.threads>1</varve.test.threads>
     <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
-    <varve.test.timeout>10 m</varve.test.timeout>
+    <varve.test.timeout>3 m</varve.test.timeout>
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. Their
          classes are not verified; those of the nodes that run as processes are. -->
     <varve.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
@@ -149,6 +156,21 @@
       <dependency>
         <groupId>io.varve</groupId>
         <artifactId>varve-gateway-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-backup</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -368,6 +390,16 @@
         <artifactId>testcontainers</artifactId>
         <version>${testcontainers.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
+      </dependency>
 
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -535,34 +567,12 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <!-- As a plugin of javac, Error Prone would be loaded and warmed up anew for each of some twenty compilations. -->
-            <compilerId>javac-with-errorprone</compilerId>
-            <showWarnings>true</showWarnings>
-            <failOnWarning>${varve.failOnWarning}</failOnWarning>
             <parameters>true</parameters>
             <compilerArgs>
               <!-- Otherwise each concatenation generates code when it first runs, which slows every start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
-              <arg>-XepDisableWarningsInGeneratedCode</arg>
-              <arg>-XepExcludedPaths:.*/target/generated-.*</arg>
             </compilerArgs>
           </configuration>
-          <dependencies>
-            <dependency>
-              <groupId>org.codehaus.plexus</groupId>
-              <artifactId>plexus-compiler-javac-errorprone</artifactId>
-              <!-- That of plexus-compiler in this version of the plugin. -->
-              <version>2.15.0</version>
-            </dependency>
-            <dependency>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </dependency>
-          </dependencies>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -571,6 +581,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${varve.test.forks}</forkCount>
+            <groups>${varve.test.tags}</groups>
             <runOrder>alphabetical</runOrder>
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
@@ -579,8 +590,7 @@
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent
                 junit.jupiter.execution.parallel.config.strategy = fixed
                 junit.jupiter.execution.parallel.config.fixed.parallelism = ${varve.test.threads}
-                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${varve.test.threads}
-                junit.jupiter.execution.timeout.testable.method.default = ${varve.test.timeout}
+                junit.jupiter.execution.timeout.default = ${varve.test.timeout}
                 junit.jupiter.execution.timeout.thread.mode.default = separate_thread
                 junit.jupiter.execution.timeout.mode = disabled_on_debug
                 junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
@@ -590,14 +600,6 @@
                  threads to the nodes in the same process. The heap starts large, because a full collection stops all
                  nodes in the process for long enough to cause elections. -->
             <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
-          <configuration>
-            <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
         <plugin>
@@ -651,52 +653,116 @@
             <removeUnusedImports/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>format-check</id>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!--
-        What needs neither a node nor a browser, a container or another program, compiled without Error Prone: a first answer within
-        minutes. The launcher builds with it too. mvn -B test -Pquick
-      -->
-      <id>quick</id>
+      <!-- The tests that need other programs: browsers, proxies, npm, PostgreSQL, Docker. -->
+      <id>system</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <varve.test.tags>system</varve.test.tags>
+        <varve.test.timeout>10 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The tests of clusters under faults. They need Linux and root. -->
+      <id>faults</id>
+      <properties>
+        <varve.test.tags>faults</varve.test.tags>
+        <varve.test.timeout>10 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The few tests of those two tiers that CI runs. -->
+      <id>sample</id>
+      <properties>
+        <varve.test.tags>sample</varve.test.tags>
+        <varve.test.timeout>10 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs, whatever its tier. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <varve.test.tags/>
+        <varve.test.timeout>10 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The long forms of the fault tests. -->
+      <id>long-faults</id>
+      <activation>
+        <property>
+          <name>varve.faults.long</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <varve.test.timeout>60 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The formatter, Error Prone and the rules for JavaScript; a warning fails. mvn -B test -Plint -->
+      <id>lint</id>
+      <properties>
+        <varve.test.tags>lint</varve.test.tags>
+        <skipTests>true</skipTests>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerId>javac</compilerId>
-                <compilerArgs combine.self="override">
-                  <arg>-XDstringConcat=inline</arg>
-                  <arg>-Xlint:none</arg>
-                </compilerArgs>
-              </configuration>
-            </plugin>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <excludesFile>${maven.multiModuleProjectDirectory}/.mvn/not-quick.txt</excludesFile>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
+        <!-- Classes that another build has compiled would count as checked. -->
+        <directory>${project.basedir}/target/lint</directory>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format-check</id>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- As a plugin of javac, Error Prone would be loaded and warmed up anew for each of some twenty compilations. -->
+              <compilerId>javac-with-errorprone</compilerId>
+              <showWarnings>true</showWarnings>
+              <failOnWarning>true</failOnWarning>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/target/lint/generated-.*</arg>
+              </compilerArgs>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                <!-- That of plexus-compiler in this version of the plugin. -->
+                <version>2.15.0</version>
+              </dependency>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
       </build>
     </profile>
   </profiles>

@@ -81,14 +81,6 @@
       <artifactId>varve-node</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- FreePorts, Eventually. -->
-    <dependency>
-      <groupId>io.varve</groupId>
-      <artifactId>varve-node</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <!--
       Tests of transactional checkpoints run against real databases. H2 has MVStore's classes too: the
       same ones, because both have one version.
@@ -108,32 +100,36 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Cycles between packages. -->
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <properties>
     <varve.test.threads>5</varve.test.threads>
   </properties>
 
-  <build>
-    <plugins>
-      <!-- What other modules' tests use of this one's: SnippetPage. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <!-- A build without tests does not build what only tests need. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- The simulated nodes. -->
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-node</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

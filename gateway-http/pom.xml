@@ -84,25 +84,9 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Eventually. -->
-    <dependency>
-      <groupId>io.varve</groupId>
-      <artifactId>varve-node</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <!-- Cycles between packages. -->
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <properties>
-    <!-- What takes minutes or the whole machine is run on demand: -Dvarve.test.excludedGroups=none. -->
-    <varve.test.excludedGroups>heavy</varve.test.excludedGroups>
     <!-- These tests wait for sockets and timeouts more than they compute. -->
     <varve.test.threads>5</varve.test.threads>
   </properties>
@@ -146,13 +130,32 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludedGroups>${varve.test.excludedGroups}</excludedGroups>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- A build without tests does not build what only tests need. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The rules for JavaScript are checked by this module's tests with the tag "lint". -->
+      <id>lint</id>
+      <properties>
+        <skipTests>false</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -99,7 +99,28 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- What other modules' tests use of this one's: io.varve.testing, FreePorts, the simulation. -->
+      <!--
+        deploy/test-support starts nodes and so depends on this module. Maven allows no dependency back, not even for tests: this
+        module's tests are compiled together with its sources instead.
+      -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>../deploy/test-support/src/main/java</source>
+              </sources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- The client's tests use the simulated nodes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -108,6 +129,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>io/varve/testing/**</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -45,14 +45,6 @@
       <artifactId>junit-platform-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Compares the documentation with the code. -->
-    <dependency>
-      <groupId>io.varve</groupId>
-      <artifactId>varve-client</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
@@ -63,4 +55,23 @@
   <properties>
     <varve.test.threads>3</varve.test.threads>
   </properties>
+
+  <profiles>
+    <profile>
+      <!-- A build without tests does not build what only tests need. -->
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.varve</groupId>
+          <artifactId>varve-test-support</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

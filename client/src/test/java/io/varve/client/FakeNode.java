@@ -16,7 +16,6 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.StatusProto;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.varve.node.cluster.FreePorts;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
@@ -57,10 +56,9 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import io.varve.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -190,7 +188,7 @@ final class FakeNode implements AutoCloseable {
 
   private final AtomicInteger appends = new AtomicInteger();
   private final ServerCredentials credentials;
-  private int port;
+  private final int port = Ports.reserve();
   private @Nullable Server server;
 
   FakeNode(String name, FakeLog log) {
@@ -204,18 +202,11 @@ final class FakeNode implements AutoCloseable {
     start();
   }
 
-  /**
-   * Starts it, again on its old port if it had one. Ports lie below the range from which the kernel
-   * takes those of outgoing connections: none of them may sit on a killed node's port.
-   */
+  /** Starts it, always at the same port. */
   void start() {
-    if (port == 0) {
-      port = FreePorts.next();
-    }
     try {
       server =
-          NettyServerBuilder.forAddress(
-                  new InetSocketAddress(InetAddress.getLoopbackAddress(), port), credentials)
+          NettyServerBuilder.forAddress(Ports.awaitFree(port), credentials)
               .permitKeepAliveTime(1, TimeUnit.SECONDS)
               .maxInboundMessageSize(32 << 20)
               .intercept(new NameLeader())

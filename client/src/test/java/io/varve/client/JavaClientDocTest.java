@@ -3,6 +3,7 @@ package io.varve.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,17 +1,13 @@
 package io.varve.client;
 
 import io.varve.node.NodeConfig;
-import io.varve.node.VarveNode;
-import io.varve.node.cluster.FreePorts;
-import io.varve.node.cluster.MemberConfig;
 import io.varve.statemachine.snapshot.FileTrees;
-import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -46,27 +42,8 @@ public final class RealNode implements BeforeAllCallback, AfterAllCallback {
   public void beforeAll(ExtensionContext context) throws Exception {
     Path directory = Files.createTempDirectory("varve-real-node");
     toClose.push(() -> FileTrees.delete(directory));
-    VarveNode node = start(directory);
-    toClose.push(node);
-    Eventually.holds("a ready node", node::ready);
-  }
-
-  private VarveNode start(Path directory) {
-    String peer = "127.0.0.1:" + FreePorts.next();
-    address = "127.0.0.1:" + FreePorts.next();
-    return VarveNode.start(
-        change.apply(
-            NodeConfig.of(
-                    "n1", directory.resolve("n1"), List.of(new MemberConfig("n1", peer, address)))
-                .withRaft(
-                    raft ->
-                        // After a pause of the latter it no longer leads, and appends are sent
-                        // again.
-                        raft.withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3))
-                            .withLogSegments(4 << 20, 64 << 10))),
-        (why, cause) -> {
-          throw new AssertionError("the node halts: " + why, cause);
-        });
+    TestCluster cluster = closeLater(TestCluster.whole(directory, 1, change));
+    address = cluster.start().awaitReady().target();
   }
 
   /** Where the node serves clients. */

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.testing.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 /** What tests against scripted nodes share. */
 abstract class ScriptedClusterTest {
 
-  static final Duration PATIENCE = Duration.ofSeconds(90);
+  static final Duration PATIENCE = Eventually.PATIENCE;
 
   final FakeLog log = new FakeLog("one");
   private final List<AutoCloseable> toClose = new ArrayList<>();

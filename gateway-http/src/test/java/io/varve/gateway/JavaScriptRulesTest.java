@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Holds the project's JavaScript to {@code eslint.config.mjs} and {@code tsconfig.json}, which say
  * what is older than they are.
  */
+@Tag("lint")
 class JavaScriptRulesTest {
   private static final Path CHECKOUT = Path.of("..").toAbsolutePath().normalize();
   private static final Path PACKAGES = Path.of("src/test/node/rules").toAbsolutePath();
@@ -41,6 +43,18 @@ class JavaScriptRulesTest {
     Files.writeString(directory.resolve("wrong.mjs"), "export const a = b;\n");
 
     assertThat(said(directory, "eslint", "--config", RULES, "wrong.mjs")).contains("no-undef");
+  }
+
+  /** Only the files that are older than the rules are exempt, not their directories. */
+  @Test
+  void aNewModuleOfTheLocalBufferIsHeldToThem() throws IOException, InterruptedException {
+    Path modules = Files.createDirectories(directory.resolve("gateway-http/src/main/js"));
+    Files.writeString(modules.resolve("new.js"), "export const a = b;\n");
+    Files.writeString(modules.resolve("varve.js"), "export const a = b;\n");
+
+    assertThat(said(directory, "eslint", "--config", RULES, "gateway-http"))
+        .contains("new.js", "no-undef")
+        .doesNotContain("varve.js");
   }
 
   private String said(Path in, String program, String... arguments)

@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Packs {@code varve-local.js} for npm, installs it in an application, and uses it there. */
+@Tag("system")
 class NpmPackageTest {
   private static final Path PACKAGE = Path.of("src/main/npm").toAbsolutePath();
   private static final Path SERVED =

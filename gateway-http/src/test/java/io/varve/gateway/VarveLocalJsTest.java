@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
+import io.varve.testing.Programs;
 import io.varve.testing.StartsFirst;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,27 +13,23 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs the tests of {@code varve-local.js} under Node.js and in Chromium. Skipped without these
- * programs, unless {@code -Dvarve.node.required=true} or {@code -Dvarve.browser.required=true} is
- * set.
- */
+/** Runs the tests of {@code varve-local.js} under Node.js and in Chromium. */
 @StartsFirst
+@Tag("system")
 class VarveLocalJsTest {
   private static final Path TESTS = Path.of("src/test/js").toAbsolutePath();
   private static final Duration LIMIT = Duration.ofMinutes(9);
-  private static final int NO_BROWSER = 77;
-  private static final boolean BROWSER_REQUIRED = Boolean.getBoolean("varve.browser.required");
 
   @BeforeAll
   static void needsNode() throws IOException, InterruptedException {
     NodePackages.requireNode();
   }
 
+  @Tag("sample")
   @Test
   void theTestsInJavaScriptPass() throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("node", "--test", "--test-reporter=tap"));
@@ -55,11 +52,9 @@ class VarveLocalJsTest {
 
   @Test
   void theTestsInChromiumPass() throws IOException, InterruptedException {
-    ProgramRun run = ProgramRun.of(TESTS, LIMIT, "node", "chromium.mjs");
+    ProgramRun run =
+        ProgramRun.of(TESTS, LIMIT, "node", "chromium.mjs", Programs.find("chromium").toString());
 
-    Assumptions.assumeFalse(
-        run.exit() == NO_BROWSER && !BROWSER_REQUIRED,
-        "SKIPPED: varve-local.js is not tried in a browser, as there is no chromium");
     assertThat(run.exit()).as(run.output()).isZero();
   }
 

@@ -4,7 +4,6 @@ import static io.varve.node.Requests.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.cluster.MemberConfig;
-import io.varve.node.cluster.TestCluster;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
@@ -16,6 +15,7 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +70,7 @@ class MembershipApiTest {
   @Test
   @Order(1)
   void aBadRequestIsToldWhichFieldIsWrong() {
-    String taken = cluster.address("n2");
+    String taken = cluster.address("node-2");
     invalid("id", "an id has 1 to 64 characters", add(""));
     invalid("id", "is 'a b'", add("a b"));
     invalid("peer_address", "not HOST:PORT: '127.0.0.1'", add("n4").setPeerAddress("127.0.0.1"));
@@ -79,12 +79,12 @@ class MembershipApiTest {
         "client_address",
         "is the peer_address, too",
         add("n4").setClientAddress(NOBODY.peerAddress()));
-    invalid("client_address", "is an address of n2", add("n4").setClientAddress(taken));
+    invalid("client_address", "is an address of node-2", add("n4").setClientAddress(taken));
     invalid("peer_address", "n4 was never a member", add("n4").setPeerAddress(""));
     invalid(
         "expected_members[1]",
         "an id has",
-        add("n4").addExpectedMembers("n1").addExpectedMembers(""));
+        add("n4").addExpectedMembers("node-1").addExpectedMembers(""));
 
     for (Error error :
         List.of(
@@ -112,11 +112,13 @@ class MembershipApiTest {
   void whatTheClusterCannotDoIsRefusedWithTheReason() {
     for (String node : List.of(cluster.leader(), cluster.follower())) {
       Error error =
-          errorOf(() -> stub(node).removeMember(remove("n1").addExpectedMembers("n1").build()));
+          errorOf(
+              () -> stub(node).removeMember(remove("node-1").addExpectedMembers("node-1").build()));
 
       assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
       assertThat(error.getMessage())
-          .isEqualTo("the members are [n1, n2, n3], not [n1] as the caller expects");
+          .isEqualTo(
+              "the members are [node-1, node-2, node-3], not [node-1] as the caller expects");
     }
   }
 
@@ -141,7 +143,7 @@ class MembershipApiTest {
     String leader = cluster.leader();
     String asked = cluster.follower();
     RemoveMemberRequest request =
-        remove(leader).addAllExpectedMembers(List.of("n1", "n2", "n3")).build();
+        remove(leader).addAllExpectedMembers(List.of("node-1", "node-2", "node-3")).build();
 
     for (int time = 1; time <= 2; time++) {
       var unused = stub(asked).removeMember(request);

@@ -4,18 +4,18 @@ import static io.varve.node.Requests.append;
 import static io.varve.node.Requests.request;
 import static io.varve.node.Requests.version;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.grpc.ManagedChannel;
 import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.TestCluster;
 import io.varve.node.metrics.ExpositionCheck;
+import io.varve.node.ops.AdminOptions;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,9 +24,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -37,6 +35,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,7 +53,7 @@ class MetricsPageTest {
   private record Documented(String type, Set<String> labels) {}
 
   @TempDir private static Path directory;
-  private static VarveNode node;
+  private static TestCluster cluster;
   private static ManagedChannel channel;
   private static String text;
   private static ExpositionCheck served;
@@ -62,16 +61,12 @@ class MetricsPageTest {
   @BeforeAll
   @Timeout(120)
   static void useANode() throws Exception {
-    NodeConfig config =
-        NodeConfig.of("n1", directory, List.of(TestCluster.newMember("n1")))
-            .withRaft(
-                tuning ->
-                    tuning.withElectionTimeout(
-                        TestCluster.STEADY.electionTimeoutMin(),
-                        TestCluster.STEADY.electionTimeoutMax()));
-    node = VarveNode.start(config);
+    cluster =
+        TestCluster.whole(
+                directory, 1, config -> config.withAdmin(given -> AdminOptions.defaults()))
+            .start();
     Eventually.holds("a ready node", () -> get("/ready").statusCode() == 200);
-    channel = LocalNode.connect(config.listen().text());
+    channel = LocalNode.connect(cluster.target());
     LogServiceGrpc.LogServiceBlockingStub stub =
         LogServiceGrpc.newBlockingStub(channel).withDeadlineAfter(60, TimeUnit.SECONDS);
     for (int i = 0; i < 3; i++) {
@@ -100,7 +95,7 @@ class MetricsPageTest {
   @AfterAll
   static void stop() {
     channel.shutdownNow();
-    node.close();
+    cluster.close();
   }
 
   @Test
@@ -133,13 +128,10 @@ class MetricsPageTest {
     assertThat(served.problems()).isEmpty();
   }
 
-  /** The judge itself, where it is installed. */
+  /** Prometheus's own check. */
+  @Tag("system")
   @Test
   void promtoolFindsNoFault() throws Exception {
-    assumeTrue(
-        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
-            .anyMatch(at -> Files.isExecutable(Path.of(at, "promtool"))),
-        "promtool is not installed");
     Process promtool =
         new ProcessBuilder("promtool", "check", "metrics").redirectErrorStream(true).start();
     promtool.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
@@ -206,13 +198,14 @@ class MetricsPageTest {
 
   @Test
   void theAdminPortIsWhereTheNodeSays() {
-    assertThat(node.adminAddress().map(HostAndPort::host)).contains("127.0.0.1");
+    assertThat(cluster.wholeNode("node-1").adminAddress().map(HostAndPort::host))
+        .contains("127.0.0.1");
     assertThat(text.lines().filter(line -> line.startsWith("# TYPE")).collect(Collectors.toSet()))
         .hasSize(served.families().size());
   }
 
   private static HttpResponse<String> get(String path) throws Exception {
-    HostAndPort at = node.adminAddress().orElseThrow();
+    HostAndPort at = cluster.wholeNode("node-1").adminAddress().orElseThrow();
     return HTTP.send(
         HttpRequest.newBuilder(URI.create("http://" + at.text() + path)).build(),
         HttpResponse.BodyHandlers.ofString());

@@ -2,21 +2,18 @@ package io.varve.node;
 
 import io.grpc.ManagedChannel;
 import io.varve.node.api.ApiOptions;
-import io.varve.node.cluster.ClusterConfig;
-import io.varve.node.cluster.FoundingSettings;
-import io.varve.node.cluster.TestCluster;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** Three whole nodes in one JVM, each served at its client address. */
+/** A {@link TestCluster} of three whole nodes, with a gRPC connection to each. */
 final class NodeCluster implements AutoCloseable {
 
   private final TestCluster cluster;
-  private final Map<String, VarveNode> nodes = new ConcurrentHashMap<>();
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   NodeCluster(Path directory) {
@@ -25,37 +22,11 @@ final class NodeCluster implements AutoCloseable {
 
   /** Three nodes with another API than the default. */
   NodeCluster(Path directory, UnaryOperator<ApiOptions> api) {
-    cluster =
-        new TestCluster(
-            directory,
-            3,
-            TestCluster.STEADY,
-            FoundingSettings.defaults(),
-            (node, config) -> {
-              VarveNode served = VarveNode.serve(config(config).withApi(api), node);
-              nodes.put(config.nodeId(), served);
-              return served;
-            });
-    cluster.start();
-    cluster.awaitReady();
-  }
-
-  private static NodeConfig config(ClusterConfig config) {
-    NodeConfig settings =
-        config
-            .joining()
-            .map(joining -> NodeConfig.of(joining, config.dataDirectory()))
-            .orElseGet(
-                () -> NodeConfig.of(config.nodeId(), config.dataDirectory(), config.members()));
-    return settings.withRaft(tuning -> config.tuning());
+    cluster = TestCluster.whole(directory, 3, config -> config.withApi(api)).start().awaitReady();
   }
 
   TestCluster cluster() {
     return cluster;
-  }
-
-  VarveNode node(String id) {
-    return nodes.get(id);
   }
 
   /** The id of the node that leads. */
@@ -69,7 +40,7 @@ final class NodeCluster implements AutoCloseable {
   }
 
   String address(String id) {
-    return cluster.config(id).self().clientAddress();
+    return cluster.address(id);
   }
 
   ManagedChannel channel(String id) {

@@ -2,7 +2,6 @@ package io.varve.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,12 +10,14 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as OpenSSL makes them. */
+@Tag("system")
 class OwnCertificateTest {
   private static final String EC = "ecparam -genkey -name prime256v1";
 
@@ -34,7 +35,7 @@ class OwnCertificateTest {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start()
             .waitFor();
-    assumeTrue(exit != 127, "SKIPPED: there is no openssl here");
+    assertThat(exit).as("this test needs the program 'openssl'").isNotEqualTo(127);
     assertThat(exit).as(script).isZero();
     return made;
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
-import io.varve.testkit.FreePorts;
 import io.varve.testkit.VarveTest;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -118,7 +118,7 @@ class VarveStarterTest {
   void aClusterThatIsAwayFailsTheStartOnlyIfItIsRequired() {
     ApplicationContextRunner alone =
         application.withPropertyValues(
-            "varve.target=127.0.0.1:" + FreePorts.next(),
+            "varve.target=127.0.0.1:" + Ports.reserve(),
             "varve.warm-up.timeout=100ms",
             "varve.health.timeout=100ms");
     alone.run(

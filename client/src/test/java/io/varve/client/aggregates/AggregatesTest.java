@@ -220,7 +220,7 @@ class AggregatesTest {
                 threads));
       }
       for (CompletableFuture<Void> one : running) {
-        one.get(120, TimeUnit.SECONDS);
+        one.get(60, TimeUnit.SECONDS);
       }
     } finally {
       threads.shutdownNow();

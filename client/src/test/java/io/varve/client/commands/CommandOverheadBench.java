@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * What a command costs beside the raw append it makes, at 64 in flight, alternating in one run:
  * prints the median of each and how it compares, and holds it against its bar. Run by hand
- * (docs/testing.md); the name keeps it out of the build.
+ * (docs/performance.md); the name keeps it out of the build.
  */
 class CommandOverheadBench {
 

@@ -57,7 +57,7 @@ abstract class CommandTest {
 
   static <T> T get(CompletableFuture<T> future) {
     try {
-      return future.get(120, TimeUnit.SECONDS);
+      return future.get(60, TimeUnit.SECONDS);
     } catch (InterruptedException | TimeoutException | ExecutionException failed) {
       throw new AssertionError(failed);
     }
@@ -65,7 +65,7 @@ abstract class CommandTest {
 
   static Throwable failure(CompletableFuture<?> future) {
     try {
-      throw new AssertionError("did not fail: " + future.get(120, TimeUnit.SECONDS));
+      throw new AssertionError("did not fail: " + future.get(60, TimeUnit.SECONDS));
     } catch (ExecutionException failed) {
       return failed.getCause();
     } catch (InterruptedException | TimeoutException failed) {

@@ -1,6 +1,6 @@
 package io.varve.client.commands;
 
-import io.varve.client.SnippetPage;
+import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

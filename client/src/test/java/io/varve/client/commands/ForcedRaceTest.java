@@ -249,7 +249,7 @@ class ForcedRaceTest extends CommandTest {
 
   private static void await(CyclicBarrier barrier) {
     try {
-      barrier.await(120, TimeUnit.SECONDS);
+      barrier.await(60, TimeUnit.SECONDS);
     } catch (InterruptedException | BrokenBarrierException | TimeoutException e) {
       throw new AssertionError(e);
     }

@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 class TcpKeepAliveTest {
@@ -25,9 +24,9 @@ class TcpKeepAliveTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX)
   void theTimesAreSetWhereTheSystemLetsThem() throws Exception {
-    assertThat(run()).isEqualTo("supported: true\n");
+    assertThat(run())
+        .matches(OS.LINUX.isCurrentOs() ? "supported: true\n" : "supported: (true|false)\n");
   }
 
   @Test

@@ -76,7 +76,7 @@ class LocalBufferTest {
   }
 
   static void get(CompletableFuture<?> future) {
-    future.orTimeout(90, TimeUnit.SECONDS).join();
+    future.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   private List<Long> numbers(String clientId, String bufferId) {
@@ -227,7 +227,7 @@ class LocalBufferTest {
       get(buffer.landed());
     }
     over.set(true);
-    assertThat(reader.get(90, TimeUnit.SECONDS)).isEmpty();
+    assertThat(reader.get(60, TimeUnit.SECONDS)).isEmpty();
   }
 
   /** A source that is far behind is read anew as a whole, and shown when it is whole. */
@@ -248,7 +248,7 @@ class LocalBufferTest {
     buffer.simulateOffline(false);
     Eventually.holds("all", () -> canvas.view().position() == 10_002);
     over.set(true);
-    assertThat(reader.get(90, TimeUnit.SECONDS)).isEmpty();
+    assertThat(reader.get(60, TimeUnit.SECONDS)).isEmpty();
   }
 
   private static NewEvent count(String key, int number) {

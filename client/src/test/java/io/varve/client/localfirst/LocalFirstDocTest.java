@@ -3,8 +3,8 @@ package io.varve.client.localfirst;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.NewEvent;
-import io.varve.client.SnippetPage;
 import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -11,10 +11,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Exactly once on PostgreSQL, which aborts a transaction after the first error in it. */
+@Tag("system")
 class PostgresProjectionTest extends ProjectionTestBase {
 
   @RegisterExtension static final PostgresServer POSTGRES = new PostgresServer();

@@ -1,7 +1,8 @@
 package io.varve.client.projections;
 
-import io.varve.node.cluster.FreePorts;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Ports;
+import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -23,11 +22,11 @@ import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * A PostgreSQL server of this machine's own programs, on loopback, for one test class. Where {@code
- * initdb} and {@code pg_ctl} are not to be had, the class is skipped.
+ * initdb} and {@code pg_ctl} are not to be had, the class fails.
  */
 final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
 
-  private static final long LIMIT_SECONDS = 120;
+  private static final long LIMIT_SECONDS = 60;
 
   private final AtomicInteger databases = new AtomicInteger();
   private Path directory = Path.of(".");
@@ -36,11 +35,8 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
 
   @Override
   public void beforeAll(ExtensionContext context) throws Exception {
-    Optional<Path> initdb = program("initdb");
-    Optional<Path> control = program("pg_ctl");
-    Assumptions.assumeTrue(
-        initdb.isPresent() && control.isPresent(),
-        "skipped: no initdb and pg_ctl on the PATH or under /usr/lib/postgresql (Debian: postgresql)");
+    Path initdb = program("initdb");
+    Path control = program("pg_ctl");
     directory = Files.createTempDirectory("varve-postgres");
     if (isRoot()) {
       // The server refuses to run as root.
@@ -49,7 +45,7 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
     run(
         asUser(
             List.of(
-                initdb.get().toString(),
+                initdb.toString(),
                 "-D",
                 directory.resolve("data").toString(),
                 "-U",
@@ -59,11 +55,11 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
                 "-E",
                 "UTF8",
                 "--no-sync")));
-    port = FreePorts.next();
+    port = Ports.reserve();
     run(
         asUser(
             List.of(
-                control.get().toString(),
+                control.toString(),
                 "-D",
                 directory.resolve("data").toString(),
                 "-l",
@@ -81,7 +77,7 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
       run(
           asUser(
               List.of(
-                  program("pg_ctl").orElseThrow().toString(),
+                  program("pg_ctl").toString(),
                   "-D",
                   directory.resolve("data").toString(),
                   "-m",
@@ -125,21 +121,16 @@ final class PostgresServer implements BeforeAllCallback, AfterAllCallback {
     return all;
   }
 
-  private static Optional<Path> program(String name) throws IOException {
+  /** Debian keeps the programs of a server off the PATH. */
+  private static Path program(String name) throws IOException {
     List<Path> places = new ArrayList<>();
-    for (String entry : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
-      places.add(Path.of(entry));
-    }
     Path debian = Path.of("/usr/lib/postgresql");
     if (Files.isDirectory(debian)) {
       try (Stream<Path> versions = Files.list(debian)) {
         versions.map(version -> version.resolve("bin")).forEach(places::add);
       }
     }
-    return places.stream()
-        .map(place -> place.resolve(name))
-        .filter(Files::isExecutable)
-        .findFirst();
+    return Programs.find(name, places.toArray(Path[]::new));
   }
 
   private void run(List<String> command) throws IOException, InterruptedException {

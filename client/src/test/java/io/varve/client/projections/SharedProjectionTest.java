@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Several runners share one projection, whatever becomes of them. */
+/**
+ * Several runners share one projection, whatever becomes of them: they are stopped, started, and
+ * paused past their lease. {@code -Dvarve.projections.seed=N} makes other choices.
+ */
 @StartsFirst
 class SharedProjectionTest extends ProjectionTestBase {
 

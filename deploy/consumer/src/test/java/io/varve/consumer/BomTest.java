@@ -17,7 +17,7 @@ class BomTest {
 
   /** Published, and nothing an application depends on. */
   private static final List<String> NOT_LISTED =
-      List.of("varve-bom", "varve-deploy", "varve-gateway-http");
+      List.of("varve-bom", "varve-backup", "varve-cli", "varve-gateway-http");
 
   @Test
   void listsEveryLibraryOfTheProject() throws IOException {

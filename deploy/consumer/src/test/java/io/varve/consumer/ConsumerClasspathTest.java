@@ -177,7 +177,7 @@ class ConsumerClasspathTest {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
-      assertThat(java.waitFor(2, TimeUnit.MINUTES)).as("ends").isTrue();
+      assertThat(java.waitFor(1, TimeUnit.MINUTES)).as("ends").isTrue();
       assertThat(java.exitValue()).as(() -> "ends well").isZero();
     } finally {
       java.destroyForcibly();

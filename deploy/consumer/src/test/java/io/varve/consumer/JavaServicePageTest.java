@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * commands, and a Maven repository in which nothing of Varve is but what its first command puts
  * there. Both projects are built by one Maven, without a network.
  */
+@Tag("system")
 class JavaServicePageTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
@@ -125,7 +127,8 @@ class JavaServicePageTest {
 
   /** The modules that {@code mvn -pl … -am install} takes: the named ones and what they need. */
   private static List<Pom> installedBy(String command) throws Exception {
-    Matcher named = Pattern.compile("^mvn -B -DskipTests -pl (\\S+) -am install$").matcher(command);
+    Matcher named =
+        Pattern.compile("^mvn -B -Dmaven.test.skip=true -pl (\\S+) -am install$").matcher(command);
     assertThat(named.find()).as(command).isTrue();
     Map<String, Pom> modules = new LinkedHashMap<>();
     Pom root = Pom.in(ROOT);

@@ -3,6 +3,7 @@ package io.varve.gateway.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.gateway.TestCallers;
+import io.varve.testing.Eventually;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -125,7 +126,7 @@ public final class Http {
       String method, String path, Optional<byte[]> body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
-            .timeout(Duration.ofMinutes(2))
+            .timeout(Eventually.PATIENCE)
             .method(method, body.map(BodyPublishers::ofByteArray).orElse(BodyPublishers.noBody()));
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);

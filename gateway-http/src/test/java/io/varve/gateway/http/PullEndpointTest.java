@@ -208,7 +208,7 @@ class PullEndpointTest extends RouteTest {
     long match = append(source, "T", "{}");
 
     assertThat(waiting)
-        .succeedsWithin(90, TimeUnit.SECONDS)
+        .succeedsWithin(60, TimeUnit.SECONDS)
         .satisfies(answer -> assertThat(positions(answer.json())).containsExactly(match));
     awaitWaiters(0);
   }
@@ -253,7 +253,7 @@ class PullEndpointTest extends RouteTest {
       assertProblem(second, 429, "OVERLOADED", "");
       assertThat(second.header("retry-after")).isEqualTo("2");
       append(source, "T", "{}");
-      assertThat(waiting).succeedsWithin(90, TimeUnit.SECONDS);
+      assertThat(waiting).succeedsWithin(60, TimeUnit.SECONDS);
     }
   }
 

@@ -9,7 +9,7 @@ import ch.qos.logback.core.AppenderBase;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.testing.Eventually;
-import io.varve.testkit.FreePorts;
+import io.varve.testing.Ports;
 import java.time.Clock;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class OpenGatewayWarningTest {
     appender.start();
     logger.addAppender(appender);
     try (Cluster cluster =
-        new Cluster(VarveClient.builder().target("127.0.0.1:" + FreePorts.next())::build)) {
+        new Cluster(VarveClient.builder().target(Ports.reserveAddress())::build)) {
       IdentityService service =
           new IdentityService(cluster, IdentityOptions.open(), Clock.systemUTC());
       try (service) {

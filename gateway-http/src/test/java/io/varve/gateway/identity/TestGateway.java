@@ -17,8 +17,8 @@ import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Router;
+import io.varve.testing.Eventually;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -38,7 +38,7 @@ final class TestGateway implements AutoCloseable {
     ServerBuilder routes =
         Server.builder()
             .http(0)
-            .requestTimeout(Duration.ofMinutes(2))
+            .requestTimeout(Eventually.PATIENCE)
             .service(
                 "/who",
                 (context, request) ->
@@ -54,8 +54,8 @@ final class TestGateway implements AutoCloseable {
     server.start().join();
     http =
         WebClient.builder("http://127.0.0.1:" + server.activeLocalPort())
-            .responseTimeout(Duration.ofMinutes(2))
-            .writeTimeout(Duration.ofMinutes(2))
+            .responseTimeout(Eventually.PATIENCE)
+            .writeTimeout(Eventually.PATIENCE)
             .build();
   }
 

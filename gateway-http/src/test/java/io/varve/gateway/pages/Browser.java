@@ -19,7 +19,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.ScriptTimeoutException;
 import org.openqa.selenium.WebDriverException;
@@ -33,14 +32,13 @@ import org.openqa.selenium.logging.LoggingPreferences;
  * One headless Chromium with a profile of its own: Debian's {@code chromium} and {@code
  * chromium-driver}, driven by Selenium.
  *
- * <p>Where they are not installed a test is skipped, saying so; with {@code
- * -Dvarve.browser.required=true} it fails instead. {@code -Dvarve.browser} and {@code
- * -Dvarve.browser.driver} name other executables. For one thread.
+ * <p>{@code -Dvarve.browser} and {@code -Dvarve.browser.driver} name other executables. For one
+ * thread.
  */
 public final class Browser implements AutoCloseable {
 
   /** How long a page may take to get anywhere: the machine is slow and shared. */
-  public static final Duration PATIENCE = Duration.ofSeconds(90);
+  public static final Duration PATIENCE = Eventually.PATIENCE;
 
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
@@ -79,19 +77,15 @@ public final class Browser implements AutoCloseable {
     }
   }
 
-  /** Skips the test where there is no Chromium, or fails it where one is required. */
+  /** Fails the test where there is no Chromium. */
   public static void require() {
     if (executable("varve.browser", "chromium").isPresent()
         && executable("varve.browser.driver", "chromedriver").isPresent()) {
       return;
     }
-    String missing =
+    fail(
         "no Chromium here: install chromium and chromium-driver, or name them with"
-            + " -Dvarve.browser and -Dvarve.browser.driver";
-    if (Boolean.getBoolean("varve.browser.required")) {
-      fail(missing);
-    }
-    Assumptions.abort(missing);
+            + " -Dvarve.browser and -Dvarve.browser.driver");
   }
 
   /**

@@ -10,6 +10,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -22,6 +23,7 @@ import org.openqa.selenium.interactions.Actions;
 /** The canvas in a real Chromium, before a gateway that comes and goes. */
 @Timeout(600)
 @StartsFirst
+@Tag("system")
 class CanvasPageTest {
   private static final String RED = "#e5383b";
   private static final String BLUE = "#2f6fed";

@@ -7,11 +7,10 @@ import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.IdentityRecords;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.varve.testing.Ports;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 
 /** Gateways for the console's tests. */
@@ -19,19 +18,17 @@ final class ConsoleGateways {
   private ConsoleGateways() {}
 
   /** One that asks nobody who they are. */
-  static Gateway open(ThreeNodes nodes) {
+  static Gateway open(TestCluster nodes) {
     return openAt(nodes, 0);
   }
 
   /** The same at a port; 0 = any. */
-  static Gateway openAt(ThreeNodes nodes, int port) {
-    return Gateway.start(
-        config(nodes, IdentityOptions.open())
-            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+  static Gateway openAt(TestCluster nodes, int port) {
+    return Gateway.start(config(nodes, IdentityOptions.open()).withListen(Ports.awaitFree(port)));
   }
 
   /** One where keys register themselves and may then do nothing with others' sources. */
-  static Gateway keys(ThreeNodes nodes, Path signingKeys, int port, String... administrators) {
+  static Gateway keys(TestCluster nodes, Path signingKeys, int port, String... administrators) {
     return Gateway.start(
         config(
                 nodes,
@@ -39,7 +36,7 @@ final class ConsoleGateways {
                     .withCreateSigningKeys(true)
                     .withSelfRegistration(true)
                     .withAdministrators(Set.of(administrators)))
-            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+            .withListen(Ports.awaitFree(port)));
   }
 
   /** What {@code varve token grant --client ID --read '*' --append '*'} does. */
@@ -58,9 +55,9 @@ final class ConsoleGateways {
         .orThrow();
   }
 
-  private static GatewayConfig config(ThreeNodes nodes, IdentityOptions identity) {
-    return GatewayConfig.of(List.copyOf(nodes.targets()), identity)
-        .withAdmin(nodes.admin())
+  private static GatewayConfig config(TestCluster nodes, IdentityOptions identity) {
+    return GatewayConfig.of(nodes.targets(), identity)
+        .withAdmin(nodes.adminAddresses())
         .withDeadline(Duration.ofSeconds(20));
   }
 }

@@ -12,8 +12,10 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.IdentityRecords;
+import io.varve.testing.Eventually;
+import io.varve.testing.Ports;
 import io.varve.testing.StartsFirst;
-import io.varve.testkit.FreePorts;
+import io.varve.testing.nodes.TestCluster;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,12 +30,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Each view of the console, in a real browser, before a gateway of three real nodes. */
 @StartsFirst
+@Tag("system")
 class ConsolePageTest {
 
   /** What would run if any of it were taken for markup. */
@@ -61,7 +65,7 @@ class ConsolePageTest {
 
   @TempDir static Path directory;
 
-  private static ThreeNodes nodes;
+  private static TestCluster nodes;
   private static VarveClient client;
   private static Gateway gateway;
   private static Browser browser;
@@ -72,8 +76,8 @@ class ConsolePageTest {
   @BeforeAll
   static void start() {
     Browser.require();
-    nodes = ThreeNodes.start(directory.resolve("nodes"));
-    client = nodes.client();
+    nodes = TestCluster.whole(directory.resolve("nodes"), 3).start().awaitReady();
+    client = VarveClient.builder().target(nodes.target()).deadline(Eventually.PATIENCE).build();
     gateway = ConsoleGateways.open(nodes);
     // The sign for "live" pulses without end, and a browser without a GPU would draw every frame.
     browser =
@@ -153,7 +157,7 @@ class ConsolePageTest {
       page.awaitCount(".members tbody tr", 3);
       browser.await(
           () -> "the leader",
-          () -> page.text(".members tbody tr:has(.badge.leader) th").contains(nodes.leader()));
+          () -> page.text(".members tbody tr:has(.badge.leader) th").contains(nodes.awaitLeader()));
       page.awaitText(".ids", client.logIdentity().orElseThrow().toString());
       browser.await(
           () -> "three members that can be reached, not " + page.texts(".members .up"),
@@ -219,7 +223,7 @@ class ConsolePageTest {
             ClientRecord.registered(device.clientKey(), Instant.now()).withName(HOSTILE)));
     String view = "/clients?id=" + device.clientId();
     Path signingKeys = directory.resolve("signing-keys.json");
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     String own;
     try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port)) {
       ConsolePage there = new ConsolePage(browser, keys.uri()).open("/access", "Access");
@@ -297,7 +301,7 @@ class ConsolePageTest {
 
   @Test
   void saysThatWhatIsShownIsOldWhenTheGatewayIsGone() {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     Gateway other = ConsoleGateways.openAt(nodes, port);
     ConsolePage there = new ConsolePage(browser, other.uri());
     try {

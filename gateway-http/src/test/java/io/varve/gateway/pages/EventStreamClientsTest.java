@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Cookie;
@@ -37,6 +38,7 @@ import org.openqa.selenium.WindowType;
  * table says of each is so.
  */
 @StartsFirst
+@Tag("system")
 class EventStreamClientsTest {
   private static final String SOURCE = "canvas/t-events";
   private static final Path PACKAGES = Path.of("src/test/node/eventsource").toAbsolutePath();

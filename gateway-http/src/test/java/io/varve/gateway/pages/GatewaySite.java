@@ -8,11 +8,9 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
-import io.varve.testkit.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +27,7 @@ import java.util.Optional;
 final class GatewaySite implements AutoCloseable {
   private final EmbeddedVarve varve = EmbeddedVarve.start();
   private final Path signingKeys;
-  private final int port = FreePorts.next();
+  private final int port = Ports.reserve();
   private Optional<Gateway> gateway = Optional.empty();
 
   GatewaySite(Path directory) {
@@ -99,7 +97,7 @@ final class GatewaySite implements AutoCloseable {
                 new Grants(List.of("canvas/", "presence/"), List.of("canvas/t-", "presence/")));
     return Gateway.start(
         GatewayConfig.of(List.of(varve.target()), identity)
-            .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+            .withListen(Ports.awaitFree(port))
             .withDeadline(Duration.ofSeconds(20))
             .withDrain(Duration.ofSeconds(1)));
   }

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.WindowType;
@@ -17,6 +18,8 @@ import org.openqa.selenium.WindowType;
  * Tabs of one Chromium as they are: frozen, standing still with a dialogue, put aside in the
  * back/forward cache, with a database connection that the browser closed, with one cookie.
  */
+@Tag("system")
+@Tag("sample")
 class TabsTest {
   private static final String SOURCE = "canvas/t-tabs";
 

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
@@ -33,6 +34,7 @@ import org.openqa.selenium.By;
  * Serves the application of docs/web-application.md as it stands there, from another origin than
  * the gateway's, and uses it in a browser.
  */
+@Tag("system")
 class WebApplicationPageTest {
   private static final Path PAGE = Path.of("..", "docs", "web-application.md");
 

@@ -24,15 +24,14 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * A stream through nginx as Debian has it, with its buffering of answers on (the default). Skipped
- * where there is no nginx, unless {@code -Dvarve.nginx.required=true} says that there must be.
- */
+/** A stream through nginx as Debian has it, with its buffering of answers on (the default). */
 @Timeout(120)
+@Tag("system")
 class NginxTest {
   private static final String SOURCE = "canvas/main";
   private static final int EVENTS = 100;

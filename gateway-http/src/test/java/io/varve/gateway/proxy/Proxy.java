@@ -3,7 +3,8 @@ package io.varve.gateway.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Eventually;
-import io.varve.testkit.FreePorts;
+import io.varve.testing.Ports;
+import io.varve.testing.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,18 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
-/**
- * A proxy as Debian has it, before a gateway on this machine. Where one is not installed a test is
- * skipped, unless {@code -Dvarve.nginx.required=true} says that there must be all of them.
- */
+/** A proxy as Debian has it, before a gateway on this machine. */
 public final class Proxy implements AutoCloseable {
-  private static final Path[] PLACES = {Path.of("/usr/sbin"), Path.of("/usr/bin")};
-
   private final Process process;
   private final int port;
 
@@ -38,7 +31,7 @@ public final class Proxy implements AutoCloseable {
    * @param server more for its server, in its own language
    */
   public static Proxy nginx(Path directory, int gateway, String server) throws IOException {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     Path configuration =
         Files.writeString(
             directory.resolve("nginx.conf"),
@@ -69,7 +62,7 @@ public final class Proxy implements AutoCloseable {
 
   /** HAProxy, with the times that Debian's configuration has. */
   public static Proxy haproxy(Path directory, int gateway) throws IOException {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     Path configuration =
         Files.writeString(
             directory.resolve("haproxy.cfg"),
@@ -89,7 +82,7 @@ public final class Proxy implements AutoCloseable {
 
   /** Varnish. */
   public static Proxy varnish(Path directory, int gateway) throws IOException {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     return start(
         directory,
         port,
@@ -112,13 +105,7 @@ public final class Proxy implements AutoCloseable {
 
   private static Proxy start(Path directory, int port, String name, String... arguments)
       throws IOException {
-    Optional<Path> program =
-        Stream.of(PLACES).map(place -> place.resolve(name)).filter(Files::isExecutable).findFirst();
-    if (program.isEmpty()) {
-      assertThat(Boolean.getBoolean("varve.nginx.required")).as("there must be " + name).isFalse();
-      Assumptions.abort("SKIPPED: there is no " + name + " here");
-    }
-    List<String> command = new ArrayList<>(List.of(program.orElseThrow().toString()));
+    List<String> command = new ArrayList<>(List.of(Programs.find(name).toString()));
     command.addAll(List.of(arguments));
     Path output = directory.resolve(name + ".txt");
     Process process =

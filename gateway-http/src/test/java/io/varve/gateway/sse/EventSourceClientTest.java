@@ -14,14 +14,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A client that nobody here wrote: npm's {@code eventsource}, under Node.js, which resumes by
- * itself when its line is cut. Skipped where Node.js or its packages are not to be had, unless
- * {@code -Dvarve.node.required=true} says that they must be.
+ * itself when its line is cut.
  */
+@Tag("system")
 class EventSourceClientTest {
   private static final Path PACKAGES = Path.of("src/test/node/eventsource").toAbsolutePath();
 
@@ -60,7 +61,7 @@ class EventSourceClientTest {
         // Another gateway takes over.
         line.leadTo(other.port());
         append(varve, expected, 20);
-        assertThat(node.waitFor(2, TimeUnit.MINUTES)).as(() -> read(output)).isTrue();
+        assertThat(node.waitFor(1, TimeUnit.MINUTES)).as(() -> read(output)).isTrue();
       } finally {
         node.destroyForcibly();
       }

@@ -1,6 +1,6 @@
 package io.varve.gateway.sse;
 
-import java.time.Duration;
+import io.varve.testing.Eventually;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +26,6 @@ public interface SseClient extends AutoCloseable {
     return until(said -> said.event().equals(event)).orElseThrow(() -> new AssertionError(event));
   }
 
-  /** How long something may be waited for while others are said. */
-  Duration PATIENCE = Duration.ofMinutes(5);
-
   /** Reads up to the first that matches; empty = the stream has ended without. */
   default Optional<Said> until(Predicate<Said> wanted) {
     long begin = System.nanoTime();
@@ -36,8 +33,9 @@ public interface SseClient extends AutoCloseable {
       if (wanted.test(said.get())) {
         return said;
       }
-      if (System.nanoTime() - begin > PATIENCE.toNanos()) {
-        throw new AssertionError("not within " + PATIENCE + "; the last was " + said.get());
+      if (System.nanoTime() - begin > Eventually.PATIENCE.toNanos()) {
+        throw new AssertionError(
+            "not within " + Eventually.PATIENCE + "; the last was " + said.get());
       }
     }
     return Optional.empty();

@@ -164,7 +164,7 @@ class StreamLoadTest {
     run(new Load(200, 20, 100, 0, 5));
   }
 
-  @Tag("heavy")
+  @Tag("faults")
   @Test
   void twoThousandStreamsGetWhatTheyFollowWithinAQuarterOfASecond() {
     assertThat(run(new Load(2_000, 20, 200, 20, 60))).isLessThan(250);

@@ -261,7 +261,7 @@ class BothPatternsTest extends WholeGatewayTest {
         made++;
       }
     }
-    device.orTimeout(120, TimeUnit.SECONDS).join();
+    device.orTimeout(60, TimeUnit.SECONDS).join();
 
     List<Event> all = events();
     assertThat(all).hasSize(3 + pushes + decisions);

@@ -18,12 +18,8 @@ import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.web.OwnSources;
-import io.varve.node.NodeConfig;
-import io.varve.node.VarveNode;
-import io.varve.node.cluster.MemberConfig;
-import io.varve.node.ops.AdminOptions;
 import io.varve.node.security.GatewayTokens;
-import io.varve.testkit.FreePorts;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,23 +36,19 @@ class ClusterTokenTest {
   private static final String TOKEN = "cluster-0123456789abcdef01234567";
 
   @TempDir private Path directory;
-  private VarveNode node;
+  private TestCluster node;
   private VarveClient service;
   private final Device device = new Device();
 
   @BeforeEach
   void start() throws IOException {
-    String peers = "127.0.0.1:" + FreePorts.next();
-    String clients = "127.0.0.1:" + FreePorts.next();
     node =
-        VarveNode.start(
-            NodeConfig.of(
-                    "n1",
-                    directory.resolve("node"),
-                    List.of(new MemberConfig("n1", peers, clients)))
-                .withApi(api -> api.withGateways(GatewayTokens.of(List.of(TOKEN))))
-                .withAdmin(AdminOptions::off));
-    service = VarveClient.builder().target(clients).deadline(Duration.ofSeconds(60)).build();
+        TestCluster.whole(
+                directory,
+                1,
+                config -> config.withApi(api -> api.withGateways(GatewayTokens.of(List.of(TOKEN)))))
+            .start();
+    service = VarveClient.builder().target(node.target()).deadline(Duration.ofSeconds(60)).build();
     service.head(); // It serves: a gateway waits less long.
   }
 
@@ -69,7 +61,7 @@ class ClusterTokenTest {
   private GatewayConfig config() {
     List<String> own = List.of("clients/{client}/");
     return GatewayConfig.of(
-            List.of("127.0.0.1:" + node.port()),
+            node.targets(),
             IdentityOptions.keys(directory.resolve("keys.json"))
                 .withCreateSigningKeys(true)
                 .withSelfRegistration(true)

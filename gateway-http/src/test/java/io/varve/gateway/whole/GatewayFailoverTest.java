@@ -13,9 +13,10 @@ import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
-import io.varve.gateway.pages.ThreeNodes;
 import io.varve.gateway.sse.Http1Sse;
 import io.varve.gateway.sse.Said;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayFailoverTest {
   private static final Device DEVICE = new Device();
 
-  private ThreeNodes nodes;
+  private TestCluster nodes;
   private VarveClient log;
   private Path keys;
   private final List<Gateway> gateways = new ArrayList<>();
@@ -49,8 +50,8 @@ class GatewayFailoverTest {
 
   @BeforeAll
   void startNodes(@TempDir Path directory) {
-    nodes = ThreeNodes.start(directory.resolve("nodes"));
-    log = nodes.client();
+    nodes = TestCluster.whole(directory.resolve("nodes"), 3).start().awaitReady();
+    log = VarveClient.builder().target(nodes.target()).deadline(Eventually.PATIENCE).build();
     keys = directory.resolve("keys.json");
   }
 
@@ -148,7 +149,8 @@ class GatewayFailoverTest {
     int appended = appending.orTimeout(60, TimeUnit.SECONDS).join();
     try (Http1Sse stream = stream(two.get(1), token, heard.get(heard.size() - 1))) {
       heard.addAll(stream.positions(appended - heard.size()));
-      assertThat(stream.next("caught-up").position()).isGreaterThanOrEqualTo(heard.get(0));
+      assertThat(stream.next("caught-up").position())
+          .isGreaterThanOrEqualTo(heard.get(heard.size() - 1));
     }
 
     assertThat(heard).hasSize(appended).isEqualTo(positions());
@@ -193,7 +195,7 @@ class GatewayFailoverTest {
       }
       closing.close();
       for (CompletableFuture<List<Long>> follower : following) {
-        List<Long> heard = follower.orTimeout(120, TimeUnit.SECONDS).join();
+        List<Long> heard = follower.orTimeout(60, TimeUnit.SECONDS).join();
         assertThat(heard).isEqualTo(positions().subList(0, heard.size()));
       }
     } finally {
@@ -219,7 +221,7 @@ class GatewayFailoverTest {
       int number = 0;
       // One after the other, so that it is also the one that the gateway follows; the leader first.
       List<String> order = new ArrayList<>(List.of("node-1", "node-2", "node-3"));
-      String leader = nodes.leader();
+      String leader = nodes.awaitLeader();
       order.remove(leader);
       order.add(0, leader);
       for (String node : order) {

@@ -19,6 +19,7 @@ import io.varve.client.ReadOptions;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.http.Http;
 import io.varve.gateway.http.Limits;
+import io.varve.testing.Eventually;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -356,8 +357,8 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       WebClient h2 =
           WebClient.builder("h2c://127.0.0.1:" + gateway.port())
               .factory(factory)
-              .responseTimeout(Duration.ofMinutes(2))
-              .writeTimeout(Duration.ofMinutes(2))
+              .responseTimeout(Eventually.PATIENCE)
+              .writeTimeout(Eventually.PATIENCE)
               .build();
       RequestHeaders headers =
           RequestHeaders.builder(HttpMethod.POST, "/v1/push")

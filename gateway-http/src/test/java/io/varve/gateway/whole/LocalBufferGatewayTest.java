@@ -19,9 +19,7 @@ import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.testing.Eventually;
-import io.varve.testkit.FreePorts;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.varve.testing.Ports;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,15 +113,12 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
   }
 
   private static void landed(LocalBuffer buffer) {
-    buffer.landed().orTimeout(120, TimeUnit.SECONDS).join();
+    buffer.landed().orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   private Gateway startAt(int port) {
     return start(
-        config ->
-            config
-                .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
-                .withDrain(Duration.ofSeconds(2)));
+        config -> config.withListen(Ports.awaitFree(port)).withDrain(Duration.ofSeconds(2)));
   }
 
   @Test
@@ -149,7 +144,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
 
   @Test
   void aDeviceThatStartsOfflineSyncsOnceThereIsAGateway() {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     URI uri = URI.create("http://127.0.0.1:" + port);
     try (LocalBuffer buffer =
         LocalBuffer.builder().gateway(uri).directory(directory).retry(FAST).open()) {
@@ -174,7 +169,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
 
   @Test
   void aRestartOfTheGatewayOnItsPortGoesUnnoticedButForTheWait() {
-    int port = FreePorts.next();
+    int port = Ports.reserve();
     Gateway first = startAt(port);
     LocalBuffer buffer = open(first.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
@@ -199,8 +194,8 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
 
   @Test
   void oneOfTwoGatewaysIsEnough() {
-    Gateway one = startAt(FreePorts.next());
-    Gateway two = startAt(FreePorts.next());
+    Gateway one = startAt(Ports.reserve());
+    Gateway two = startAt(Ports.reserve());
     LocalBuffer buffer = open(one.uri(), two.uri());
     LocalSource<Map<String, LocalEvent>> source = buffer.source(name);
     source.append(paint(0, "red"));

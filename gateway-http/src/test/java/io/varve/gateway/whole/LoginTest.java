@@ -25,10 +25,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users of a real OpenID provider, npm's oidc-provider, beside clients with key pairs. */
+@Tag("system")
 class LoginTest extends WholeGatewayTest {
   private static final String API = "https://varve.example.com";
 

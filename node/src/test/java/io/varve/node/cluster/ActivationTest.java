@@ -8,6 +8,7 @@ import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
 import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +50,7 @@ class ActivationTest {
 
   @Test
   void aNewClusterBeginsAtTheHighestLevelThatAllMembersKnow() {
-    try (TestCluster cluster = new TestCluster(directory, 3, TestCluster.STEADY)) {
+    try (TestCluster cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY)) {
       cluster.start().awaitReady();
       DescribeResponse described = cluster.node("n1").describe();
       assertThat(described.getFormatLevel()).isEqualTo(FormatLevel.NEWEST);
@@ -61,7 +62,7 @@ class ActivationTest {
 
   @Test
   void theNewLevelWaitsForEveryMemberAndShutsOutOlderReleases() {
-    try (TestCluster cluster = new TestCluster(directory, 3, OLDER)) {
+    try (TestCluster cluster = TestCluster.raftOnly(directory, 3, OLDER)) {
       install(cluster, "n1", TestCluster.STEADY);
       cluster.start().awaitReady();
       assertThat(cluster.node("n1").describe().getFormatLevel()).isEqualTo(FormatLevel.FIRST);

@@ -7,6 +7,7 @@ import io.varve.node.cluster.Replicator.NotAppendedException;
 import io.varve.proto.v1.Append;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.nodes.TestCluster;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class BetweenHeartbeatsTest extends WithOwnCluster {
   /** Heartbeats every 15 s: what happens sooner has another reason. */
   private static final RaftTuning RARE_HEARTBEATS =
-      TestCluster.TUNING
+      TestCluster.STEADY
           .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
           .withReadTimeout(Eventually.PATIENCE);
 
@@ -28,10 +29,10 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
   void aLeaderThatIsCutOffServesNoReadsAlthoughItStillTakesItselfForTheLeader() {
     // Elections so rare that it keeps its role; an index it had confirmed before must not do.
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.TUNING
+                TestCluster.STEADY
                     .withElectionTimeout(Duration.ofSeconds(20), Duration.ofSeconds(21))
                     .withReadTimeout(Duration.ofSeconds(4)))
             .start()
@@ -49,7 +50,7 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
 
   @Test
   void announcingACommitTellsFollowersBeforeTheNextHeartbeat() {
-    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
     String leader = cluster.awaitLeader();
     for (int i = 0; i < 20; i++) {
       long position = cluster.append("s", 1).lastPosition();
@@ -65,7 +66,7 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
   /** What comes while the leader's sender is busy must not wait until the sender looks again. */
   @Test
   void noReadAndNoAppendWaitsForTheNextHeartbeat() throws Exception {
-    cluster = new TestCluster(directory, 3, RARE_HEARTBEATS).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
     String leader = cluster.awaitLeader();
     cluster.append("s", 1);
     for (int i = 0; i < 400; i++) {

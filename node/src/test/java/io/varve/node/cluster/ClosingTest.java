@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ class ClosingTest extends WithOwnCluster {
   void closingEndsWhatWaitsAndLeavesNoThread() {
     // Those of another test's nodes may still sleep, where heartbeats were rare.
     Set<Thread> ofOtherTests = Thread.getAllStackTraces().keySet();
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.othersThan(leader);
     followers.forEach(cluster::stop);

@@ -6,6 +6,7 @@ import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class DamagedDiskTest extends WithOwnCluster {
   private static final int EVENTS = 20;
 
   private void startWithEvents() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     for (int i = 0; i < EVENTS; i++) {
       cluster.append("s", 100);
     }
@@ -76,7 +77,7 @@ class DamagedDiskTest extends WithOwnCluster {
 
   @Test
   void aClosedFileOfTheRaftLogThatIsDamagedIsALostDisk() throws IOException {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     cluster.appendBytes(4 << 20, 10_000);
     long head = cluster.append("s", 1).lastPosition();
     String id = cluster.othersThan(cluster.awaitLeader()).get(0);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A leader that has to send a follower what is damaged on its own disk. */
 @Timeout(180)
+@Elections
 class DamagedLeaderTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;
@@ -24,10 +27,10 @@ class DamagedLeaderTest extends WithOwnCluster {
 
   private void start(long snapshotLogBytes) {
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.TUNING
+                TestCluster.QUICK
                     .withSnapshotLogBytes(snapshotLogBytes)
                     .withLogSegments(128 * KIB, 16 * KIB))
             .start()

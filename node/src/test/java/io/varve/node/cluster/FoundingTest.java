@@ -7,8 +7,10 @@ import io.varve.node.cluster.NodeIdentity.Stage;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** A cluster is founded once, whatever is cut or late. */
 @Timeout(180)
 @StartsFirst
+@Elections
 class FoundingTest extends WithOwnCluster {
 
   private static final UUID CLUSTER = new UUID(0x1234, 0x5678);
@@ -29,7 +32,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderWaitsForEveryConfiguredMember() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.start("n1");
     cluster.start("n2");
     Eventually.holds(
@@ -51,7 +54,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderWaitsUntilAllAgreeOnTheMembers() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     ClusterConfig right = cluster.config("n2");
     cluster.reconfigure("n2", config -> knowing(config, "n1", "n2", "n4"));
     cluster.start();
@@ -87,7 +90,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderWasKilledBeforeItToldAnyone() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n1", Stage.FOUNDING);
 
     cluster.start().awaitReady();
@@ -97,7 +100,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderWasKilledWhenItHadToldOne() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n1", Stage.FOUNDING);
     identity("n3", Stage.FOUNDING);
 
@@ -108,7 +111,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderWasKilledWhenItHadToldAllAndTheOthersWentOn() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.ids().forEach(id -> identity(id, Stage.FOUNDING));
     cluster.start("n2");
     cluster.start("n3");
@@ -124,7 +127,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void aNodeWasKilledBetweenFormattingItsStorageAndItsRightToVote() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     cluster.ids().forEach(id -> identity(id, Stage.FOUNDING));
     new RaftStorageFiles(cluster.config("n2").raftDirectory(), CLUSTER).format();
 
@@ -135,7 +138,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void theFounderLostItsDiskRightAfterItToldAll() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     identity("n2", Stage.FOUNDING);
     identity("n3", Stage.FOUNDING);
 
@@ -147,7 +150,7 @@ class FoundingTest extends WithOwnCluster {
 
   @Test
   void oneNodeAloneIsACluster() {
-    cluster = new TestCluster(directory, 1).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
 
     assertThat(cluster.append("s", 1).firstPosition()).isEqualTo(1);
     cluster.stop("n1");
@@ -158,12 +161,8 @@ class FoundingTest extends WithOwnCluster {
   @Test
   void theSettingsAreTheFounders() {
     cluster =
-        new TestCluster(
-            directory,
-            3,
-            TestCluster.TUNING,
-            new FoundingSettings("default", 17, 1_000),
-            TestCluster::servePeers);
+        TestCluster.raftOnly(
+            directory, 3, TestCluster.QUICK, new FoundingSettings("default", 17, 1_000));
     cluster.start().awaitReady();
     for (String id : cluster.ids()) {
       Eventually.holds(

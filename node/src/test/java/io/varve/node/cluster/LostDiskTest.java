@@ -7,8 +7,10 @@ import io.varve.node.cluster.NodeIdentity.Stage;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** An empty directory never votes outside the founding, and its node finds its way back. */
 @Timeout(240)
 @StartsFirst
+@Elections
 class LostDiskTest {
 
   private static final int KIB = 1 << 10;
@@ -39,7 +42,7 @@ class LostDiskTest {
   @Test
   void aWipedNodeComesBackAsAListenerAndThenVotes() {
     cluster =
-        new TestCluster(directory, 3, TestCluster.TUNING.withSnapshotLogBytes(256 * KIB))
+        TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
             .start()
             .awaitReady();
     cluster.appendBytes(1_000 * KIB, 4 * KIB);
@@ -65,7 +68,7 @@ class LostDiskTest {
 
   @Test
   void aWipedLeaderComesBackToo() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String wiped = cluster.awaitLeader();
     cluster.stop(wiped);
@@ -124,7 +127,7 @@ class LostDiskTest {
 
   /** Events are acknowledged by the leader and one follower, whose disk is then lost. */
   private Lag leaderDownOneLaggingOneWiped() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("everywhere", 10);
     String leader = cluster.awaitLeader();
     cluster.ids().forEach(id -> cluster.awaitHead(id, 1));
@@ -149,7 +152,7 @@ class LostDiskTest {
 
   @Test
   void aMissingRaftDirectoryIsALostDisk() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String lost = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.stop(lost);
@@ -165,7 +168,7 @@ class LostDiskTest {
 
   @Test
   void anEmptiedRaftLogIsALostDisk() throws Exception {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String lost = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.stop(lost);
@@ -192,7 +195,7 @@ class LostDiskTest {
   @Test
   void aLostStoreIsRebuiltFromSnapshotAndLogWithoutAskingAnyone() {
     cluster =
-        new TestCluster(directory, 3, TestCluster.TUNING.withSnapshotLogBytes(256 * KIB))
+        TestCluster.raftOnly(directory, 3, TestCluster.QUICK.withSnapshotLogBytes(256 * KIB))
             .start()
             .awaitReady();
     long head = cluster.appendBytes(1_000 * KIB, 4 * KIB);
@@ -210,7 +213,7 @@ class LostDiskTest {
 
   @Test
   void aHistoryWithoutAnIdentityIsRefused() throws Exception {
-    cluster = new TestCluster(directory, 1).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     cluster.stop("n1");
     Files.delete(cluster.config("n1").identityFile());
@@ -222,7 +225,7 @@ class LostDiskTest {
 
   @Test
   void anotherNodesDirectoryIsRefused() {
-    cluster = new TestCluster(directory, 1).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     cluster.stop("n1");
     ClusterConfig config = cluster.config("n1");
     MemberConfig other = TestCluster.newMember("n9");
@@ -265,7 +268,7 @@ class LostDiskTest {
 
   /** A stopped node whose disk is of another cluster than its peers. */
   private String stranger() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String stranger = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.stop(stranger);
@@ -289,7 +292,7 @@ class LostDiskTest {
 
   @Test
   void aNewMemberConfiguredEverywhereJoinsTheSameWay() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     cluster.ids().forEach(cluster::stop);
     cluster.addMember("n4");

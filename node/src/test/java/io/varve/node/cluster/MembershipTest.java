@@ -7,6 +7,7 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.nodes.TestCluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ class MembershipTest extends WithOwnCluster {
 
   @Test
   void aNodeJoinsByOneAddressVotesAndLeavesForGood() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     cluster.append("s", 10);
     cluster.addJoining("n4", "n2");
 
@@ -106,7 +107,7 @@ class MembershipTest extends WithOwnCluster {
   /** One configuration for all pods names both the founders and where others join. */
   @Test
   void foundersMayBeToldWhereToJoin() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY);
     List<String> contacts =
         cluster.config("n1").members().stream().map(MemberConfig::clientAddress).toList();
     for (String id : cluster.ids()) {
@@ -130,7 +131,7 @@ class MembershipTest extends WithOwnCluster {
 
   @Test
   void aRemovedNodeThatIsTakenBackBeginsAnew() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String gone = cluster.othersThan(cluster.awaitLeader()).get(0);
     remove(gone);
     Eventually.holds(gone + " to take no part", () -> cluster.node(gone).standing().isEmpty());
@@ -144,7 +145,7 @@ class MembershipTest extends WithOwnCluster {
 
   @Test
   void aListenerFollowsAndVotesOnceItIsPromoted() {
-    cluster = new TestCluster(directory, 1).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
     cluster.append("s", 10);
     cluster.addJoining("n2", "n1");
     leading().add(cluster.config("n2").self(), true, List.of());
@@ -160,7 +161,7 @@ class MembershipTest extends WithOwnCluster {
 
   @Test
   void whatWouldCostTheMajorityIsRefused() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
     cluster.stop(others.get(0));
@@ -181,7 +182,7 @@ class MembershipTest extends WithOwnCluster {
   /** Of four voters three must agree, and one is dead: the change needs the vote it takes away. */
   @Test
   void oneOfFourLeavesThoughAnotherIsDead() {
-    cluster = new TestCluster(directory, 4).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 4, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
     cluster.stop(others.get(0));
@@ -196,7 +197,7 @@ class MembershipTest extends WithOwnCluster {
   /** The caller said so in words: nothing is appended until another voter is back, then all is. */
   @Test
   void theMajorityIsGivenUpOnlyIfToldSo() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> others = cluster.othersThan(leader);
     cluster.stop(others.get(0));
@@ -212,7 +213,7 @@ class MembershipTest extends WithOwnCluster {
 
   @Test
   void leadershipIsHandedOver() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
     String leader = cluster.awaitLeader();
     String next = cluster.othersThan(leader).get(1);
 

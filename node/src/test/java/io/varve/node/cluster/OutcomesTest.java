@@ -8,8 +8,10 @@ import io.varve.node.cluster.Replicator.NotAppendedException;
 import io.varve.node.cluster.Replicator.OutcomeUnknownException;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
+import io.varve.testing.nodes.TestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +24,10 @@ import org.junit.jupiter.api.Timeout;
 /** Every entry gets its own outcome, or the exact kind of failure; reads see what was answered. */
 @Timeout(180)
 @StartsFirst
+@Elections
 class OutcomesTest extends WithOwnCluster {
   /** For barriers that are to be passed, however long it takes. */
-  private static final RaftTuning PATIENT = TestCluster.TUNING.withReadTimeout(Eventually.PATIENCE);
+  private static final RaftTuning PATIENT = TestCluster.QUICK.withReadTimeout(Eventually.PATIENCE);
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();
@@ -33,7 +36,8 @@ class OutcomesTest extends WithOwnCluster {
   @Test
   void aNodeRestartedWithinTheRetryCachesTimeAnswersEveryAppendWithItsOwnOutcome() {
     cluster =
-        new TestCluster(directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.PATIENCE))
+        TestCluster.raftOnly(
+                directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.PATIENCE))
             .start()
             .awaitReady();
     for (int round = 0; round < 3; round++) {
@@ -59,7 +63,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void aFollowerRefusesAnEntryWithoutDoubt() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
 
     assertThatThrownBy(
@@ -72,7 +76,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void anEntryThatIsTooLargeIsRefusedWithoutDoubtAndTheNextOneLands() {
-    cluster = new TestCluster(directory, 1).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
     Append large = Append.newBuilder().addEvents(TestCluster.event("s", 8 << 20)).build();
 
     assertThatThrownBy(() -> cluster.node("n1").replicate(TestCluster.command(large)).join())
@@ -83,7 +87,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void moreEntriesThanMayWaitAreRefusedWithoutDoubt() {
-    cluster = new TestCluster(directory, 1, TestCluster.STEADY).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
     List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       answers.add(cluster.node("n1").replicate(TestCluster.command(append("s"))));
@@ -103,7 +107,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void whenTheMajorityGoesAwayEveryAnswerIsTrue() {
-    cluster = new TestCluster(directory, 3, PATIENT).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.othersThan(leader);
     List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
@@ -153,7 +157,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void aReadBarrierOnAnyNodeSeesWhatWasAcknowledgedAnywhere() {
-    cluster = new TestCluster(directory, 3, PATIENT).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
     for (int i = 1; i <= 100; i++) {
       long position = cluster.append("s", 1).lastPosition();
       for (String id : cluster.ids()) {
@@ -165,7 +169,7 @@ class OutcomesTest extends WithOwnCluster {
 
   @Test
   void manyReadBarriersShareRounds() {
-    cluster = new TestCluster(directory, 3, PATIENT).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     List<CompletableFuture<Void>> barriers = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
@@ -177,7 +181,8 @@ class OutcomesTest extends WithOwnCluster {
   @Test
   void aReadBarrierWithoutAMajorityFailsInItsTime() {
     cluster =
-        new TestCluster(directory, 3, TestCluster.TUNING.withReadTimeout(Duration.ofMillis(700)))
+        TestCluster.raftOnly(
+                directory, 3, TestCluster.QUICK.withReadTimeout(Duration.ofMillis(700)))
             .start()
             .awaitReady();
     String alone = cluster.ids().get(0);

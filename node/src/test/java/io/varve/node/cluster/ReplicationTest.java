@@ -3,16 +3,19 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.Outcome;
+import io.varve.testing.Elections;
+import io.varve.testing.nodes.TestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Entries in, outcomes out, leaders lost and all nodes restarted. */
 @Timeout(180)
+@Elections
 class ReplicationTest extends WithOwnCluster {
 
   @Test
   void threeNodesFoundALogAndEveryNodeAppliesWhatWasAppended() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
 
     Outcome.Appended first = cluster.append("orders/1", 100);
     Outcome.Appended second = cluster.append("orders/1", 100);
@@ -30,7 +33,7 @@ class ReplicationTest extends WithOwnCluster {
 
   @Test
   void aNewLeaderGoesOnWhereTheStoppedOneEnded() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("s", 10);
     String old = cluster.awaitLeader();
 
@@ -49,7 +52,7 @@ class ReplicationTest extends WithOwnCluster {
 
   @Test
   void aRestartOfAllNodesFindsTheData() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     for (int i = 0; i < 20; i++) {
       cluster.append("s" + i % 3, 50);
     }

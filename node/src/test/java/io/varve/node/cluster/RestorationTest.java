@@ -11,6 +11,7 @@ import io.varve.statemachine.snapshot.LiveStore;
 import io.varve.statemachine.store.RestoreException;
 import io.varve.statemachine.store.RestorePoint;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ class RestorationTest extends WithOwnCluster {
 
   /** Writes some events and stops; answers with a copy of the store. */
   private Path backup(int events) throws IOException {
-    TestCluster old = new TestCluster(directory.resolve("old"), 1).start().awaitReady();
+    TestCluster old =
+        TestCluster.raftOnly(directory.resolve("old"), 1, TestCluster.STEADY).start().awaitReady();
     for (int i = 0; i < events; i++) {
       old.append("s", 10);
     }
@@ -47,7 +49,7 @@ class RestorationTest extends WithOwnCluster {
   @Test
   void oneNodeHasItAndTheOthersJoin() throws Exception {
     Path backup = backup(20);
-    cluster = new TestCluster(directory.resolve("new"), 3);
+    cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
 
     Result result =
         Restoration.run(cluster.config("n2"), copyOf(backup), RestorePoint.at(15), List.of());
@@ -89,7 +91,7 @@ class RestorationTest extends WithOwnCluster {
   @Test
   void aRestartedFirstNodeGoesOnWaiting() throws Exception {
     Path backup = backup(3);
-    cluster = new TestCluster(directory.resolve("new"), 3);
+    cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
     Restoration.run(cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, List.of());
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
@@ -105,7 +107,7 @@ class RestorationTest extends WithOwnCluster {
   @Test
   void refusesAndLeavesNothingBehind() throws Exception {
     Path backup = backup(3);
-    cluster = new TestCluster(directory.resolve("new"), 1);
+    cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
 
     assertThatThrownBy(() -> Restoration.run(config, copyOf(backup), RestorePoint.at(4), List.of()))
@@ -124,7 +126,7 @@ class RestorationTest extends WithOwnCluster {
   @Test
   void aKilledRestoreIsRunAgain() throws Exception {
     Path backup = backup(3);
-    cluster = new TestCluster(directory.resolve("new"), 1);
+    cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
     Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of());
     // As if it had been killed just before it said whose this is.

@@ -6,6 +6,7 @@ import io.varve.node.scrub.Scrub;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,10 +26,10 @@ class ScrubRepairTest extends WithOwnCluster {
   @BeforeEach
   void start() {
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.TUNING
+                TestCluster.STEADY
                     .withSnapshotLogBytes(Long.MAX_VALUE)
                     .withLogSegments(128 * KIB, 16 * KIB))
             .start()

@@ -24,7 +24,7 @@ public final class SilentProxy implements AutoCloseable {
   public SilentProxy(int targetPort) {
     this.targetPort = targetPort;
     try {
-      listener = new ServerSocket(FreePorts.next(), 0, InetAddress.getLoopbackAddress());
+      listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

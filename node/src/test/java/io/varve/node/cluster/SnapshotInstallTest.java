@@ -7,6 +7,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,10 +24,10 @@ class SnapshotInstallTest extends WithOwnCluster {
   @Test
   void aLaggingNodeIsSentASnapshotAndGoesOnFromThere() {
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.TUNING
+                TestCluster.STEADY
                     .withSnapshotLogBytes(512 * KIB)
                     .withLogSegments(128 * KIB, 16 * KIB))
             .start()
@@ -80,10 +81,10 @@ class SnapshotInstallTest extends WithOwnCluster {
   @Test
   void snapshotsOfALogGrowWithItsBytesAndOldOnesAreDeleted() {
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 1,
-                TestCluster.TUNING
+                TestCluster.STEADY
                     .withSnapshotLogBytes(256 * KIB)
                     .withLogSegments(64 * KIB, 16 * KIB))
             .start()
@@ -110,10 +111,10 @@ class SnapshotInstallTest extends WithOwnCluster {
   @Test
   void aSnapshotOfFiftyMegabytesIsInstalledQuickly() {
     cluster =
-        new TestCluster(
+        TestCluster.raftOnly(
                 directory,
                 3,
-                TestCluster.TUNING.withSnapshotLogBytes(16L * MIB).withLogSegments(8 * MIB, MIB))
+                TestCluster.STEADY.withSnapshotLogBytes(16L * MIB).withLogSegments(8 * MIB, MIB))
             .start()
             .awaitReady();
     String wiped = cluster.othersThan(cluster.awaitLeader()).get(0);

@@ -3,7 +3,9 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.LogReader;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,18 +16,19 @@ import org.junit.jupiter.api.Timeout;
 
 /** A node whose disk fails or is full takes part in nothing, and comes back in the same process. */
 @Timeout(180)
+@Elections
 class StandAsideTest extends WithOwnCluster {
 
   @Test
   void aFollowerWhoseDiskFailsLeavesAndComesBack() throws IOException {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("a", 1);
     leavesAndComesBack(cluster.othersThan(cluster.awaitLeader()).get(0));
   }
 
   @Test
   void aLeaderWhoseDiskFailsLeavesAndComesBack() throws IOException {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     cluster.append("a", 1);
     leavesAndComesBack(cluster.awaitLeader());
   }
@@ -65,7 +68,7 @@ class StandAsideTest extends WithOwnCluster {
 
   @Test
   void aLeaderWithoutRoomHandsOver() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     String full = cluster.awaitLeader();
     cluster.stop(full);
     reserve(full, free -> free * 2);
@@ -83,7 +86,7 @@ class StandAsideTest extends WithOwnCluster {
 
   @Test
   void aFollowerThatIsAboutToRunOutStandsAsideWhileTheOthersGoOn() {
-    cluster = new TestCluster(directory, 3);
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK);
     reserve("n3", free -> free * 8);
     cluster.start();
 
@@ -96,7 +99,7 @@ class StandAsideTest extends WithOwnCluster {
 
   @Test
   void withoutAMajorityThatHasRoomAppendsAreRefusedAndReadsGoOn() {
-    cluster = new TestCluster(directory, 3).start().awaitReady();
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
     long head = cluster.append("a", 1).lastPosition();
     for (String id : cluster.ids()) {
       cluster.stop(id);

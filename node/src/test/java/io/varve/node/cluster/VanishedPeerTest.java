@@ -10,7 +10,9 @@ import io.varve.proto.peer.v1.PeerServiceGrpc.PeerServiceImplBase;
 import io.varve.proto.peer.v1.ProbeRequest;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.Roster;
+import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Connections that died without being closed. TCP itself would notice after some fifteen minutes.
  */
 @Timeout(180)
+@Elections
 class VanishedPeerTest {
 
   @TempDir private Path directory;
@@ -40,7 +43,7 @@ class VanishedPeerTest {
   private TestCluster cluster;
 
   private void start(RaftTuning tuning) {
-    cluster = new TestCluster(directory, 3, tuning);
+    cluster = TestCluster.raftOnly(directory, 3, tuning);
     List<MemberConfig> members = new ArrayList<>();
     for (MemberConfig member : cluster.config("n1").members()) {
       SilentProxy proxy = new SilentProxy(HostAndPort.parse(member.peerAddress()).port());
@@ -95,7 +98,7 @@ class VanishedPeerTest {
 
   @Test
   void aFollowerThatCameBackIsFoundAgain() {
-    start(TestCluster.TUNING);
+    start(TestCluster.QUICK);
     String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
     cluster.awaitHead(follower, cluster.append("a", 100).lastPosition());
 
@@ -106,7 +109,7 @@ class VanishedPeerTest {
 
   @Test
   void votesAreAskedForOverConnectionsThatWork() {
-    start(TestCluster.TUNING);
+    start(TestCluster.QUICK);
     String leader = cluster.awaitLeader();
     for (String follower : cluster.othersThan(leader)) {
       // The leader's two, and the other follower's.
@@ -136,7 +139,7 @@ class VanishedPeerTest {
 
   @Test
   void whoDidNotAnswerIsWaitedForOnceAndCountsAgainWhenItDoes() throws Exception {
-    start(TestCluster.TUNING);
+    start(TestCluster.QUICK);
     String peer = cluster.othersThan("n1").get(0);
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

@@ -5,7 +5,6 @@ import static io.varve.node.Requests.ofType;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.LocalReplicator;
-import io.varve.node.cluster.TestCluster;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.RecordedEvent;
@@ -14,6 +13,7 @@ import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

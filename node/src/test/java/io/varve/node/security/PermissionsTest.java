@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The table of which request needs which right. */
 class PermissionsTest {
   /** Requests are in the text form of Protocol Buffers; a refusal is named by its field, or "-". */
   @ParameterizedTest

@@ -1,0 +1,55 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.processes.QuickJava;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the commands of a page as a shell does, with {@code ./varve} as this build of it. */
+public final class DocumentedCommands {
+  private final Path directory;
+
+  /**
+   * Commands that run in a directory.
+   *
+   * @param directory where; gets a launcher
+   */
+  public DocumentedCommands(Path directory) throws IOException {
+    this.directory = directory;
+    Path launcher = directory.resolve("varve");
+    Files.writeString(
+        launcher,
+        "#!/bin/bash\nexec '"
+            + String.join(
+                "' '",
+                QuickJava.command(
+                    List.of(
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-Dlogback.statusListenerClass=ch.qos.logback.core.status.NopStatusListener")))
+            + "' io.varve.cli.Varve \"$@\"\n");
+    assertThat(launcher.toFile().setExecutable(true)).isTrue();
+  }
+
+  /** Runs a script, every command of which must succeed, and returns what it printed. */
+  public String run(String script, Map<String, String> environment)
+      throws IOException, InterruptedException {
+    ProcessBuilder builder =
+        new ProcessBuilder("bash", "-c", "set -e\n" + script)
+            .directory(directory.toFile())
+            .redirectErrorStream(true);
+    builder.environment().putAll(environment);
+    Process process = builder.start();
+    process.getOutputStream().close();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(process.exitValue()).as(output).isZero();
+    return output;
+  }
+}

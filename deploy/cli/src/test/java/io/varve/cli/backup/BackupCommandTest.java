@@ -1,0 +1,199 @@
+package io.varve.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.cli.SharedCluster;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backs up a cluster that serves, and checks what became of it. */
+@ExtendWith(SharedCluster.class)
+class BackupCommandTest {
+
+  @TempDir Path root;
+
+  private String target() {
+    return root.resolve("target").toString();
+  }
+
+  private static JsonNode done(Cli.Result result) {
+    assertThat(result.exit()).as(result.toString()).isZero();
+    return result.onlyJson();
+  }
+
+  private static long append(Cli cli, String source) {
+    return done(cli.run("append", "--json", "--source", source, "--type", "T"))
+        .get("lastPosition")
+        .asLong();
+  }
+
+  @Test
+  void aBackupHoldsWhatWasAcknowledgedAndTheNextOnlyAddsWhatIsNew(Cli cli) throws Exception {
+    String source = "backup-" + UUID.randomUUID();
+    Path events = Files.writeString(root.resolve("events.jsonl"), events(source, 5_000));
+    assertThat(cli.run("import", events.toString()).exit()).isZero();
+    long position = append(cli, source);
+
+    JsonNode first = done(cli.run("backup", target(), "--json"));
+    assertThat(first.get("outcome").asText()).isEqualTo("complete");
+    assertThat(first.get("head").asLong()).isGreaterThanOrEqualTo(position);
+    assertThat(first.get("copiedBytes")).isEqualTo(first.get("bytes"));
+
+    append(cli, source);
+    JsonNode second = done(cli.run("backup", target(), "--json"));
+    assertThat(second.get("node")).isEqualTo(first.get("node"));
+    assertThat(second.get("copiedBytes").asLong()).isLessThan(first.get("bytes").asLong() / 2);
+
+    for (JsonNode backup : List.of(first, second)) {
+      String name = backup.get("backup").asText();
+      JsonNode sound = done(cli.run("backup", "verify", target(), "--backup", name, "--json"));
+      assertThat(sound.get("outcome").asText()).isEqualTo("sound");
+      assertThat(sound.get("chainHash")).isEqualTo(backup.get("chainHash"));
+    }
+    assertThat(cli.run("backup", "list", target(), "--json").json().stream())
+        .extracting(backup -> backup.get("backup"))
+        .containsExactly(first.get("backup"), second.get("backup"));
+    assertThat(cli.run("backup", "list", target()).out())
+        .contains("BACKUP")
+        .contains(second.get("backup").asText());
+
+    JsonNode third = done(cli.run("backup", target(), "--keep", "1", "--json"));
+    assertThat(third.get("deleted").toString())
+        .isEqualTo("[" + first.get("backup") + "," + second.get("backup") + "]");
+    assertThat(cli.run("backup", "verify", target()).out()).startsWith("sound: backup ");
+  }
+
+  private static String events(String source, int count) {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < count; i++) {
+      lines
+          .append("{\"source\":\"")
+          .append(source)
+          .append("\",\"type\":\"T\",\"data\":\"")
+          .append(UUID.randomUUID())
+          .append("\"}\n");
+    }
+    return lines.toString();
+  }
+
+  @Test
+  void backupsAtOnceAndUnderLoadAreWhole(Cli cli) throws Exception {
+    AtomicBoolean stop = new AtomicBoolean();
+    CompletableFuture<Long> appended =
+        CompletableFuture.supplyAsync(
+            () -> {
+              String source = "load-" + UUID.randomUUID();
+              long last = 0;
+              while (!stop.get()) {
+                last = append(cli, source);
+              }
+              return last;
+            });
+
+    Cli.Running one = cli.start("backup", target(), "--json", "--keep", "5");
+    Cli.Running other = cli.start("backup", target(), "--json", "--keep", "5");
+    JsonNode first = done(one.result().get());
+    JsonNode second = done(other.result().get());
+    stop.set(true);
+    assertThat(appended.get()).isPositive();
+
+    for (JsonNode backup : List.of(first, second)) {
+      done(
+          cli.run(
+              "backup", "verify", target(), "--backup", backup.get("backup").asText(), "--json"));
+    }
+  }
+
+  @Test
+  void everyNodeKnowsOfABackupAndNoneKeepsItsCopy(Cli cli, TestCluster cluster) {
+    long before = Instant.now().getEpochSecond();
+
+    done(cli.run("backup", target(), "--json"));
+
+    for (String address : cluster.adminAddresses()) {
+      Eventually.holds(() -> lastBackup(address) >= before);
+    }
+    Eventually.holds(() -> copies(cluster.directory()) == 0);
+  }
+
+  private static long copies(Path data) {
+    try (Stream<Path> files = Files.walk(data)) {
+      return files.filter(file -> file.getParent().endsWith("copies")).count();
+    } catch (IOException | UncheckedIOException e) {
+      return -1; // Something was deleted meanwhile.
+    }
+  }
+
+  private static double lastBackup(String address) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://" + address + "/metrics")).build();
+    try {
+      return HttpClient.newHttpClient()
+          .send(request, BodyHandlers.ofString())
+          .body()
+          .lines()
+          .filter(line -> line.startsWith("varve_backup_last_success_time_seconds "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+          .sum();
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  void aDamagedBackupIsNamed(Cli cli) throws IOException {
+    done(cli.run("backup", target(), "--json"));
+    Path largest;
+    try (Stream<Path> files = Files.list(root.resolve("target/files"))) {
+      largest = files.max(java.util.Comparator.comparing(file -> file.toFile().length())).get();
+    }
+    byte[] content = Files.readAllBytes(largest);
+    content[content.length / 2] ^= 1;
+    Files.write(largest, content);
+
+    Cli.Result result = cli.run("backup", "verify", target());
+
+    assertThat(result.exit()).isEqualTo(1);
+    assertThat(result.err()).contains("files/" + largest.getFileName() + " is damaged");
+  }
+
+  @Test
+  void whatIsWrongWithACallIsNamed(Cli cli) throws IOException {
+    Path file = Files.writeString(root.resolve("file"), "");
+
+    refused(cli, 2, "TARGET is missing", "backup");
+    refused(cli, 2, "--keep must be 1 or more: 0", "backup", target(), "--keep", "0");
+    refused(cli, 2, "--keep-days must be 1 or more: -1", "backup", target(), "--keep-days", "-1");
+    refused(cli, 2, "--from: ", "backup", target(), "--from", "nowhere");
+    refused(cli, 1, "cannot use " + file, "backup", file.toString());
+    refused(cli, 1, "there is no backup", "backup", "verify", target());
+    refused(cli, 1, "there is no backup named x", "backup", "verify", target(), "--backup", "x");
+    assertThat(cli.run("backup", "list", target()).out()).isEqualTo("no backups\n");
+    assertThat(root.resolve("target")).doesNotExist();
+  }
+
+  private static void refused(Cli cli, int exit, String message, String... arguments) {
+    Cli.Result result = cli.run(arguments);
+    assertThat(result.exit()).as(result.toString()).isEqualTo(exit);
+    assertThat(result.err()).contains(message);
+  }
+}

@@ -1,0 +1,94 @@
+package io.varve.cli.backup;
+
+import static io.varve.testing.Markdown.blocks;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.varve.cli.Cli;
+import io.varve.cli.DocumentedCommands;
+import io.varve.cli.SharedCluster;
+import io.varve.testing.Checkout;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs what docs/backup.md shows. */
+@ExtendWith(SharedCluster.class)
+class BackupPageTest {
+  private static final Path PAGE = Checkout.file("docs/backup.md");
+  private static final String PLACE = "/mnt/backups/varve";
+
+  @TempDir Path directory;
+
+  /** As a shell runs it, with backups in a directory of this test's. */
+  private String run(String script, TestCluster cluster) throws Exception {
+    String here = directory.resolve("backups").toString();
+    return new DocumentedCommands(directory)
+        .run(
+            script.replace(PLACE, here),
+            Map.of(
+                "VARVE_TARGET", cluster.target(), "PATH", directory + ":" + System.getenv("PATH")));
+  }
+
+  @Tag("system")
+  @Test
+  void theCommandsWork(TestCluster cluster) throws Exception {
+    String printed = run(String.join("\n", blocks(PAGE, "sh").subList(0, 3)), cluster);
+
+    assertThat(printed).contains(" is complete: ").contains("BACKUP").contains("sound: backup ");
+  }
+
+  @Tag("system")
+  @Test
+  void theTimerIsOneAndRunsABackup(TestCluster cluster) throws Exception {
+    List<String> units = blocks(PAGE, "ini");
+    String command =
+        units
+            .get(0)
+            .lines()
+            .filter(line -> line.startsWith("ExecStart="))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(run(command.replace("ExecStart=/usr/bin/", ""), cluster)).contains(" is complete: ");
+
+    String installed =
+        units.get(0).replace("/usr/bin/varve", directory.resolve("varve").toString());
+    Files.writeString(directory.resolve("varve-backup.service"), installed);
+    Files.writeString(directory.resolve("varve-backup.timer"), units.get(1));
+    assertThat(
+            run("systemd-analyze verify ./varve-backup.service ./varve-backup.timer", cluster)
+                .lines()
+                .filter(line -> line.contains("varve-backup")))
+        .isEmpty();
+  }
+
+  @Test
+  void theCronJobRunsABackup(Cli cli) throws IOException {
+    JsonNode job = new ObjectMapper(new YAMLFactory()).readTree(blocks(PAGE, "yaml").get(0));
+    JsonNode pod = job.at("/spec/jobTemplate/spec/template/spec");
+    JsonNode container = pod.at("/containers/0");
+    assertThat(container.at("/env/0/name").asText()).isEqualTo("VARVE_TARGET");
+    assertThat(container.at("/volumeMounts/0/name")).isEqualTo(pod.at("/volumes/0/name"));
+    String mount = container.at("/volumeMounts/0/mountPath").asText();
+
+    String[] arguments =
+        StreamSupport.stream(container.get("args").spliterator(), false)
+            .map(argument -> argument.asText().replace(mount, directory.toString()))
+            .toArray(String[]::new);
+    Cli.Result result = cli.run(arguments);
+
+    assertThat(result.exit()).as(result.toString()).isZero();
+    assertThat(directory.resolve("varve/backups")).isNotEmptyDirectory();
+  }
+}

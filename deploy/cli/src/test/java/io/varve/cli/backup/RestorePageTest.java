@@ -1,0 +1,69 @@
+package io.varve.cli.backup;
+
+import static io.varve.testing.Markdown.blocks;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
+import io.varve.cli.DocumentedCommands;
+import io.varve.cli.SharedCluster;
+import io.varve.testing.Checkout;
+import io.varve.testing.nodes.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Does what docs/restore.md shows. */
+@ExtendWith(SharedCluster.class)
+@Tag("system")
+class RestorePageTest {
+  private static final Path PAGE = Checkout.file("docs/restore.md");
+  private static final String PLACE = "/mnt/backups/varve";
+
+  @TempDir Path directory;
+
+  @Test
+  void theCommandsFoundACluster(Cli cli, TestCluster cluster) throws Exception {
+    String source = "page-" + UUID.randomUUID();
+    String backups = directory.resolve("backups").toString();
+    assertThat(cli.run("append", "--source", source, "--type", "T").exit()).isZero();
+    // As the page does for a cluster that has lost its majority.
+    List<String> shown = blocks(PAGE, "text");
+    String backup =
+        shown
+            .get(2)
+            .replace(PLACE, backups)
+            .replace("node-3.example:4520", cluster.address("node-3"));
+    run(backup);
+
+    try (CliNodes nodes = new CliNodes(directory)) {
+      for (int node = 0; node < 3; node++) {
+        Files.copy(nodes.config(node), directory.resolve("node-" + (node + 1) + ".yaml"));
+      }
+
+      assertThat(run(blocks(PAGE, "sh").get(0).replace(PLACE, backups)))
+          .contains(" is restored up to position ")
+          .contains("Start n1 now, then n2, n3 with empty data directories.");
+
+      assertThat(shown.get(0).lines())
+          .containsExactly(
+              "varve node --config node-1.yaml",
+              "varve node --config node-2.yaml",
+              "varve node --config node-3.yaml");
+      nodes.startAll();
+      assertThat(nodes.cli().run("source", source, "--json").onlyJson().get("version").asLong())
+          .isEqualTo(1);
+    }
+  }
+
+  private String run(String script) throws Exception {
+    return new DocumentedCommands(directory)
+        .run(script, Map.of("PATH", directory + ":" + System.getenv("PATH")));
+  }
+}

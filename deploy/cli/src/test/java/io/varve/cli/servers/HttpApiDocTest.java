@@ -1,0 +1,134 @@
+package io.varve.cli.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.varve.cli.Cli;
+import io.varve.cli.DocumentedCommands;
+import io.varve.cli.ReservedPorts;
+import io.varve.cli.demo.DemoPorts;
+import io.varve.gateway.Gateway;
+import io.varve.testing.Checkout;
+import io.varve.testing.Elections;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The commands of {@code docs/http-api.md}, typed into one shell from the top, as a reader does who
+ * has just started {@code varve demo}: each succeeds, and answers what the page shows.
+ */
+@Tag("system")
+@Elections
+class HttpApiDocTest {
+  private static final Path PAGE = Checkout.file("docs/http-api.md");
+  private static final Pattern BLOCK =
+      Pattern.compile(
+          "^```sh\\n(.*?)^```\\n(?:\\n```json\\n(.*?)^```)?", Pattern.MULTILINE | Pattern.DOTALL);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Ends what one command has printed. */
+  private static final String END = "\u0004";
+
+  /** What differs from run to run. */
+  private static final List<String> VARIABLE = List.of("logIdentity", "recorded", "clientId");
+
+  @TempDir Path directory;
+
+  @Test
+  void everyCommandAnswersWhatThePageShows() throws Exception {
+    DemoPorts ports = ReservedPorts.forDemo();
+    List<String> commands = new ArrayList<>();
+    List<String> shown = new ArrayList<>();
+    Matcher blocks = BLOCK.matcher(Files.readString(PAGE));
+    while (blocks.find()) {
+      commands.add(blocks.group(1));
+      shown.add(blocks.group(2) == null ? "" : blocks.group(2));
+    }
+    assertThat(commands).hasSizeGreaterThan(15);
+    // Where the demo listens unless it is told otherwise, and this one is.
+    String typed = String.join("printf '" + END + "'\n", commands);
+    String here = typed.replace(DemoPorts.defaults().httpAddress(), ports.httpAddress());
+    assertThat(here).isNotEqualTo(typed);
+
+    String[] answers = typed(here, ports).split(END, -1);
+
+    assertThat(answers).hasSameSizeAs(commands);
+    assertThat(answers[0]).as("the first command, which gets a token").contains("made the key of");
+    for (int i = 1; i < answers.length; i++) {
+      assertThat(comparable(answers[i])).as(commands.get(i)).isEqualTo(comparable(shown.get(i)));
+    }
+  }
+
+  @Test
+  void thePageNamesEveryRouteAndProblem() throws IOException {
+    String page = Files.readString(PAGE);
+    JsonNode api;
+    try (InputStream in = Gateway.class.getResourceAsStream("static/openapi.json")) {
+      api = JSON.readTree(in);
+    }
+
+    for (Map.Entry<String, JsonNode> path : api.path("paths").properties()) {
+      assertThat(page).contains(path.getKey().replaceAll("/\\{.*", ""));
+    }
+    JsonNode codes = api.at("/components/schemas/Problem/properties/code/enum");
+    assertThat(codes).isNotEmpty();
+    codes.forEach(
+        code -> {
+          if (!List.of("INTERNAL", "UNIMPLEMENTED").contains(code.asText())) {
+            assertThat(page).contains("`" + code.asText() + "`");
+          }
+        });
+  }
+
+  /** What commands print that are typed while a fresh demo runs. */
+  private String typed(String commands, DemoPorts ports) throws Exception {
+    Cli.Running demo =
+        new Cli()
+            .start(
+                "demo",
+                "--data",
+                directory.resolve("data").toString(),
+                "--port-base",
+                Integer.toString(ports.base()));
+    try {
+      Eventually.holds(() -> demo.out().startsWith("ready ") || demo.result().isDone());
+      assertThat(demo.result()).as(demo::err).isNotDone();
+      return new DocumentedCommands(directory)
+          .run(commands, Map.of("HOME", directory.toString(), "no_proxy", "*"));
+    } finally {
+      demo.stop();
+      demo.result().get(1, TimeUnit.MINUTES);
+    }
+  }
+
+  private static JsonNode comparable(String json) throws IOException {
+    JsonNode node = JSON.readTree(json);
+    blank(node);
+    return node;
+  }
+
+  private static void blank(JsonNode node) {
+    if (node instanceof ObjectNode object) {
+      for (String field : VARIABLE) {
+        if (object.has(field)) {
+          object.put(field, "");
+        }
+      }
+    }
+    node.forEach(HttpApiDocTest::blank);
+  }
+}

@@ -1,0 +1,163 @@
+package io.varve.cli.servers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.cli.Cli;
+import io.varve.cli.ReservedPorts;
+import io.varve.cli.demo.DemoPorts;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.apache.commons.compress.archivers.examples.Expander;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.tukaani.xz.XZInputStream;
+
+/**
+ * Opens what released versions stored, compares it with what they said of it, and finishes the
+ * upgrade as {@code docs/upgrade.md} says. {@code deploy/released/store} makes the set of another
+ * release.
+ */
+@Timeout(180)
+class ReleasedDataTest {
+  private static final Path PAGE = Checkout.file("docs/upgrade.md");
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  @TempDir Path directory;
+  private final List<Cli.Running> nodes = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(Cli.Running::stop);
+    nodes.forEach(node -> node.result().join());
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.varve.testing.Releases#dataSets")
+  void everythingThatWasStoredIsThere(Path set) throws Exception {
+    unpack(set.resolve("data.tar.xz"));
+    String exported = unpacked(set.resolve("export.jsonl.xz"));
+    DemoPorts ports = ReservedPorts.forDemo();
+    for (int node = 0; node < 3; node++) {
+      nodes.add(start(ports, node));
+    }
+    nodes.forEach(ReleasedDataTest::awaitReady);
+    Cli cli = new Cli().with("VARVE_TARGET", ports.clientAddresses());
+
+    JsonNode head = read(set.resolve("head.json"));
+    assertThat(cli.run("head", "--json").onlyJson()).isEqualTo(head);
+    assertThat(cli.run("export").out()).isEqualTo(exported);
+    assertThat(cli.run("latest", "order-1", "--json").out())
+        .isEqualTo(Files.readString(set.resolve("latest-order-1.jsonl")));
+    JsonNode verified = cli.run("verify", "--json").onlyJson();
+    assertThat(verified.get("outcome").asText()).isEqualTo("equal");
+    assertThat(verified.get("nodes"))
+        .extracting(node -> node.get("chainHash"))
+        .containsOnly(read(set.resolve("verify.json")).get("nodes").get(0).get("chainHash"));
+
+    // It goes on: what was imported is remembered, and new events follow.
+    String imported =
+        exported
+            .lines()
+            .takeWhile(line -> line.contains("\"bufferId\":\"released\""))
+            .collect(Collectors.joining("\n"));
+    assertThat(imported).isNotEmpty();
+    assertThat(
+            cli.input(imported)
+                .run("import", "--json", "--as", "released")
+                .onlyJson()
+                .get("events")
+                .asInt())
+        .isZero();
+    assertThat(
+            cli.run("append", "--source", "order-1", "--type", "Changed", "--json")
+                .onlyJson()
+                .get("firstPosition")
+                .asLong())
+        .isEqualTo(head.get("head").asLong() + 1);
+
+    JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
+    if (described.get("formatLevel").asInt() < described.get("newestFormatLevel").asInt()) {
+      finishUpgrade(cli, ports);
+    }
+  }
+
+  private void finishUpgrade(Cli cli, DemoPorts ports) throws IOException {
+    String page = Files.readString(PAGE);
+    nodes.get(2).stop();
+    nodes.get(2).result().join();
+    String waits = "format level 1; level 3 waits for node-3";
+    assertThat(page).contains("    " + waits + "\n");
+    Eventually.holds(
+        () -> "the description to say " + waits,
+        () -> cli.run("cluster", "describe").lines().contains(waits));
+    String[] activate = {"cluster", "activate"};
+    assertThat(Markdown.blocks(PAGE, "sh"))
+        .containsExactly("varve " + String.join(" ", activate) + "\n");
+    Cli.Result refused = cli.run(activate);
+    assertThat(refused.exit()).isEqualTo(1);
+    assertThat(refused.err()).contains("node-3 does not answer");
+
+    nodes.set(2, start(ports, 2));
+    awaitReady(nodes.get(2));
+    assertThat(cli.run(activate).out()).isEqualTo("format level 3 is active\n");
+    assertThat(cli.run("cluster", "describe").lines()).contains("format level 3");
+  }
+
+  private Cli.Running start(DemoPorts ports, int node) throws IOException {
+    ReservedPorts.awaitFree(ports, node);
+    return new Cli().steady().start("node", "--config", configuration(ports, node).toString());
+  }
+
+  private static void awaitReady(Cli.Running node) {
+    Eventually.holds(() -> "a node to be ready: " + node.err(), () -> node.out().contains("ready"));
+  }
+
+  private static JsonNode read(Path file) throws IOException {
+    return JSON.readTree(Files.readString(file));
+  }
+
+  private Path configuration(DemoPorts ports, int node) throws IOException {
+    StringBuilder yaml = new StringBuilder("adminListen: none\nmembers:\n");
+    for (int member = 0; member < 3; member++) {
+      yaml.append(
+          "  - {id: node-%d, clientAddress: \"%s\", peerAddress: \"%s\"}%n"
+              .formatted(member + 1, ports.clientAddress(member), ports.peerAddress(member)));
+    }
+    String id = "node-" + (node + 1);
+    yaml.append("nodeId: ").append(id).append('\n');
+    yaml.append("dataDirectory: ").append(directory.resolve("data").resolve(id)).append('\n');
+    return Files.writeString(directory.resolve(id + ".yaml"), yaml);
+  }
+
+  private void unpack(Path archive) throws IOException {
+    try (TarArchiveInputStream tar = new TarArchiveInputStream(decompressed(archive))) {
+      new Expander().expand(tar, directory);
+    }
+  }
+
+  private static String unpacked(Path packed) throws IOException {
+    try (InputStream text = decompressed(packed)) {
+      return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  private static InputStream decompressed(Path packed) throws IOException {
+    return new XZInputStream(new BufferedInputStream(Files.newInputStream(packed)));
+  }
+}

@@ -1,0 +1,239 @@
+package io.varve.deployment;
+
+import static io.varve.testing.Checkout.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.node.NodeConfig;
+import io.varve.node.cluster.Joining;
+import io.varve.node.cluster.MemberConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Renders {@code k8s/base} with {@code kubectl kustomize} and holds its parts against each other
+ * and against the image.
+ */
+@Tag("system")
+class KubernetesManifestTest {
+
+  private static final String RENDER = "kubectl kustomize k8s/base";
+
+  private static final Pattern OVERLAY =
+      Pattern.compile("(?s)`mine/kustomization\\.yaml`:\n\n```yaml\n(.*?)```");
+
+  private static Manifest manifest = Manifest.empty();
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void render() throws IOException, InterruptedException {
+    manifest = Manifest.rendered(RENDER);
+  }
+
+  /** In a copy of the repository's manifests, where the manual has the reader put it. */
+  @Test
+  void theManualsOverlayNamesTheImageOfAllPods() throws IOException, InterruptedException {
+    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kubernetes.md")));
+    assertThat(overlay.find()).isTrue();
+    try (Stream<Path> files = Files.walk(ROOT.resolve("k8s"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, directory.resolve(ROOT.relativize(file).toString()));
+      }
+    }
+    Path mine = Files.createDirectory(directory.resolve("mine"));
+    Files.writeString(mine.resolve("kustomization.yaml"), overlay.group(1));
+
+    Manifest rendered = Manifest.rendered("kubectl kustomize " + mine);
+
+    for (String kind : List.of("StatefulSet", "Deployment")) {
+      assertThat(rendered.only(kind).findValuesAsText("image"))
+          .isNotEmpty()
+          .containsOnly("registry.example.com/varve:1");
+    }
+  }
+
+  @Test
+  void itIsAStatefulSetWithItsServicesItsConfigurationAndItsBudget() {
+    assertThat(manifest.objects())
+        .extracting(object -> object.path("kind").asText())
+        .containsExactlyInAnyOrder(
+            "StatefulSet", "Service", "Service", "ConfigMap", "PodDisruptionBudget");
+  }
+
+  @Test
+  void thePodsAreTheMembersOfTheConfiguration() throws IOException {
+    int replicas = statefulSet().path("spec").path("replicas").asInt();
+    String name = statefulSet().path("metadata").path("name").asText();
+    String service = statefulSet().path("spec").path("serviceName").asText();
+    assertThat(replicas).isEqualTo(3);
+
+    for (int pod = 0; pod < replicas; pod++) {
+      String id = name + "-" + pod;
+      NodeConfig config = config(id);
+
+      assertThat(config.nodeId()).isEqualTo(id);
+      assertThat(config.members()).hasSize(replicas);
+      assertThat(config.members().get(pod).id()).isEqualTo(id);
+      assertThat(config.members().get(pod).clientAddress()).isEqualTo(id + "." + service + ":4520");
+      assertThat(config.members().get(pod).peerAddress()).isEqualTo(id + "." + service + ":4521");
+      assertThat(config.listen().text()).isEqualTo("0.0.0.0:4520");
+    }
+    assertThat(container().path("env").get(0).path("name").asText()).isEqualTo("VARVE_NODE_ID");
+    assertThat(container().at("/env/0/valueFrom/fieldRef/fieldPath").asText())
+        .isEqualTo("metadata.name");
+  }
+
+  /** Scaled to more replicas, the set has pods that the configuration does not name. */
+  @Test
+  void furtherPodsJoinTheMembers() throws IOException {
+    Map<String, String> environment = new HashMap<>();
+    for (JsonNode variable : container().path("env")) {
+      if (variable.has("value")) {
+        environment.put(
+            variable.path("name").asText(),
+            variable.path("value").asText().replace("$(VARVE_NODE_ID)", "varve-3"));
+      }
+    }
+    Path file = Files.writeString(directory.resolve("varve.yaml"), configText());
+
+    NodeConfig config =
+        NodeConfig.load(
+            file, NodeConfig.overrides().environment(environment).set("nodeId=varve-3"));
+
+    Joining joining = config.joining().orElseThrow();
+    assertThat(joining.self())
+        .isEqualTo(
+            new MemberConfig("varve-3", "varve-3.varve-nodes:4521", "varve-3.varve-nodes:4520"));
+    assertThat(joining.contacts())
+        .isEqualTo(config.members().stream().map(MemberConfig::clientAddress).toList());
+  }
+
+  @Test
+  void theNodesFindEachOtherBeforeTheyAreReady() {
+    String name = statefulSet().path("spec").path("serviceName").asText();
+    JsonNode service = manifest.named("Service", name).path("spec");
+
+    assertThat(service.path("clusterIP").asText()).isEqualTo("None");
+    assertThat(service.path("publishNotReadyAddresses").asBoolean()).isTrue();
+    assertThat(statefulSet().at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+  }
+
+  @Test
+  void everySelectorMeetsThePods() {
+    JsonNode labels = podLabels();
+    for (JsonNode object : manifest.objects()) {
+      switch (object.path("kind").asText()) {
+        case "Service" -> assertThat(object.at("/spec/selector")).isEqualTo(labels);
+        case "StatefulSet", "PodDisruptionBudget" ->
+            assertThat(object.at("/spec/selector/matchLabels")).isEqualTo(labels);
+        default -> assertThat(object.path("kind").asText()).isEqualTo("ConfigMap");
+      }
+    }
+    assertThat(
+            pod()
+                .at(
+                    "/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution"
+                        + "/0/labelSelector/matchLabels"))
+        .isEqualTo(labels);
+    assertThat(manifest.named("PodDisruptionBudget", "varve").at("/spec/maxUnavailable").asInt())
+        .isEqualTo(1);
+  }
+
+  @Test
+  void probesAskTheAdminPort() throws IOException {
+    assertThat(container().at("/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
+    assertThat(container().at("/startupProbe/httpGet/path").asText()).isEqualTo("/live");
+    assertThat(container().at("/readinessProbe/httpGet/path").asText()).isEqualTo("/ready");
+    for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+      assertThat(container().at("/" + probe + "/httpGet/port").asText()).isEqualTo("admin");
+    }
+    assertThat(container().path("ports"))
+        .extracting(port -> port.path("name").asText() + "=" + port.path("containerPort").asText())
+        .containsExactly("grpc=4520", "peer=4521", "admin=4522");
+    assertThat(configText()).contains("adminListen: 0.0.0.0:4522");
+  }
+
+  @Test
+  void theImageAndTheManifestAgree() throws IOException {
+    String image = Files.readString(ROOT.resolve("deploy/Dockerfile"));
+
+    assertThat(image)
+        .contains("EXPOSE 4520 4521 4522 4580\n")
+        .contains("USER 10001:10001\n")
+        .contains("VOLUME /var/lib/varve\n")
+        .contains("CMD [\"node\", \"--config\", \"/etc/varve/varve.yaml\"]\n");
+    assertThat(pod().at("/securityContext/runAsUser").asInt()).isEqualTo(10001);
+    assertThat(pod().at("/securityContext/fsGroup").asInt()).isEqualTo(10001);
+    assertThat(container().path("args"))
+        .extracting(JsonNode::asText)
+        .containsExactly("node", "--config", "/etc/varve/varve.yaml");
+    assertThat(container().path("volumeMounts"))
+        .extracting(mount -> mount.path("name").asText() + "=" + mount.path("mountPath").asText())
+        .containsExactly("data=/var/lib/varve", "config=/etc/varve", "tmp=/tmp");
+    assertThat(statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name").asText())
+        .isEqualTo("data");
+    assertThat(config("varve-0").dataDirectory()).hasToString("/var/lib/varve/data");
+  }
+
+  @Test
+  void nothingRunsWithMoreRightsThanItNeeds() {
+    assertThat(pod().at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
+    for (String containers : List.of("/initContainers/0", "/containers/0")) {
+      JsonNode context = pod().at(containers + "/securityContext");
+      assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
+      assertThat(context.path("readOnlyRootFilesystem").asBoolean()).isTrue();
+      assertThat(context.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
+    }
+    assertThat(pod().path("automountServiceAccountToken").asBoolean(true)).isFalse();
+    assertThat(pod().path("enableServiceLinks").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void theConfigurationsNameChangesWithItsContent() {
+    JsonNode config = manifest.only("ConfigMap");
+
+    assertThat(config.at("/metadata/name").asText()).matches("varve-[a-z0-9]+");
+    assertThat(pod().path("volumes"))
+        .anyMatch(
+            volume ->
+                volume.at("/configMap/name").asText().equals(config.at("/metadata/name").asText()));
+  }
+
+  private String configText() {
+    return manifest.only("ConfigMap").at("/data/varve.yaml").asText();
+  }
+
+  private NodeConfig config(String nodeId) throws IOException {
+    Path file = directory.resolve(nodeId + ".yaml");
+    Files.writeString(file, "nodeId: " + nodeId + "\n" + configText());
+    return NodeConfig.load(file);
+  }
+
+  private static JsonNode statefulSet() {
+    return manifest.only("StatefulSet");
+  }
+
+  private static JsonNode pod() {
+    return statefulSet().at("/spec/template/spec");
+  }
+
+  private static JsonNode podLabels() {
+    return statefulSet().at("/spec/template/metadata/labels");
+  }
+
+  private static JsonNode container() {
+    return pod().at("/containers/0");
+  }
+}

@@ -1,0 +1,103 @@
+package io.varve.deployment;
+
+import static io.varve.testing.Checkout.ROOT;
+
+import io.varve.faults.CallersProcess;
+import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
+import io.varve.testing.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
+import org.awaitility.Awaitility;
+
+/**
+ * What an operator has who follows a page: a clone, a shell, the image, and a service that calls.
+ */
+final class Workplace implements AutoCloseable {
+
+  /** Six JVMs share the machine, and their compilers would take all of it. */
+  static final String FRUGAL_JVM = "-XX:TieredStopAtLevel=1";
+
+  final Path directory;
+  final String name = "varve-test-" + UUID.randomUUID().toString().substring(0, 8);
+  final String image = name + ":frugal";
+
+  Workplace(Path directory) {
+    this.directory = directory;
+    Engine.require();
+    Engine.buildImage(name);
+    run(
+        """
+        mkdir deploy
+        cp -r '%1$s'/deploy/{compose,compose.yaml,monitoring} deploy
+        cp -r '%1$s/k8s' .
+        ln -s '%1$s/deploy/target/varve/varve' .
+        printf 'FROM %2$s\\nENV VARVE_JAVA_OPTS=%3$s' | docker build --tag %4$s -
+        """
+            .formatted(ROOT, name, FRUGAL_JVM, image));
+  }
+
+  /** The blocks of one language on a page of the manual. */
+  static List<String> blocks(String page, String language) throws IOException {
+    return Markdown.blocks(ROOT.resolve("docs").resolve(page), language);
+  }
+
+  /** Runs a script that must succeed; returns what it printed. */
+  String run(String script) {
+    return Programs.run(
+            List.of("bash", "-ec", "cd '" + directory + "'\nexec </dev/null\n" + script))
+        .strip();
+  }
+
+  /** Starts a service in a container, which finds the nodes by their names in a network. */
+  CallersProcess service(String network, String target, String certificate, String token)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "docker",
+                "run",
+                "--rm",
+                "--interactive",
+                "--no-healthcheck",
+                "--user=0",
+                "--dns=127.0.0.1",
+                "--network=" + network,
+                "--env=VARVE_TOKEN=" + token,
+                "--volume=" + directory.resolve(certificate) + ":/tls:ro",
+                "--entrypoint=java"));
+    List<String> classPath =
+        Stream.of(
+                CallersProcess.class,
+                Eventually.class,
+                Assertions.class,
+                Awaitility.class,
+                org.hamcrest.Matcher.class)
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
+            .toList();
+    classPath.forEach(entry -> command.add("--volume=" + entry + ":" + entry + ":ro"));
+    command.addAll(
+        List.of(
+            image,
+            FRUGAL_JVM,
+            "-XX:+UseSerialGC",
+            "-Djava.library.path=/opt/varve/lib/native",
+            "-cp",
+            "/opt/varve/lib/*:" + String.join(":", classPath),
+            CallersProcess.class.getName(),
+            target,
+            "/tls"));
+    return new CallersProcess(command, directory.resolve("service.log"));
+  }
+
+  @Override
+  public void close() {
+    Engine.removeImage(image);
+    Engine.removeImage(name);
+  }
+}

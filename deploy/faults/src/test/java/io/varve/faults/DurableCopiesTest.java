@@ -1,0 +1,168 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.Attempt;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.FaultyDisk;
+import io.varve.testing.processes.FaultyDisk.Fault;
+import io.varve.testing.processes.FaultyDisk.Metadata;
+import io.varve.testing.processes.FaultyDisk.Operation;
+import io.varve.testing.processes.NodeBug;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.NodeYaml;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
+import io.varve.testing.processes.ProcessCluster.Options;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * An acknowledgement counts copies that are on disks. Only the leader and one follower are there,
+ * and the follower's disk is at fault; then both lose their power, and the follower and the third
+ * node, which never had the events, are a majority. With a bug seeded into the nodes, what they
+ * acknowledged is gone.
+ */
+@Tag("faults")
+class DurableCopiesTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration PROBE = Duration.ofSeconds(3);
+
+  /** Long enough for the leader to connect anew and to send again what was not answered. */
+  private static final Duration SENT_AGAIN = Duration.ofSeconds(8);
+
+  private static final int APPENDS = 20;
+
+  /** Some pages each: one that is written to again would be saved by the next sync. */
+  private static final int PAYLOAD_BYTES = 20_000;
+
+  private static final Options OPTIONS =
+      Options.plain()
+          .with(NodeYaml.SLOW_ELECTIONS)
+          .onFaultyDisks(Metadata.IN_ORDER)
+          .withPeerProxies();
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  private final History history = new History();
+  private int troubles;
+
+  /** What is wrong with the follower's disk. */
+  private enum Trouble {
+    /** Its log's sync takes longer than the test. */
+    SLOW_SYNC {
+      @Override
+      Fault on(FaultyDisk disk) {
+        return disk.delay(60_000, "log_inprogress", Operation.SYNC);
+      }
+    },
+    /** It has no room at all. */
+    FULL {
+      @Override
+      Fault on(FaultyDisk disk) {
+        return disk.fail(FaultyDisk.ENOSPC, "", -1, Operation.WRITE, Operation.CREATE);
+      }
+    },
+    /** Its log's sync fails once. */
+    FAILED_SYNC {
+      @Override
+      Fault on(FaultyDisk disk) {
+        return disk.fail(FaultyDisk.EIO, "log_inprogress", 1, Operation.SYNC);
+      }
+    };
+
+    abstract Fault on(FaultyDisk disk);
+  }
+
+  @Test
+  void whatIsAcknowledgedIsOnTwoDisks() throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS).start();
+    assertThat(acknowledgedDespite(Trouble.SLOW_SYNC, cluster)).isZero();
+    assertThat(lost(cluster)).isEmpty();
+    assertThat(acknowledgedDespite(Trouble.FULL, cluster)).isZero();
+    assertThat(lost(cluster)).isEmpty();
+    assertThat(acknowledgedDespite(Trouble.FAILED_SYNC, cluster))
+        .as("once the follower had written its log anew")
+        .isEqualTo(APPENDS);
+    assertThat(lost(cluster)).isEmpty();
+  }
+
+  @Test
+  void aFollowerThatConfirmsWhatIsSentAgainIsConvicted() throws Exception {
+    ProcessCluster cluster =
+        clusters.create(OPTIONS.with(NodeBug.CONFIRMS_WHAT_IS_SENT_AGAIN)).start();
+    acknowledgedDespite(Trouble.SLOW_SYNC, cluster);
+    assertThat(lost(cluster)).isNotEmpty();
+  }
+
+  @Test
+  void aNodeThatTrustsASecondSyncIsConvicted() throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.TRUSTS_A_SECOND_SYNC)).start();
+    acknowledgedDespite(Trouble.FAILED_SYNC, cluster);
+    assertThat(lost(cluster)).isNotEmpty();
+  }
+
+  /**
+   * Appends while a follower's disk is at fault and the third node away, and cuts the power of
+   * both.
+   *
+   * @return how many appends were acknowledged; only the follower and the third node run
+   */
+  private long acknowledgedDespite(Trouble trouble, ProcessCluster cluster) throws Exception {
+    cluster.nodes().stream().filter(node -> !node.alive()).forEach(NodeProcess::start);
+    cluster.awaitReady();
+    NodeProcess leader = cluster.awaitLeader(LIMIT).node();
+    NodeProcess follower = cluster.others(leader).get(0);
+    NodeProcess third = cluster.others(leader).get(1);
+    String prefix = "trouble-" + troubles++;
+    assertThat(
+            Burst.exchange(history, cluster.connection(leader), prefix + "-before", 1, 40, LIMIT))
+        .allMatch(Attempt.Landed.class::isInstance);
+    cluster.awaitEqualHeads();
+    long before = history.acknowledged();
+
+    third.kill();
+    Fault fault = trouble.on(cluster.disk(follower));
+    List<History.Operation> appends =
+        IntStream.range(0, APPENDS)
+            .mapToObj(i -> Caller.append(prefix + "-" + i, prefix, 0, PAYLOAD_BYTES))
+            .map(history::begin)
+            .toList();
+    Duration patience = trouble == Trouble.FAILED_SYNC ? LIMIT : SENT_AGAIN;
+    Burst burst = Burst.again(cluster.connection(leader), appends, patience);
+    Eventually.holds(trouble + " to strike", LIMIT, () -> fault.count() > 0);
+    cluster.peerProxy(follower).cut(); // The leader sends again what was not answered.
+    burst.outcomes();
+
+    NodeProcess.killTogether(List.of(leader, follower));
+    cluster.disk(leader).cutPowerAtItsWorst();
+    FaultyDisk.Undone undone = cluster.disk(follower).cutPowerAtItsWorst();
+    fault.end();
+    long acknowledged = history.acknowledged() - before;
+    System.out.printf(
+        "%s: %d of %d acknowledged; the power cut took from the follower %s%n",
+        trouble, acknowledged, APPENDS, undone);
+    follower.start();
+    third.start();
+    return acknowledged;
+  }
+
+  /** What is wrong with the log as the two nodes have it that are left. */
+  private List<String> lost(ProcessCluster cluster) {
+    NodeProcess next =
+        Eventually.value(
+            "one of the two to lead and to answer",
+            LIMIT,
+            () ->
+                cluster
+                    .leader()
+                    .map(Leader::node)
+                    .filter(node -> cluster.connection(node).tryHead(PROBE).isPresent()));
+    return HistoryChecker.check(history, cluster.connection(next).log(LIMIT));
+  }
+}

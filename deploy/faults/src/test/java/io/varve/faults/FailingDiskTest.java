@@ -1,0 +1,148 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.AdminPort;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.FaultyDisk;
+import io.varve.testing.processes.FaultyDisk.Fault;
+import io.varve.testing.processes.FaultyDisk.Metadata;
+import io.varve.testing.processes.FaultyDisk.Operation;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.NodeYaml;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
+import io.varve.testing.processes.ProcessCluster.Options;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Disks that refuse to write or to sync, one after the other: the node steps aside, the others go
+ * on, and when its disk works again it comes back within the same process.
+ */
+@Tag("faults")
+class FailingDiskTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration PROBE = Duration.ofSeconds(3);
+  private static final int ROUNDS = Effort.of(1, 10);
+  private static final int WRITERS = 8;
+  private static final int MAX_PAYLOAD_BYTES = 20_000;
+  private static final int HANGING_MILLIS = 60_000;
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  /** What fails. */
+  private enum Failing {
+    LOG_WRITES,
+    LOG_SYNCS,
+    STORE,
+    ALL_SYNCS,
+    EVERYTHING;
+
+    Fault on(FaultyDisk disk) {
+      return switch (this) {
+        case LOG_WRITES -> fails(disk, "log_inprogress", Operation.WRITE);
+        case LOG_SYNCS -> fails(disk, "log_inprogress", Operation.SYNC);
+        case STORE -> fails(disk, "/store/", Operation.WRITE, Operation.SYNC);
+        case ALL_SYNCS -> fails(disk, "", Operation.SYNC);
+        case EVERYTHING -> fails(disk, "", Operation.WRITE, Operation.SYNC, Operation.CREATE);
+      };
+    }
+
+    private static Fault fails(FaultyDisk disk, String partOfPath, Operation... operations) {
+      return disk.fail(FaultyDisk.EIO, partOfPath, -1, operations);
+    }
+  }
+
+  @Test
+  void aNodeStepsAsideWhileItsDiskFailsAndComesBackByItself() throws Exception {
+    SplittableRandom random = new SplittableRandom(Effort.seed("failing disks"));
+    ProcessCluster cluster =
+        clusters
+            .create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onFaultyDisks(Metadata.IN_ORDER))
+            .start();
+    History history = new History();
+    Map<Failing, Long> errors = new EnumMap<>(Failing.class);
+    int leaders = 0;
+    boolean leads = false;
+    try (Caller caller = Caller.of(cluster, history);
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+      for (int round = 0; round < ROUNDS; round++) {
+        for (Failing failing : Failing.values()) {
+          NodeProcess leader = cluster.awaitLeader(LIMIT).node();
+          leads = !leads;
+          leaders += leads ? 1 : 0;
+          NodeProcess victim = leads ? leader : cluster.others(leader).get(random.nextInt(2));
+          Fault fault = failing.on(cluster.disk(victim));
+          awaitAside(victim, failing);
+          load.awaitMore(20, LIMIT);
+          fault.end();
+          assertThat(fault.count()).as("errors of %s on %s", failing, victim).isPositive();
+          errors.merge(failing, fault.count(), Long::sum);
+          Eventually.holds(
+              victim + " to be ready again after " + failing,
+              LIMIT,
+              () -> AdminPort.ready(victim, PROBE),
+              () -> AdminPort.notReady(victim, PROBE) + victim.logTail(40));
+        }
+      }
+      load.stop();
+    }
+    assertThat(cluster.nodes())
+        .as("each in its first process")
+        .allMatch(node -> node.starts() == 1);
+    assertThat(leaders).isPositive();
+    // What only memory had would be gone now.
+    NodeProcess.killTogether(cluster.nodes());
+    for (NodeProcess node : cluster.nodes()) {
+      cluster.disk(node).cutPowerAtItsWorst();
+      node.start();
+    }
+    long head = Aftermath.assertNothingLost(cluster, history);
+    System.out.printf(
+        "errors %s, %d of them on leaders' disks; %d acknowledged appends, head %d%n",
+        errors, leaders, history.acknowledged(), head);
+  }
+
+  /** No error tells of it, and no append succeeds while that node leads. */
+  @Test
+  void aLeaderWhoseDiskHangsHandsOver() throws Exception {
+    SplittableRandom random = new SplittableRandom(Effort.seed("hanging disk"));
+    ProcessCluster cluster =
+        clusters.create(Options.plain().onFaultyDisks(Metadata.IN_ORDER)).start();
+    History history = new History();
+    try (Caller caller = Caller.of(cluster, history);
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+      load.awaitMore(20, LIMIT);
+      Leader leader = cluster.awaitLeader(LIMIT);
+      Fault hanging = cluster.disk(leader.node()).delay(HANGING_MILLIS, "log_", Operation.SYNC);
+      long began = System.nanoTime();
+
+      Leader next = cluster.awaitLeaderAfter(leader, LIMIT);
+
+      load.awaitMore(20, LIMIT);
+      long tookMillis = (System.nanoTime() - began) / 1_000_000;
+      hanging.end();
+      assertThat(hanging.count()).as("syncs that hung").isPositive();
+      assertThat(next.node()).isNotEqualTo(leader.node());
+      assertThat(tookMillis).as("until appends went on").isLessThan(HANGING_MILLIS);
+      System.out.printf("appends went on %d ms after the leader's disk hung%n", tookMillis);
+      load.stop();
+    }
+    Aftermath.assertNothingLost(cluster, history);
+  }
+
+  private static void awaitAside(NodeProcess victim, Failing failing) {
+    Eventually.holds(
+        victim + " to say that it stands aside for " + failing,
+        LIMIT,
+        () -> AdminPort.notReady(victim, PROBE).filter(why -> why.contains("aside")).isPresent(),
+        () -> victim.logTail(40));
+  }
+}

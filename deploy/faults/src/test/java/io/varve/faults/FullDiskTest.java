@@ -1,0 +1,135 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.SubscribeResponse;
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.AdminPort;
+import io.varve.testing.processes.Attempt;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.NodeYaml;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
+import io.varve.testing.processes.ProcessCluster.Options;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Disks that are full: a follower's, the leader's, everybody's. While a majority has room, appends
+ * go on; else they are refused by name, and go on by themselves when there is room again.
+ */
+@Tag("faults")
+class FullDiskTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration PROBE = Duration.ofSeconds(3);
+  private static final int WRITERS = 8;
+  private static final int MAX_PAYLOAD_BYTES = 4_000;
+
+  /** Below what a node wants to keep free, and enough to write for a while. */
+  private static final int TOO_LITTLE_MIB = 40;
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  private final History history = new History();
+
+  @Test
+  void appendsGoOnWhileAMajorityHasRoomAndAsSoonAsOneHasItAgain() throws Exception {
+    SplittableRandom random = new SplittableRandom(Effort.seed("full disks"));
+    ProcessCluster cluster =
+        clusters.create(Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onSmallDisks()).start();
+    try (Caller caller = Caller.of(cluster, history);
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split())) {
+      aFollower(cluster, load);
+      theLeader(cluster, load);
+      everybody(cluster, load);
+      load.stop();
+    }
+    assertThat(cluster.nodes())
+        .as("each in its first process")
+        .allMatch(node -> node.starts() == 1);
+    long head = Aftermath.assertNothingLost(cluster, history);
+    System.out.printf("%d acknowledged appends, head %d%n", history.acknowledged(), head);
+  }
+
+  /** It steps aside, says why, and comes back. */
+  private static void aFollower(ProcessCluster cluster, Load load) {
+    NodeProcess follower = cluster.others(cluster.awaitLeader(LIMIT).node()).get(0);
+    cluster.smallDisk(follower).leave(0);
+    Eventually.holds(
+        follower + " to say that it stands aside",
+        LIMIT,
+        () -> AdminPort.notReady(follower, PROBE).filter(why -> why.contains("aside")).isPresent(),
+        () -> AdminPort.notReady(follower, PROBE) + follower.logTail(40));
+    load.awaitMore(100, LIMIT);
+    assertThat(cluster.smallDisk(follower).freeMebibytes()).as("room on its disk").isLessThan(2);
+    roomAgain(cluster, List.of(follower));
+  }
+
+  /** Another one leads. */
+  private static void theLeader(ProcessCluster cluster, Load load) {
+    Leader leader = cluster.awaitLeader(LIMIT);
+    cluster.smallDisk(leader.node()).leave(TOO_LITTLE_MIB);
+    Leader next = cluster.awaitLeaderAfter(leader, LIMIT);
+    assertThat(next.node()).isNotEqualTo(leader.node());
+    load.awaitMore(100, LIMIT);
+    roomAgain(cluster, List.of(leader.node()));
+  }
+
+  /** Appends are refused by name; reads and subscriptions go on. */
+  private void everybody(ProcessCluster cluster, Load load) {
+    NodeProcess asked = cluster.node(1);
+    Iterator<SubscribeResponse> followed = cluster.connection(asked).subscribe();
+    cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(TOO_LITTLE_MIB));
+    Eventually.holds(
+        "appends to be refused for want of room",
+        LIMIT,
+        () -> refusal(cluster, asked) == ErrorCode.ERROR_CODE_STORAGE_FULL,
+        cluster::summary);
+    long head = cluster.connection(asked).head(LIMIT);
+    assertThat(cluster.connection(asked).log(LIMIT)).hasSizeGreaterThanOrEqualTo((int) head);
+
+    long refusedSince = load.acknowledged();
+    cluster.nodes().forEach(node -> cluster.smallDisk(node).enlarge());
+    long began = System.nanoTime();
+    load.awaitMore(1, LIMIT);
+    System.out.printf(
+        "appends went on %d ms after there was room, from %d%n",
+        Duration.ofNanos(System.nanoTime() - began).toMillis(), refusedSince);
+    long position = 0;
+    while (position <= head) {
+      SubscribeResponse response = followed.next();
+      int events = response.getBatch().getEventsCount();
+      position = events == 0 ? 0 : response.getBatch().getEvents(events - 1).getPosition();
+    }
+  }
+
+  /** What a new append is told; unspecified when it was not refused. */
+  private ErrorCode refusal(ProcessCluster cluster, NodeProcess asked) {
+    String name = "probe-" + history.operations().size();
+    long sent = System.nanoTime();
+    History.Operation operation = history.begin(Caller.append(name, "probes", 0, 0));
+    Attempt attempt =
+        operation.answered(sent, cluster.connection(asked).append(operation.append(), PROBE));
+    return attempt instanceof Attempt.NotAppended refused
+        ? refused.code()
+        : ErrorCode.ERROR_CODE_UNSPECIFIED;
+  }
+
+  private static void roomAgain(ProcessCluster cluster, List<NodeProcess> nodes) {
+    for (NodeProcess node : nodes) {
+      cluster.smallDisk(node).enlarge();
+      Eventually.holds(
+          node + " to be ready again",
+          LIMIT,
+          () -> AdminPort.ready(node, PROBE),
+          () -> AdminPort.notReady(node, PROBE) + node.logTail(40));
+    }
+  }
+}

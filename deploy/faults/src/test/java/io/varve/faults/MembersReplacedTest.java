@@ -1,0 +1,99 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.ClusterDescription;
+import io.varve.client.VarveClient;
+import io.varve.node.NodeConfig;
+import io.varve.node.api.ApiOptions;
+import io.varve.node.cluster.RaftTuning;
+import io.varve.testing.nodes.TestCluster;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A cluster grows from three nodes to five, shrinks to the newest three, and has machines replaced
+ * until none of the first is left, while an application uses it that was told of those only.
+ */
+@Tag("faults")
+class MembersReplacedTest {
+  private static final int ROUNDS = Effort.of(1, 10);
+
+  /** Of the three machines, those that growing and shrinking has not replaced; or all. */
+  private static final int REPLACED = Effort.of(1, 3);
+
+  /** Between two changes. */
+  private static final int APPENDS = Effort.of(50, 500);
+
+  @TempDir Path directory;
+
+  private TestCluster cluster;
+
+  @BeforeEach
+  void found() {
+    cluster = TestCluster.whole(directory, 3, MembersReplacedTest::untuned).start().awaitReady();
+  }
+
+  /** How long calls wait during a change depends on the timeouts that operators have. */
+  private static NodeConfig untuned(NodeConfig config) {
+    return config.withRaft(steady -> RaftTuning.defaults()).withApi(api -> ApiOptions.defaults());
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  /** Starts a new node that knows one member, and waits until it votes. */
+  private void join() {
+    String id = "node-" + (cluster.ids().size() + 1);
+    cluster.addJoining(id, cluster.running().get(0));
+    cluster.start(id);
+    cluster.awaitReady();
+  }
+
+  /** Removes the node that has been there longest, and stops it. */
+  private void removeOldest(VarveClient client) {
+    String id = cluster.running().get(0);
+    client.admin().expecting(cluster.running()).removeMember(id);
+    cluster.stop(id);
+  }
+
+  @Test
+  void noCallFailsOrTakesLong() throws Exception {
+    try (VarveClient client = VarveClient.builder().targets(cluster.targets()).build();
+        SteadyCallers callers = new SteadyCallers(client)) {
+      callers.awaitMore(APPENDS);
+      for (int round = 0; round < ROUNDS; round++) {
+        join();
+        join();
+        callers.awaitMore(APPENDS);
+        removeOldest(client);
+        removeOldest(client);
+        callers.awaitMore(APPENDS);
+        for (int machine = 0; machine < REPLACED; machine++) {
+          join();
+          removeOldest(client);
+          callers.awaitMore(APPENDS);
+        }
+      }
+      callers.assertUndisturbed();
+      assertThat(cluster.halts()).isEmpty();
+      assertThat(ids(client))
+          .containsExactlyInAnyOrderElementsOf(cluster.running())
+          .doesNotContain("node-1", "node-2", "node-3");
+    }
+  }
+
+  private static Set<String> ids(VarveClient client) {
+    return client.describe().members().stream()
+        .map(ClusterDescription.Member::id)
+        .collect(Collectors.toSet());
+  }
+}

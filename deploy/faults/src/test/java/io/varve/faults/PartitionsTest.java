@@ -1,0 +1,281 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.StatusRuntimeException;
+import io.varve.faults.History.Operation;
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.Attempt;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.Machines;
+import io.varve.testing.processes.NodeBug;
+import io.varve.testing.processes.NodeConnection;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.NodeYaml;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Leader;
+import io.varve.testing.processes.ProcessCluster.Options;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * The network between the nodes is cut in one way after the other, under load. Clients reach every
+ * node all the while, so that they also ask a leader that has been replaced and does not know it.
+ */
+@Tag("faults")
+@ResourceLock(Machines.LOCK)
+class PartitionsTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final int ROUNDS = Effort.of(1, 5);
+
+  /**
+   * A leader without followers gives up after the longest election timeout, and one of them may
+   * lead after the shortest. The further these are apart, the longer there are two.
+   */
+  private static final Options OPTIONS =
+      Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).with("electionTimeoutMax: 4s").onMachines();
+
+  private static final int WRITERS = 8;
+  private static final int MAX_PAYLOAD_BYTES = 4_000;
+
+  /** Several election timeouts. */
+  private static final Duration EVERYBODY_ALONE_FOR = Duration.ofSeconds(5);
+
+  private static final int FLAPS = 10;
+  private static final int LONGEST_PAUSE_MILLIS = 400;
+
+  /** A leader that answers reads without asking has been convicted long before. */
+  private static final int MOST_CUTS_OF_BUG = 10;
+
+  /** What is cut between the nodes. */
+  private enum Cut {
+    LEADER_ALONE,
+    /** The leader's packets are lost, those to it arrive. */
+    LEADER_UNHEARD,
+    /** The packets to the leader are lost, its own arrive. */
+    LEADER_DEAF,
+    /** The leader and one follower do not reach each other; the third node reaches both. */
+    ONE_PAIR,
+    FOLLOWER_ALONE,
+    EVERYBODY_ALONE,
+    /** The leader is alone for some hundred milliseconds, again and again. */
+    FLAPPING;
+
+    /** Whether packets from one machine to another are lost. */
+    boolean loses(int from, int to, int leader, int follower) {
+      return switch (this) {
+        case LEADER_ALONE, FLAPPING -> from == leader || to == leader;
+        case LEADER_UNHEARD -> from == leader;
+        case LEADER_DEAF -> to == leader;
+        case ONE_PAIR -> Set.of(from, to).equals(Set.of(leader, follower));
+        case FOLLOWER_ALONE -> from == follower || to == follower;
+        case EVERYBODY_ALONE -> true;
+      };
+    }
+  }
+
+  /**
+   * The way of packets from one machine to another.
+   *
+   * @param from the number of the one that sends
+   * @param to the number of the one that receives
+   */
+  private record Way(int from, int to) {}
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  private final History history = new History();
+  private final SplittableRandom random = new SplittableRandom(Effort.seed("partitions"));
+
+  @Tag("sample")
+  @Test
+  void nothingIsLostOrStaleWhateverPartOfTheNetworkIsCut() throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS).start();
+    List<Cut> cuts = new ArrayList<>();
+    for (int round = 1; round <= ROUNDS; round++) {
+      cuts.addAll(List.of(Cut.values()));
+    }
+    Map<Cut, Long> newTerms = cutUnderLoad(cluster, cuts);
+    long head = Aftermath.assertNothingLost(cluster, history);
+    System.out.printf(
+        "%d acknowledged appends, %d reads, head %d, new terms %s%n",
+        history.acknowledged(), history.reads().size(), head, newTerms);
+  }
+
+  @Test
+  void aLeaderThatAnswersReadsWithoutAskingIsConvicted() throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS.with(NodeBug.LEADS_WITHOUT_ASKING)).start();
+    List<String> findings = List.of();
+    // Whether a read meets the moment between the new leader's first append and the old one's end
+    // is up to chance.
+    for (int cuts = 0; findings.isEmpty() && cuts < MOST_CUTS_OF_BUG; cuts++) {
+      cutUnderLoad(cluster, List.of(Cut.LEADER_ALONE));
+      cluster.awaitEqualHeads();
+      findings = HistoryChecker.check(history, cluster.connection(cluster.node(1)).log(LIMIT));
+    }
+    assertThat(findings).isNotEmpty().allMatch(finding -> finding.startsWith("stale read"));
+  }
+
+  /** Makes and mends one cut after the other; answers how many new terms each kind has cost. */
+  private Map<Cut, Long> cutUnderLoad(ProcessCluster cluster, List<Cut> cuts) throws Exception {
+    Map<Cut, Long> newTerms = new EnumMap<>(Cut.class);
+    try (Caller caller = Caller.of(cluster, history);
+        Load load = new Load(caller, WRITERS, MAX_PAYLOAD_BYTES, random.split());
+        OneNodeClients clients = new OneNodeClients(cluster)) {
+      for (Cut cut : cuts) {
+        Leader leader = cluster.awaitLeader(LIMIT);
+        cutAndMend(cut, cluster, leader, load);
+        load.awaitMore(100, LIMIT);
+        cluster.awaitReady();
+        newTerms.merge(cut, cluster.awaitLeader(LIMIT).term() - leader.term(), Long::sum);
+      }
+      load.stop();
+      clients.stop();
+    }
+    return newTerms;
+  }
+
+  private void cutAndMend(Cut cut, ProcessCluster cluster, Leader leader, Load load) {
+    Machines machines = cluster.machines();
+    int leading = cluster.number(leader.node());
+    int follower = (leading + random.nextInt(2)) % 3 + 1;
+    List<Way> lost = new ArrayList<>();
+    List<Way> open = new ArrayList<>();
+    for (int from = 1; from <= 3; from++) {
+      for (int to = 1; to <= 3; to++) {
+        if (from != to) {
+          (cut.loses(from, to, leading, follower) ? lost : open).add(new Way(from, to));
+        }
+      }
+    }
+    if (cut == Cut.FLAPPING) {
+      flap(machines, lost);
+      return;
+    }
+    lost.forEach(way -> machines.cut(way.from(), way.to()));
+    long began = System.nanoTime();
+    assertThat(lost).noneMatch(way -> machines.reaches(way.from(), way.to()));
+    open.forEach(way -> awaitOpen(machines, way));
+    assertThat(cluster.nodes())
+        .as("clients reach every node")
+        .allMatch(node -> cluster.describe(node).isPresent());
+    switch (cut) {
+      case LEADER_ALONE, LEADER_UNHEARD -> {
+        assertThat(cluster.awaitLeaderAfter(leader, LIMIT).node()).isNotEqualTo(leader.node());
+        load.awaitMore(100, LIMIT);
+      }
+      case EVERYBODY_ALONE -> assertNothingAnswered(began);
+      default -> load.awaitMore(100, LIMIT); // A majority still reaches its leader, or another one.
+    }
+    machines.mend();
+  }
+
+  private static void awaitOpen(Machines machines, Way way) {
+    Eventually.holds(way + " to be open", LIMIT, () -> machines.reaches(way.from(), way.to()));
+  }
+
+  private void flap(Machines machines, List<Way> ways) {
+    for (int flap = 1; flap <= FLAPS; flap++) {
+      ways.forEach(way -> machines.cut(way.from(), way.to()));
+      Way one = ways.get(random.nextInt(ways.size()));
+      assertThat(machines.reaches(one.from(), one.to())).as("%s is open", one).isFalse();
+      pause();
+      machines.mend();
+      awaitOpen(machines, one);
+      pause();
+    }
+  }
+
+  private void pause() {
+    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(LONGEST_PAUSE_MILLIS)));
+  }
+
+  /** Without a majority no node acknowledges an append, nor answers a linearizable read. */
+  private void assertNothingAnswered(long sinceNanos) {
+    LockSupport.parkNanos(EVERYBODY_ALONE_FOR.toNanos());
+    // What was first sent earlier may have been on a majority's disks already.
+    assertThat(history.operations())
+        .filteredOn(append -> append.invokedNanos() >= sinceNanos)
+        .as("appends while everybody was alone")
+        .isNotEmpty()
+        .noneMatch(Operation::acknowledged);
+    assertThat(history.reads())
+        .filteredOn(read -> read.sentNanos() >= sinceNanos)
+        .as("reads that were answered while everybody was alone")
+        .isEmpty();
+  }
+
+  /**
+   * Two clients for each node that go to no other, whatever has become of it. One appends and one
+   * reads. Neither waits long: who asks just when a leader is replaced may meet both leaders.
+   */
+  private final class OneNodeClients implements AutoCloseable {
+    private static final Duration CALL_LIMIT = Duration.ofMillis(300);
+    private static final Duration AFTER_A_FAILURE = Duration.ofMillis(20);
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final List<Future<?>> running = new ArrayList<>();
+    private volatile boolean stopped;
+
+    private OneNodeClients(ProcessCluster cluster) {
+      for (NodeProcess node : cluster.nodes()) {
+        NodeConnection connection = cluster.connection(node);
+        running.add(threads.submit(() -> append(connection, node.id())));
+        running.add(threads.submit(() -> read(connection, cluster.nodes())));
+      }
+    }
+
+    private void append(NodeConnection node, String source) {
+      while (!stopped) {
+        Operation operation =
+            history.begin(Caller.append(UUID.randomUUID().toString(), source, 0, 0));
+        long sent = System.nanoTime();
+        Attempt attempt = operation.answered(sent, node.append(operation.append(), CALL_LIMIT));
+        if (!(attempt instanceof Attempt.Landed)) {
+          LockSupport.parkNanos(AFTER_A_FAILURE.toNanos());
+        }
+      }
+    }
+
+    private void read(NodeConnection node, List<NodeProcess> sources) {
+      for (int i = 0; !stopped; i++) {
+        String source = sources.get(i % sources.size()).id();
+        long sent = System.nanoTime();
+        try {
+          history.read(source, node.source(source, CALL_LIMIT).getVersion(), sent);
+        } catch (StatusRuntimeException e) {
+          node.reconnectSoon();
+          LockSupport.parkNanos(AFTER_A_FAILURE.toNanos());
+        }
+      }
+    }
+
+    private void stop() throws Exception {
+      stopped = true;
+      for (Future<?> future : running) {
+        future.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    }
+
+    @Override
+    public void close() {
+      stopped = true;
+      threads.shutdownNow();
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Timestamp;
+import io.varve.client.ClusterDescription;
+import io.varve.client.VarveClient;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.statemachine.FormatLevel;
+import io.varve.testing.Eventually;
+import io.varve.testing.Ports;
+import io.varve.testing.Releases;
+import io.varve.testing.processes.AdminPort;
+import io.varve.testing.processes.Attempt;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.NodeBug;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.NodeYaml;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Options;
+import io.varve.testing.processes.Release;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Nodes are replaced one by one by those of a newer release, and back, while clients write: nothing
+ * is lost, and all nodes decide alike. It starts from each released binary, or from those that
+ * {@code varve.faults.releases} names, and from this version made to know no more than the first
+ * release. Only long runs go back. No call of the old or the new Java client fails or takes 5 s.
+ */
+@Tag("faults")
+class RollingUpgradeTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration PROBE = Duration.ofSeconds(3);
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
+
+  private static final Options OPTIONS = Options.plain().with(NodeYaml.SLOW_ELECTIONS);
+
+  /** An event recorded long ago, which only a log of format level 2 takes as that. */
+  private static final Timestamp LONG_AGO =
+      Timestamp.newBuilder().setSeconds(1_000_000_000).build();
+
+  /** The format level at which each release founds a cluster. */
+  private static final Map<String, Integer> LEVELS = Map.of("", 1, "db38e40", 1, "f9b5774", 3);
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  private final History history = new History();
+  private final SplittableRandom random = new SplittableRandom(Effort.seed("rolling upgrade"));
+
+  /** The commits of the releases to begin with; empty = this version acts as the first one. */
+  static List<String> released() {
+    String commits =
+        System.getProperty("varve.faults.releases", "," + String.join(",", Releases.commits()));
+    return List.of(commits.split(",", -1));
+  }
+
+  private static Release release(String commit) {
+    return commit.isEmpty()
+        ? Release.with(NodeBug.KNOWS_ONLY_THE_FIRST_FORMAT)
+        : Release.of(commit);
+  }
+
+  @ParameterizedTest
+  @MethodSource("released")
+  void nodesAreReplacedUnderLoadAndBackUntilTheActivation(String commit) throws Exception {
+    Release old = release(commit);
+    ProcessCluster cluster = clusters.create(Options.plain());
+    cluster.nodes().forEach(old::install);
+    cluster.start();
+    try (Caller caller = Caller.of(cluster, history);
+        Load load = new Load(caller, 2, 500, random.split());
+        LocalFirstLoad http = new LocalFirstLoad(cluster, 2, random.split());
+        CallersProcess older = CallersProcess.of(old, cluster);
+        VarveClient client = VarveClient.builder().target(cluster.target()).build();
+        SteadyCallers newer = new SteadyCallers(client)) {
+      replace(cluster, load, cluster.nodes(), Release.THIS);
+      if (Effort.isLong()) {
+        replace(cluster, load, cluster.nodes(), old);
+        replace(cluster, load, cluster.nodes(), Release.THIS);
+      }
+      int level = client.describe().formatLevel();
+      activate(cluster);
+      load.awaitMore(50, LIMIT);
+      assertThat(level).as("the format level until it is activated").isEqualTo(LEVELS.get(commit));
+      if (!commit.isEmpty() && level < FormatLevel.NEWEST) {
+        refuses(cluster, cluster.node(2), old);
+      }
+      load.stop();
+      older.assertUndisturbed();
+      newer.assertUndisturbed();
+      http.finish();
+    }
+    Aftermath.assertNothingLost(cluster, history);
+  }
+
+  private void replace(
+      ProcessCluster cluster, Load load, List<NodeProcess> nodes, Release release) {
+    for (NodeProcess node : nodes) {
+      load.awaitMore(100, LIMIT);
+      node.stop(STOP_LIMIT);
+      release.install(node);
+      load.awaitMore(20, LIMIT);
+      node.start();
+      Eventually.holds(
+          node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
+      cluster.awaitReady();
+      offerTimes(cluster);
+      System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
+    }
+  }
+
+  /** What a mixed cluster cannot decide alike must get past no node that knows it. */
+  private void offerTimes(ProcessCluster cluster) {
+    for (NodeProcess node : cluster.nodes()) {
+      Append append =
+          Caller.append("times-" + node + "-" + random.nextLong(), "times", 0, 10).toBuilder()
+              .setRecorded(LONG_AGO)
+              .build();
+      Attempt attempt =
+          history
+              .begin(append)
+              .answered(System.nanoTime(), cluster.connection(node).append(append, LIMIT));
+      if (attempt instanceof Attempt.NotAppended refused) {
+        assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
+      }
+    }
+  }
+
+  private static void activate(ProcessCluster cluster) {
+    try (VarveClient client = DeviceLoad.client(cluster)) {
+      assertThat(client.describe().activationWaitsFor()).isEmpty();
+      assertThat(client.admin().activate()).isEqualTo(3);
+      Eventually.holds(
+          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 3);
+    }
+  }
+
+  private static void refuses(ProcessCluster cluster, NodeProcess node, Release old) {
+    node.stop(STOP_LIMIT);
+    old.install(node);
+    node.start();
+    Eventually.holds(
+        "the old release to give up", LIMIT, () -> !node.alive(), () -> node.logTail(40));
+    assertThat(node.logSinceStart())
+        .anyMatch(line -> line.contains("the store has format 3; this version of Varve reads 1"));
+    Release.THIS.install(node);
+    node.start();
+    cluster.awaitReady();
+  }
+
+  @ParameterizedTest
+  @MethodSource("released")
+  void olderNodesKeepWhatNewerOnesWriteOfTheMembers(String commit) throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS);
+    release(commit).install(cluster.node(3));
+    cluster.start();
+    hasNewerNodeLead(cluster);
+    try (VarveClient client = DeviceLoad.client(cluster)) {
+      client.admin().addListener("n4", Ports.reserveAddress(), Ports.reserveAddress());
+      client.admin().removeMember("n4");
+      assertThat(client.describe())
+          .extracting(ClusterDescription::removedMembers)
+          .isEqualTo(List.of("n4"));
+    }
+    long head = cluster.awaitEqualHeads();
+    assertThat(cluster.connection(cluster.node(3)).read(ReadRequest.getDefaultInstance(), LIMIT))
+        .isNotEmpty()
+        .allMatch(event -> event.getSource().equals("_varve/members"));
+    cluster.nodes().forEach(NodeProcess::terminate);
+    DiskAudit.assertEqualChains(cluster, head);
+  }
+
+  private static void hasNewerNodeLead(ProcessCluster cluster) {
+    if (cluster.awaitLeader(LIMIT).node() == cluster.node(3)) {
+      cluster.node(3).stop(STOP_LIMIT);
+      cluster.awaitLeader(LIMIT);
+      cluster.node(3).start();
+      cluster.awaitReady();
+    }
+  }
+
+  @Test
+  void aFieldThatIsWrittenWithoutActivationIsConvictedByUnequalChains() throws Exception {
+    ProcessCluster cluster = clusters.create(OPTIONS);
+    Release hasty = Release.with(NodeBug.TAKES_TIMES_WITHOUT_ACTIVATION);
+    hasty.install(cluster.node(1));
+    hasty.install(cluster.node(2));
+    release(Effort.isLong() ? "db38e40" : "").install(cluster.node(3));
+    cluster.start();
+    hasNewerNodeLead(cluster);
+    offerTimes(cluster);
+    long head = cluster.awaitEqualHeads();
+    assertThat(head).isPositive();
+    cluster.nodes().forEach(NodeProcess::terminate);
+    assertThatThrownBy(() -> DiskAudit.assertEqualChains(cluster, head))
+        .hasMessageContaining("the chains recomputed from each disk");
+  }
+}

@@ -1,0 +1,167 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.DescribeResponse;
+import io.varve.proto.v1.Member;
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.Attempt;
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.ProcessCluster;
+import io.varve.testing.processes.ProcessCluster.Options;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Nodes get SIGTERM or SIGKILL at random moments before, during and after the founding of their
+ * cluster. Each starts again by itself, and together they found one log.
+ */
+@Tag("faults")
+class StoppedFoundingTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+
+  /**
+   * What Kubernetes gives a node, see {@code k8s/base}. One that is starting its Raft server does
+   * so to the end before it stops, which takes a busy machine ten seconds.
+   */
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
+
+  private static final int CLUSTERS = Effort.of(3, 30);
+  private static final int STOPS = 5;
+
+  private static final int MAX_START_DELAY_MILLIS = 1_000;
+
+  /** About what a node logs until its log is founded. */
+  private static final int MAX_LINES = 200;
+
+  /** About what a node takes until it waits for the others. */
+  private static final int MAX_WAIT_MILLIS = 6_000;
+
+  /** How far a founding is, as it can be told from outside. */
+  private enum Progress {
+    /** No node belongs to a cluster. */
+    BEFORE,
+    /** One does, and none has logged that the log is founded. */
+    DURING,
+    AFTER
+  }
+
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  private final SplittableRandom random = new SplittableRandom(Effort.seed("stopped founding"));
+  private final Map<Progress, Integer> stops = new EnumMap<>(Progress.class);
+  private int kills;
+
+  @Test
+  void nodesStoppedAtAnyMomentStartAgainAndFoundOneLog() throws Exception {
+    for (int i = 0; i < CLUSTERS; i++) {
+      ProcessCluster cluster = clusters.create(Options.plain());
+      stopAndStart(cluster);
+      cluster.awaitReady();
+      assertOneCluster(cluster);
+      History history = new History();
+      try (Caller caller = Caller.of(cluster, history)) {
+        assertThat(caller.settle(Caller.append("first", "source", 0, 40), LIMIT))
+            .isInstanceOf(Attempt.Landed.class);
+      }
+      assertThat(Aftermath.assertNothingLost(cluster, history)).isEqualTo(1);
+    }
+    System.out.printf(
+        "%d clusters founded; stops before, during and after: %s, %d of them by SIGKILL%n",
+        CLUSTERS, stops, kills);
+    assertThat(stops.keySet()).containsAnyOf(Progress.BEFORE, Progress.DURING);
+  }
+
+  /** Starts the nodes in random order, and stops and starts them again; all run in the end. */
+  private void stopAndStart(ProcessCluster cluster) {
+    List<NodeProcess> down = new ArrayList<>(cluster.nodes());
+    List<NodeProcess> up = new ArrayList<>();
+    for (int stopped = 0; stopped < STOPS || !down.isEmpty(); ) {
+      // Mostly all three are up: otherwise nothing is founded.
+      if (stopped == STOPS || up.isEmpty() || (!down.isEmpty() && random.nextInt(4) > 0)) {
+        NodeProcess node = down.remove(random.nextInt(down.size()));
+        LockSupport.parkNanos(
+            TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_START_DELAY_MILLIS)));
+        node.start();
+        up.add(node);
+      } else {
+        NodeProcess node = up.remove(random.nextInt(up.size()));
+        awaitRandomMoment(node, down.isEmpty());
+        stop(cluster, node);
+        down.add(node);
+        stopped++;
+      }
+    }
+  }
+
+  /**
+   * Waits until the node has logged a random number of lines since it was started, or is ready.
+   * Time would seldom meet the founding: starting takes seconds, and each step of it a moment.
+   */
+  private void awaitRandomMoment(NodeProcess node, boolean allUp) {
+    // Small numbers more often than large ones: the first steps log little.
+    int lines = random.nextInt(1 + random.nextInt(MAX_LINES));
+    // While it waits for the others it logs nothing, so that only time can end this.
+    long wait =
+        allUp ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_WAIT_MILLIS));
+    long began = System.nanoTime();
+    Eventually.holds(
+        node + " to log " + lines + " lines",
+        LIMIT,
+        () ->
+            node.logSinceStart().size() >= lines
+                || node.logHoldsSinceStart("ready node=")
+                || System.nanoTime() - began >= wait,
+        () -> node.logTail(80));
+  }
+
+  private void stop(ProcessCluster cluster, NodeProcess node) {
+    stops.merge(progress(cluster), 1, Integer::sum);
+    if (random.nextBoolean()) {
+      node.kill();
+      kills++;
+    } else {
+      node.stop(STOP_LIMIT);
+    }
+  }
+
+  private static Progress progress(ProcessCluster cluster) {
+    if (cluster.nodes().stream()
+        .anyMatch(node -> node.starts() > 0 && node.logHolds("the log is founded"))) {
+      return Progress.AFTER;
+    }
+    return cluster.nodes().stream()
+            .anyMatch(node -> Files.exists(node.dataDirectory().resolve("identity")))
+        ? Progress.DURING
+        : Progress.BEFORE;
+  }
+
+  private static void assertOneCluster(ProcessCluster cluster) {
+    List<DescribeResponse> views =
+        cluster.nodes().stream()
+            .map(node -> Eventually.value(node + " to answer", LIMIT, () -> cluster.describe(node)))
+            .toList();
+    assertThat(views.stream().map(DescribeResponse::getClusterId).distinct()).hasSize(1);
+    assertThat(views.stream().map(DescribeResponse::getLogIdentity).distinct())
+        .hasSize(1)
+        .doesNotContain(ByteString.EMPTY);
+    assertThat(views)
+        .allSatisfy(
+            view ->
+                assertThat(view.getMembersList())
+                    .extracting(Member::getId)
+                    .containsExactly("n1", "n2", "n3"));
+  }
+}

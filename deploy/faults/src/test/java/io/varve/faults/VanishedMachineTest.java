@@ -1,0 +1,208 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.ClusterDescription;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
+import io.varve.client.VarveClient;
+import io.varve.client.VarveException;
+import io.varve.testing.Eventually;
+import io.varve.testing.processes.Machines;
+import io.varve.testing.processes.NodeProcess;
+import io.varve.testing.processes.ProcessCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/**
+ * A machine vanishes without closing a connection, as one that loses its power does. TCP itself
+ * would believe in it for some fifteen minutes.
+ */
+@Tag("faults")
+@ResourceLock(Machines.LOCK)
+class VanishedMachineTest {
+  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final int CLIENT_PORT = 4520;
+  private static final int PEER_PORT = 4521;
+
+  @TempDir Path directory;
+  private Machines machines;
+  private final List<NodeProcess> nodes = new ArrayList<>();
+
+  @RegisterExtension
+  final AfterTestExecutionCallback tellWhenFailed =
+      context -> {
+        if (context.getExecutionException().isPresent()) {
+          nodes.forEach(node -> System.err.println(node.logTail(60)));
+        }
+      };
+
+  @BeforeEach
+  void start() throws IOException {
+    machines = new Machines(3, directory.resolve("hosts"));
+    for (int machine = 1; machine <= 3; machine++) {
+      Path home = Files.createDirectories(directory.resolve("node-" + machine));
+      Path config = Files.writeString(home.resolve("node.yaml"), config(machine, home));
+      nodes.add(
+          new NodeProcess(
+              Machines.host(machine),
+              home,
+              machines.on(
+                  machine, ProcessCluster.varve(jvmArgs(), "node", "--config", config.toString())),
+              CLIENT_PORT,
+              PEER_PORT,
+              0,
+              Map.of()));
+    }
+    nodes.forEach(NodeProcess::start);
+  }
+
+  /** Processes that know the machines by their names. */
+  private List<String> jvmArgs() {
+    List<String> jvmArgs = new ArrayList<>(ProcessCluster.Options.plain().jvmArgs());
+    jvmArgs.add("-Djdk.net.hosts.file=" + machines.hostsFile());
+    return jvmArgs;
+  }
+
+  private static String config(int self, Path home) {
+    StringBuilder yaml = new StringBuilder();
+    yaml.append("nodeId: ").append(Machines.host(self)).append('\n');
+    yaml.append("dataDirectory: ").append(home.resolve("data")).append('\n');
+    yaml.append("listen: 0.0.0.0:").append(CLIENT_PORT).append('\n');
+    yaml.append("peerListen: 0.0.0.0:").append(PEER_PORT).append('\n');
+    yaml.append("members:\n");
+    for (int machine = 1; machine <= 3; machine++) {
+      String host = Machines.host(machine);
+      yaml.append("  - id: ").append(host).append('\n');
+      yaml.append("    clientAddress: ").append(host).append(":" + CLIENT_PORT + "\n");
+      yaml.append("    peerAddress: ").append(host).append(":" + PEER_PORT + "\n");
+    }
+    yaml.append("tuning: {blockCacheBytes: 8MiB, writeBufferBytes: 16MiB}\n");
+    return yaml.toString();
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(NodeProcess::destroy);
+    machines.close();
+  }
+
+  /** A client that is told of these machines only, and goes to no address it learns. */
+  private VarveClient client(Integer... targets) {
+    return VarveClient.builder()
+        .targets(
+            List.of(targets).stream().map(m -> machines.address(m) + ":" + CLIENT_PORT).toList())
+        .learnAddresses(false)
+        .deadline(LIMIT)
+        .build();
+  }
+
+  @Test
+  void everybodyGoesOnWithoutTheLeaderAndItIsFoundAgainUnderAnotherAddress() {
+    int leader;
+    try (VarveClient any = client(1, 2, 3)) {
+      append(any);
+      leader = Eventually.value("a whole cluster", LIMIT, () -> wholeClustersLeader(any));
+    }
+    int follower = leader % 3 + 1;
+    Path read = directory.resolve("read");
+    Process reader = tail(leader, read);
+    try (VarveClient all = client(1, 2, 3);
+        VarveClient viaFollower = client(follower)) {
+      // Each has its connections: the first to the leader, the second to one that forwards there.
+      append(all);
+      long before = append(viaFollower);
+      Eventually.holds("the reader to follow", LIMIT, () -> events(read) == before);
+
+      machines.vanish(leader);
+      long vanished = System.nanoTime();
+      append(all);
+      say("appends go on", vanished);
+      long head = append(viaFollower);
+      say("appends through a follower go on", vanished);
+      Eventually.holds("the reader to go on", LIMIT, () -> events(read) == head);
+      say("the leader's reader goes on", vanished);
+      assertThat(viaFollower.head().position()).isEqualTo(head);
+
+      NodeProcess process = nodes.get(leader - 1);
+      process.kill();
+      machines.moveTo(leader, 10 + leader);
+      machines.appear(leader);
+      process.start();
+      try (VarveClient returned = client(leader)) {
+        Eventually.holds("the returned node to listen", LIMIT, () -> answers(returned));
+        long back = System.nanoTime();
+        Eventually.holds(
+            "the returned node to catch up",
+            LIMIT,
+            () -> returned.head(ReadConsistency.local()).position() == head);
+        say("the node that returned has caught up", back);
+      }
+    } finally {
+      reader.destroyForcibly();
+    }
+  }
+
+  private static long append(VarveClient client) {
+    return client.append(NewEvent.builder("s", "Happened").build()).orThrow().lastPosition();
+  }
+
+  /** A reader that is told of one node, and learns of the others from it. */
+  private Process tail(int machine, Path output) {
+    String target = Machines.host(machine) + ":" + CLIENT_PORT;
+    try {
+      return new ProcessBuilder(
+              ProcessCluster.varve(jvmArgs(), "tail", "--json", "--target", target))
+          .redirectOutput(output.toFile())
+          .redirectError(directory.resolve("tail.log").toFile())
+          .start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** How many events stand there, one a line, among what the process logged. */
+  private static long events(Path file) {
+    try (Stream<String> lines = Files.lines(file)) {
+      return lines.filter(line -> line.startsWith("{")).count();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Optional<Integer> wholeClustersLeader(VarveClient client) {
+    ClusterDescription cluster = client.describe();
+    return cluster.members().stream().allMatch(ClusterDescription.Member::reachable)
+        ? cluster.leaderId().map(id -> Integer.parseInt(id.replaceAll("\\D", "")))
+        : Optional.empty();
+  }
+
+  private static boolean answers(VarveClient client) {
+    try {
+      return !client.describe().members().isEmpty();
+    } catch (VarveException e) {
+      return false;
+    }
+  }
+
+  private static void say(String what, long sinceNanos) {
+    long millis = (System.nanoTime() - sinceNanos) / 1_000_000;
+    System.out.println("VanishedMachineTest: " + what + " after " + millis + " ms");
+  }
+}

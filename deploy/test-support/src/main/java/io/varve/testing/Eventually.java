@@ -1,0 +1,140 @@
+package io.varve.testing;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Waits for conditions, with the limits that suit a slow, busy machine. */
+public final class Eventually {
+
+  /** Only a failing test ever waits it out. */
+  public static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private Eventually() {}
+
+  /** Waits until a condition holds whose place in the test says what it is about. */
+  public static void holds(Callable<Boolean> condition) {
+    holds("the condition", condition);
+  }
+
+  /**
+   * Waits until a condition holds.
+   *
+   * @throws AssertionError if it does not within {@link #PATIENCE}
+   */
+  public static void holds(String what, Callable<Boolean> condition) {
+    holds(what, PATIENCE, condition);
+  }
+
+  /** The same, with a description that is made only when it fails. */
+  public static void holds(Supplier<String> what, Callable<Boolean> condition) {
+    holds("the condition", PATIENCE, condition, what);
+  }
+
+  /** The same, within a limit of its own. */
+  public static void holds(String what, Duration limit, Callable<Boolean> condition) {
+    holds(what, limit, condition, () -> "");
+  }
+
+  /**
+   * The same.
+   *
+   * @param seen tells, when the limit has passed, what was there instead
+   */
+  public static void holds(
+      String what, Duration limit, Callable<Boolean> condition, Supplier<String> seen) {
+    long[] lookNanos = {0};
+    try {
+      Awaitility.await()
+          .pollInSameThread()
+          .pollDelay(Duration.ZERO)
+          .pollInterval((looks, before) -> pause(looks, lookNanos[0]))
+          .atMost(limit)
+          .until(
+              () -> {
+                long began = System.nanoTime();
+                boolean holds = condition.call();
+                lookNanos[0] = System.nanoTime() - began;
+                return holds;
+              });
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("waited " + limit + " in vain for " + what + suffix(seen), e);
+    }
+  }
+
+  /** Waits until a value is as it should be, and returns it. */
+  public static <T> T value(Supplier<T> value, Predicate<T> asItShouldBe) {
+    AtomicReference<T> last = new AtomicReference<>();
+    holds(
+        "a value",
+        PATIENCE,
+        () -> {
+          last.set(value.get());
+          return asItShouldBe.test(last.get());
+        },
+        () -> String.valueOf(last.get()));
+    return last.get();
+  }
+
+  /** Waits until there is a value, and returns it. */
+  public static <T> T value(String what, Duration limit, Supplier<Optional<T>> probe) {
+    return value(what, limit, probe, () -> "");
+  }
+
+  /**
+   * The same.
+   *
+   * @param seen tells, when the limit has passed, what was there instead
+   */
+  public static <T> T value(
+      String what, Duration limit, Supplier<Optional<T>> probe, Supplier<String> seen) {
+    AtomicReference<Optional<T>> found = new AtomicReference<>(Optional.empty());
+    holds(
+        what,
+        limit,
+        () -> {
+          found.set(probe.get());
+          return found.get().isPresent();
+        },
+        seen);
+    return found.get().orElseThrow();
+  }
+
+  /**
+   * Looks again and again for the whole period.
+   *
+   * @throws AssertionError as soon as the condition does not hold
+   */
+  public static void throughout(
+      String what, Duration period, Callable<Boolean> condition, Supplier<String> seen) {
+    long end = System.nanoTime() + period.toNanos();
+    holds(
+        what,
+        period.plus(PATIENCE),
+        () -> {
+          if (!condition.call()) {
+            throw new AssertionError("did not hold throughout: " + what + suffix(seen));
+          }
+          return System.nanoTime() - end >= 0;
+        });
+  }
+
+  /**
+   * A cheap look is repeated every 5 ms, so that it sees short states. A costly one is repeated
+   * ever more seldom, up to every 200 ms: it asks processes that need the machine themselves.
+   */
+  private static Duration pause(int looks, long lookNanos) {
+    double most = Math.min(200, 5 * Math.pow(1.1, looks));
+    return Duration.ofMillis((long) Math.min(most, Math.max(5, 50 * lookNanos / 1e6)));
+  }
+
+  private static String suffix(Supplier<String> seen) {
+    String text = seen.get();
+    return text.isEmpty() ? "" : "; seen: " + text;
+  }
+}

@@ -1,0 +1,24 @@
+package io.varve.testing;
+
+import io.varve.statemachine.snapshot.FileTrees;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/** The released versions of Varve: those that have a set of data in {@code deploy/released}. */
+public final class Releases {
+  private Releases() {}
+
+  /** The directories of their data, each named by the release's commit. */
+  public static List<Path> dataSets() {
+    return FileTrees.children(Checkout.file("deploy/released")).stream()
+        .filter(Files::isDirectory)
+        .sorted()
+        .toList();
+  }
+
+  /** Their commits. */
+  public static List<String> commits() {
+    return dataSets().stream().map(set -> set.getFileName().toString()).toList();
+  }
+}

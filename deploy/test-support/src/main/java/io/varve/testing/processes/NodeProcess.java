@@ -1,0 +1,321 @@
+package io.varve.testing.processes;
+
+import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Eventually;
+import io.varve.testing.Programs;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node as its own operating system process, and everything a fault test does to it. Not
+ * thread-safe, except for {@link #alive}, {@link #pid} and the accessors.
+ */
+public final class NodeProcess {
+  /** What a JVM reports for a child that died of SIGKILL: 128 + 9. */
+  static final int KILLED = 137;
+
+  /** What a JVM ends with that was told to stop: it closed the node, or had none to close yet. */
+  private static final List<Integer> STOPPED = List.of(0, 143);
+
+  private static final Duration EXIT_LIMIT = Eventually.PATIENCE;
+
+  private final String id;
+  private final Path home;
+  private final List<String> command;
+  private volatile List<String> installed;
+  private final int clientPort;
+  private final int peerPort;
+  private final int adminPort;
+  private final Map<String, String> environment;
+  private volatile @Nullable Process process;
+  private int starts;
+
+  /**
+   * Describes a node; nothing is started.
+   *
+   * @param id its node id
+   * @param home where its data, its configuration and its logs are
+   * @param command what starts it
+   * @param clientPort where clients reach it
+   * @param peerPort where its peers reach it
+   * @param adminPort where it serves its metrics and whether it is ready
+   * @param environment what it finds in its environment beside what this process has there
+   */
+  public NodeProcess(
+      String id,
+      Path home,
+      List<String> command,
+      int clientPort,
+      int peerPort,
+      int adminPort,
+      Map<String, String> environment) {
+    this.id = id;
+    this.home = home;
+    this.command = List.copyOf(command);
+    this.installed = this.command;
+    this.clientPort = clientPort;
+    this.peerPort = peerPort;
+    this.adminPort = adminPort;
+    this.environment = Map.copyOf(environment);
+  }
+
+  public String id() {
+    return id;
+  }
+
+  public int clientPort() {
+    return clientPort;
+  }
+
+  int peerPort() {
+    return peerPort;
+  }
+
+  int adminPort() {
+    return adminPort;
+  }
+
+  /** Where the process was started: what its JVM writes by relative names is there. */
+  public Path home() {
+    return home;
+  }
+
+  public Path dataDirectory() {
+    return home.resolve("data");
+  }
+
+  Path logFile() {
+    return home.resolve("node.log");
+  }
+
+  /** How often it was started. */
+  public int starts() {
+    return starts;
+  }
+
+  public boolean alive() {
+    Process current = process;
+    return current != null && current.isAlive();
+  }
+
+  public long pid() {
+    return running().pid();
+  }
+
+  /** Has the next start run another program; it is told what this one was made with. */
+  void install(UnaryOperator<List<String>> program) {
+    installed = List.copyOf(program.apply(command));
+  }
+
+  /** Starts the process; does not wait until it serves. */
+  public void start() {
+    if (alive()) {
+      throw new IllegalStateException(id + " runs already");
+    }
+    try {
+      Files.createDirectories(home);
+      starts++;
+      Files.writeString(
+          logFile(),
+          startLine() + "\n",
+          StandardCharsets.UTF_8,
+          StandardOpenOption.CREATE,
+          StandardOpenOption.APPEND);
+      ProcessBuilder builder =
+          new ProcessBuilder(installed)
+              .directory(home.toFile())
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
+      builder.environment().putAll(environment);
+      process = builder.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Kills the process with SIGKILL, at whatever it is doing, and proves that this is what it died
+   * of.
+   */
+  public void kill() {
+    killTogether(List.of(this));
+  }
+
+  /** Kills several as {@link #kill} does, all before the first one is gone. */
+  public static void killTogether(List<NodeProcess> nodes) {
+    for (NodeProcess node : nodes) {
+      Process victim = node.running();
+      if (!victim.isAlive()) {
+        throw new AssertionError(
+            node + " had exited by itself with " + victim.exitValue() + "\n" + node.logTail(80));
+      }
+    }
+    nodes.forEach(node -> node.running().destroyForcibly());
+    for (NodeProcess node : nodes) {
+      int exit = node.awaitExit(node.running());
+      if (exit != KILLED) {
+        throw new AssertionError(node + " should have died of SIGKILL, but exited with " + exit);
+      }
+    }
+  }
+
+  /** Waits until the process ends by itself; returns its exit code. */
+  public int exitCode() {
+    return awaitExit(running());
+  }
+
+  /** How a process ended that was asked to. */
+  public record Termination(int exitCode, Duration took) {}
+
+  /** Asks the process to stop with SIGTERM and waits until it has. */
+  public Termination terminate() {
+    Process running = running();
+    long began = System.nanoTime();
+    // Not the process's own destroy(), which also closes the pipe that NodeMain watches.
+    running.toHandle().destroy();
+    int exit = awaitExit(running);
+    return new Termination(exit, Duration.ofNanos(System.nanoTime() - began));
+  }
+
+  /** The same, and proves that it stopped in an orderly way and within the limit. */
+  public Termination stop(Duration limit) {
+    Termination termination = terminate();
+    if (!STOPPED.contains(termination.exitCode()) || termination.took().compareTo(limit) > 0) {
+      throw new AssertionError(this + " should have stopped: " + termination + "\n" + logTail(80));
+    }
+    return termination;
+  }
+
+  /** Stops the process with SIGSTOP and proves by /proc that it is stopped. */
+  public void pause() {
+    signal("STOP");
+    Eventually.holds(
+        id + " to be paused (state T)",
+        Duration.ofSeconds(5),
+        () -> state().equals(Optional.of('T')),
+        () -> state().toString());
+  }
+
+  /** Lets a paused process go on and proves by /proc that it does. */
+  public void resume() {
+    signal("CONT");
+    Eventually.holds(
+        id + " to go on",
+        Duration.ofSeconds(5),
+        () -> state().filter(state -> state != 'T').isPresent(),
+        () -> state().toString());
+  }
+
+  /** The kernel's word for what the process does: R, S, D, T (stopped), Z; empty = no process. */
+  public Optional<Character> state() {
+    try {
+      String stat = Files.readString(Path.of("/proc", String.valueOf(pid()), "stat"));
+      // The second field is the command in parentheses, and may hold anything; the state follows.
+      return Optional.of(stat.charAt(stat.lastIndexOf(')') + 2));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Deletes the data directory of a dead node, and proves that nothing is left. */
+  public void wipe() {
+    if (alive()) {
+      throw new IllegalStateException(id + " is alive");
+    }
+    FileTrees.delete(dataDirectory());
+    if (Files.exists(dataDirectory())) {
+      throw new AssertionError(dataDirectory() + " is still there");
+    }
+  }
+
+  /** Ends the process in whatever state it is; for cleaning up. */
+  public void destroy() {
+    Process current = process;
+    if (current != null && current.isAlive()) {
+      current.destroyForcibly();
+      awaitExit(current);
+    }
+  }
+
+  /** Whether the log holds a text; the whole log, over all starts. */
+  public boolean logHolds(String text) {
+    try (Stream<String> lines = Files.lines(logFile(), StandardCharsets.UTF_8)) {
+      return lines.anyMatch(line -> line.contains(text));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether the log holds a text that was written since the process was last started. */
+  public boolean logHoldsSinceStart(String text) {
+    return logSinceStart().stream().anyMatch(line -> line.contains(text));
+  }
+
+  /** The lines that were logged since the process was last started. */
+  public List<String> logSinceStart() {
+    try {
+      List<String> all = Files.readAllLines(logFile(), StandardCharsets.UTF_8);
+      return all.subList(all.lastIndexOf(startLine()) + 1, all.size());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String startLine() {
+    return "=== start " + starts + " of " + id;
+  }
+
+  /** The log's last lines. */
+  public String logTail(int lines) {
+    try {
+      List<String> all = new ArrayList<>(Files.readAllLines(logFile(), StandardCharsets.UTF_8));
+      List<String> tail = all.subList(Math.max(0, all.size() - lines), all.size());
+      return "--- " + logFile() + "\n" + String.join("\n", tail) + "\n";
+    } catch (IOException e) {
+      return "--- no log of " + id + ": " + e + "\n";
+    }
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+
+  private void signal(String name) {
+    // A shell's own kill: the binary need not be installed.
+    Programs.run(List.of("/bin/sh", "-c", "kill -" + name + " " + pid()));
+  }
+
+  private int awaitExit(Process process) {
+    try {
+      if (!process.waitFor(EXIT_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw new AssertionError(id + " did not exit within " + EXIT_LIMIT + "\n" + logTail(80));
+      }
+      return process.exitValue();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted", e);
+    }
+  }
+
+  private Process running() {
+    Process current = process;
+    if (current == null) {
+      throw new IllegalStateException(id + " was never started");
+    }
+    return current;
+  }
+}

@@ -1,0 +1,142 @@
+package io.varve.testing.processes;
+
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Programs;
+import io.varve.testing.nodes.TestCluster;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts Java processes with the tests' class path, from an archive of the classes that they load.
+ * Tests start hundreds, and loading classes is most of what a short one does.
+ */
+public final class QuickJava {
+  private static final String JAVA =
+      Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+  /** Surefire starts tests from a jar that only names the class path, and tells the path itself. */
+  private static final List<Path> ENTRIES =
+      Stream.of(
+              System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
+                  .split(File.pathSeparator))
+          .map(entry -> Path.of(entry).toAbsolutePath())
+          .filter(entry -> Files.isDirectory(entry) || entry.toString().endsWith(".jar"))
+          .toList();
+
+  private static final Path DIRECTORY = Path.of("target", "class-archive").toAbsolutePath();
+
+  private static final String CLASS_PATH =
+      ENTRIES.stream()
+          .map(entry -> jar(entry).toString())
+          .collect(Collectors.joining(File.pathSeparator));
+
+  /** Each spares a start some work: whole collections, a flight recorder, faults of small pages. */
+  private static final List<String> FLAGS =
+      List.of(
+          "-XX:MetaspaceSize=128m",
+          "-Dio.netty.jfr.enabled=false",
+          "-Dio.grpc.netty.shaded.io.netty.jfr.enabled=false",
+          "-XX:+IgnoreUnrecognizedVMOptions",
+          "-XX:+UseTransparentHugePages",
+          "-Xlog:disable");
+
+  private static @Nullable Path archive;
+
+  private QuickJava() {}
+
+  /** A command that lacks only its main class and arguments. */
+  public static synchronized List<String> command(List<String> flags) {
+    if (archive == null) {
+      archive = findOrMakeArchive();
+    }
+    return command("-XX:SharedArchiveFile=" + archive, flags);
+  }
+
+  private static List<String> command(String archiveFlag, List<String> flags) {
+    List<String> command = new ArrayList<>(List.of(JAVA, archiveFlag));
+    command.addAll(FLAGS);
+    command.addAll(flags);
+    command.addAll(List.of("-cp", CLASS_PATH));
+    return command;
+  }
+
+  /** An archive holds classes of jars only, so each directory is packed into one. */
+  private static Path jar(Path entry) {
+    return Files.isDirectory(entry) ? DIRECTORY.resolve(ENTRIES.indexOf(entry) + ".jar") : entry;
+  }
+
+  /** Made by the first test process that asks, and again when a class has changed. */
+  private static Path findOrMakeArchive() {
+    try (FileChannel lock =
+        FileChannel.open(
+            DIRECTORY.resolveSibling("class-archive.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE)) {
+      lock.lock();
+      Path file = DIRECTORY.resolve(fingerprint() + ".jsa");
+      if (!Files.exists(file)) {
+        FileTrees.delete(DIRECTORY);
+        Path draft = Files.createDirectory(DIRECTORY).resolve("draft");
+        ENTRIES.stream().filter(Files::isDirectory).forEach(QuickJava::pack);
+        List<String> rehearsal =
+            command(
+                "-XX:ArchiveClassesAtExit=" + draft,
+                List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        rehearsal.addAll(List.of(Rehearsal.class.getName(), DIRECTORY.resolve("data").toString()));
+        Programs.run(rehearsal);
+        Files.move(draft, file);
+      }
+      return file;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static int fingerprint() throws IOException {
+    List<Object> parts = new ArrayList<>(List.of(JAVA, CLASS_PATH));
+    for (Path entry : ENTRIES) {
+      try (Stream<Path> files = Files.walk(entry)) {
+        parts.add(files.mapToLong(file -> file.toFile().lastModified()).sum());
+      }
+    }
+    return parts.hashCode();
+  }
+
+  private static void pack(Path directory) {
+    String[] arguments = {
+      "--create", "--no-compress", "--file=" + jar(directory), "-C", directory.toString(), "."
+    };
+    if (ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, arguments) != 0) {
+      throw new AssertionError("cannot pack " + directory);
+    }
+  }
+
+  /** Loads what nodes and a command need; the command ends the process. */
+  static final class Rehearsal {
+    private Rehearsal() {}
+
+    public static void main(String[] arguments) throws Exception {
+      new YAMLMapper().readTree("as: [a, configuration]");
+      TestCluster cluster = TestCluster.whole(Path.of(arguments[0]), 3).start().awaitReady();
+      NodeMain.varve(
+          "append",
+          "--source=s",
+          "--type=T",
+          "--data={}",
+          "--deadline=60",
+          "--target=" + cluster.target());
+    }
+  }
+}
