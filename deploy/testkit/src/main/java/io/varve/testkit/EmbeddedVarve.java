@@ -3,6 +3,7 @@ package io.varve.testkit;
 import io.varve.client.VarveClient;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
+import io.varve.node.cluster.HostAndPort;
 import io.varve.node.cluster.MemberConfig;
 import io.varve.node.cluster.RaftTuning;
 import io.varve.node.ops.AdminOptions;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -164,6 +166,9 @@ public final class EmbeddedVarve implements AutoCloseable {
   public synchronized void restart() {
     requireOpen();
     node.close();
+    // A closed socket lives on for a moment in a program that another thread is starting.
+    int peerPort = HostAndPort.parse(config.members().get(0).peerAddress()).port();
+    await(() -> FreePorts.isFree(config.listen().port()) && FreePorts.isFree(peerPort));
     node = VarveNode.start(config, this::halt);
     awaitReady();
   }
@@ -198,8 +203,12 @@ public final class EmbeddedVarve implements AutoCloseable {
   }
 
   private void awaitReady() {
+    await(node::ready);
+  }
+
+  private void await(BooleanSupplier usable) {
     long begin = System.nanoTime();
-    while (!node.ready()) {
+    while (!usable.getAsBoolean()) {
       if (!halted.get().isEmpty()) {
         throw new NotReadyException("the embedded node stopped working: " + halted.get());
       }

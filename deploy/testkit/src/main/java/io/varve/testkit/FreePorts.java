@@ -2,7 +2,9 @@ package io.varve.testkit;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
@@ -65,9 +67,15 @@ public final class FreePorts {
     throw new IllegalStateException("all " + BLOCKS + " blocks of ports are taken");
   }
 
-  private static boolean isFree(int port) {
-    try (ServerSocket socket = listen(port)) {
-      return socket.isBound();
+  /**
+   * The probe does not listen: a program that another thread starts meanwhile inherits it for a
+   * moment, and a listening socket would keep the server from its port for that long.
+   */
+  static boolean isFree(int port) {
+    try (Socket probe = new Socket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      return true;
     } catch (IOException taken) {
       return false;
     }

@@ -2,13 +2,21 @@ package io.varve.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.Programs;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated // It uses up all ports, also those that other tests have been given.
 class FreePortsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
@@ -23,6 +31,23 @@ class FreePortsTest {
         assertThat(socket.isBound()).isTrue();
       }
     }
+  }
+
+  /** Such a program inherits the probe for a moment, which must not keep a server from the port. */
+  @Test
+  void aPortCanBeBoundWhileAnotherThreadStartsPrograms() throws IOException {
+    CompletableFuture<Void> programs =
+        CompletableFuture.runAsync(
+            () -> IntStream.range(0, 300).forEach(i -> Programs.run(List.of("true"))));
+
+    while (!programs.isDone()) {
+      try (Socket server = new Socket()) {
+        server.setReuseAddress(true);
+        server.bind(new InetSocketAddress(LOOPBACK, FreePorts.next()));
+      }
+    }
+
+    assertThat(programs).isCompleted();
   }
 
   @Test
