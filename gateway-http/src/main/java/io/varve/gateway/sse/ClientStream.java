@@ -49,6 +49,7 @@ final class ClientStream {
   private final Fetcher fetcher;
   private final LogHistory history;
   private final Selection selection;
+  private final long head;
   private final EventLoop loop;
   private final HttpResponseWriter out;
 
@@ -76,6 +77,7 @@ final class ClientStream {
    * A stream that waits to be started.
    *
    * @param after it lacks everything behind this position
+   * @param head the head that its client is told first
    * @param loop the connection's thread
    * @param out where it writes; headers have been written
    */
@@ -85,6 +87,7 @@ final class ClientStream {
       LogHistory history,
       Selection selection,
       long after,
+      long head,
       EventLoop loop,
       HttpResponseWriter out) {
     this.streams = streams;
@@ -94,6 +97,7 @@ final class ClientStream {
     this.selection = selection;
     this.upTo = after;
     this.told = after;
+    this.head = head;
     this.loop = loop;
     this.out = out;
   }
@@ -104,6 +108,11 @@ final class ClientStream {
 
   LogHistory history() {
     return history;
+  }
+
+  /** The head when it began: it has not caught up before it has reached that. */
+  long head() {
+    return head;
   }
 
   synchronized long upTo() {

@@ -111,7 +111,9 @@ final class Feed {
       return Join.WAITS;
     }
     long after = stream.upTo();
-    if (after < recent.floor()) {
+    // The feed lags behind the head if its node does, or if it selects none of the newest events.
+    boolean lags = Math.max(after, upTo) < stream.head();
+    if (after < recent.floor() || (lags && after >= upTo)) {
       return Join.MISSED;
     }
     List<Frame> frames = new ArrayList<>();
@@ -125,7 +127,9 @@ final class Feed {
       frames.add(frame);
       bytes += frame.size();
     }
-    if (stream.live(frames, upTo, caughtUp)) {
+    if (lags) {
+      stream.page(new CatchUp.Page(frames, upTo));
+    } else if (stream.live(frames, upTo, caughtUp)) {
       members.add(stream);
     }
     return Join.SERVED;

@@ -175,6 +175,7 @@ public final class StreamService implements Endpoint {
             start.history(),
             query.selection(),
             start.after(),
+            start.head(),
             exchange.context().eventLoop().withoutContext(),
             out);
     bearSlowness(exchange.context());
