@@ -193,7 +193,7 @@ class MetricsPageTest {
     assertThat(served.value("jvm_memory_used_bytes{area=\"heap\"}")).isGreaterThan(0);
     assertThat(served.value("process_resident_memory_bytes")).isGreaterThan(1 << 20);
     assertThat(served.value("varve_node_ready")).isEqualTo(1);
-    assertThat(text).contains("varve_node_info{node=\"n1\",java=\"");
+    assertThat(text).contains("varve_node_info{node=\"node-1\",java=\"");
   }
 
   @Test
