@@ -19,7 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.apache.commons.compress.archivers.examples.Expander;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
@@ -147,7 +147,16 @@ class ReleasedDataTest {
 
   private void unpack(Path archive) throws IOException {
     try (TarArchiveInputStream tar = new TarArchiveInputStream(decompressed(archive))) {
-      new Expander().expand(tar, directory);
+      for (TarArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+        Path file = directory.resolve(entry.getName());
+        if (entry.isDirectory()) {
+          Files.createDirectories(file);
+        } else if (entry.isLink()) {
+          Files.createLink(file, directory.resolve(entry.getLinkName()));
+        } else {
+          Files.copy(tar, file);
+        }
+      }
     }
   }
 
