@@ -177,6 +177,11 @@
           <systemPropertyVariables>
             <varve.version>${project.version}</varve.version>
           </systemPropertyVariables>
+          <!-- The tests pull no image, not even Testcontainers' reaper: they remove their containers themselves. -->
+          <environmentVariables>
+            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
+            <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
+          </environmentVariables>
         </configuration>
       </plugin>
     </plugins>
