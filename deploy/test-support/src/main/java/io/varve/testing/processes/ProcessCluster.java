@@ -94,8 +94,8 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /**
-     * Each on a machine of its own, see {@link Machines}. Only {@link #connection}, {@link
-     * #connect} and {@link #caller} lead there, not the proxies, nor {@link AdminPort}.
+     * Each on a machine of its own, see {@link Machines}. Only {@link #connection} and {@link
+     * #connect} lead there, not the proxies, nor {@link AdminPort}.
      */
     public Options onMachines() {
       return with(Extra.MACHINES);
