@@ -8,6 +8,7 @@ import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Walks the event records: recomputes the chain, and looks up what each record should have left in
@@ -36,8 +37,12 @@ final class RecordAudit {
     this.chainPosition = chainPosition;
   }
 
-  void run() {
-    contents.forEachEvent(this::audit);
+  void run(LongConsumer onPosition) {
+    contents.forEachEvent(
+        row -> {
+          audit(row);
+          onPosition.accept(head);
+        });
   }
 
   /** The newest position; 0 = there is no event. */

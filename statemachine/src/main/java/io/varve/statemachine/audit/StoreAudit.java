@@ -76,6 +76,17 @@ public final class StoreAudit {
    * @throws StoreException if there is no store, or it cannot be opened at all
    */
   public static Report run(Path directory, long chainPosition) {
-    return StoreAuditor.run(directory, chainPosition);
+    return run(directory, chainPosition, (position, head) -> {});
+  }
+
+  /** The same, telling how far it has come. */
+  public static Report run(Path directory, long chainPosition, Listener listener) {
+    return StoreAuditor.run(directory, chainPosition, listener);
+  }
+
+  /** Hears of each event record that was checked. The indexes are checked after the last. */
+  @FunctionalInterface
+  public interface Listener {
+    void checked(long position, long head);
   }
 }

@@ -31,19 +31,20 @@ public final class StoreAuditor {
   }
 
   /** See {@link StoreAudit#run(Path, long)}. */
-  public static StoreAudit.Report run(Path directory, long chainPosition) {
+  public static StoreAudit.Report run(
+      Path directory, long chainPosition, StoreAudit.Listener listener) {
     Problems problems = new Problems();
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {
-      return new StoreAuditor(contents, problems).run(chainPosition);
+      return new StoreAuditor(contents, problems).run(chainPosition, listener);
     }
   }
 
-  private StoreAudit.Report run(long chainPosition) {
+  private StoreAudit.Report run(long chainPosition, StoreAudit.Listener listener) {
     Numbering numbering = new Numbering(contents);
     StoreState state = reading("meta", StoreState.empty(), contents::state);
     Optional<LogSettings> settings = reading("meta", Optional.empty(), contents::settings);
     RecordAudit records = new RecordAudit(contents, numbering, problems, chainPosition);
-    reading("events", records::run);
+    reading("events", () -> records.run(position -> listener.checked(position, state.head())));
     IndexAudit indexes = new IndexAudit(contents, numbering, problems, records.head());
     reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
     reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));

@@ -28,6 +28,9 @@ public interface DiskGuard {
    */
   default void beforeLogTruncation(long first) throws IOException {}
 
+  /** An entry is committed and about to be applied; nobody has heard of its outcome yet. */
+  default void onCommitted(long index) {}
+
   /**
    * The disk did not take what had to be written, or did not give what had to be read. The node
    * must take part in nothing from now on until it can write again.

@@ -219,6 +219,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     ByteString command = UnsafeByteOperations.unsafeWrap(body.getLogData().asReadOnlyByteBuffer());
     LogCore core = store.core();
     if (index > core.appliedIndex()) {
+      disk.onCommitted(index);
       long began = System.nanoTime();
       List<Outcome> outcomes = core.apply(term, index, command);
       listener.onApplyTime(System.nanoTime() - began);

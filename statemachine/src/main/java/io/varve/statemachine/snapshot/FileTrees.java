@@ -187,7 +187,7 @@ public final class FileTrees {
   }
 
   /** Links a file that is never written again, or copies it where links do not reach. */
-  static void linkOrCopy(Path from, Path to) {
+  public static void linkOrCopy(Path from, Path to) {
     try {
       try {
         Files.createLink(to, from);
