@@ -408,6 +408,8 @@ final class NodeConfigFile {
             tuning.bytes("snapshotLogBytes", defaults.snapshotLogBytes(), MIB, 1L << 40))
         .withDiskReserveBytes(
             tuning.bytes("diskReserveBytes", defaults.diskReserveBytes(), 0, 1L << 50))
+        .withRefillBytesPerSecond(
+            tuning.bytes("refillBytesPerSecond", defaults.refillBytesPerSecond(), 0, 1L << 40))
         .withRetryCacheExpiry(
             tuning.duration(
                 "retryCacheExpiry",

@@ -33,6 +33,7 @@ final class OwnReport {
         .setNotReady(operations.health().notReady().orElse(""))
         .addAllRemarks(operations.health().remarks())
         .addAllRemarks(cluster.absentMembers().values())
+        .addAllRemarks(cluster.clockRemarks())
         .build();
   }
 

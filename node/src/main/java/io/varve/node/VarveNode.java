@@ -15,6 +15,7 @@ import io.varve.node.cluster.NodeChannels;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.ops.StoreMetrics;
 import io.varve.node.pipeline.AppendPipeline;
+import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
@@ -96,7 +97,9 @@ public final class VarveNode implements AutoCloseable {
     Operations operations = Operations.start(config);
     ClusterNode cluster;
     try {
-      cluster = ClusterNode.start(config.cluster(), halt, operations.metrics());
+      cluster =
+          ClusterNode.start(
+              config.cluster(), halt, operations.metrics(), config.pipeline().clock());
     } catch (RuntimeException | Error e) {
       operations.close();
       throw e;
@@ -110,18 +113,18 @@ public final class VarveNode implements AutoCloseable {
   }
 
   /** Puts the API in front of a cluster node. */
-  static VarveNode serve(NodeConfig config, ClusterNode cluster) {
-    return serve(config, cluster, Operations.start(config));
-  }
-
   private static VarveNode serve(NodeConfig config, ClusterNode cluster, Operations operations) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     opened.push(operations);
     try {
       AppendValidator validator = new AppendValidator(config.limits());
       LogGate gate = new LogGate(cluster.reader(), validator);
+      PipelineOptions given = config.pipeline();
       AppendPipeline pipeline =
-          AppendPipeline.start(cluster, config.pipeline(), operations.metrics());
+          AppendPipeline.start(
+              cluster,
+              given.withOutside(cluster.clock(), given.nanoTime(), given.saltSeeds()),
+              operations.metrics());
       opened.push(pipeline);
       AppendRouter router =
           new AppendRouter(
@@ -150,8 +153,7 @@ public final class VarveNode implements AutoCloseable {
               cluster::ready);
       opened.push(scrub);
       scrub.measure(operations.metrics());
-      StoreCopies copies =
-          new StoreCopies(cluster, config.nodeId(), config.dataDirectory().resolve("copies"));
+      StoreCopies copies = new StoreCopies(cluster, config.nodeId(), config.dataDirectory());
       opened.push(copies);
       BackupLog.measure(operations.metrics(), cluster.reader());
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);

@@ -45,6 +45,15 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     return () -> ServerInterceptors.intercept(service.bindService(), new GatewayCallers(tokens));
   }
 
+  /** A lone node may have applied nothing since its start, and have everything in its Raft log. */
+  private Optional<Error> checkLog(CopyStoreRequest request) {
+    BeginCopy begin = request.getBegin();
+    boolean anyLog = begin.getLog().isEmpty() && begin.getLogIdentity().isEmpty();
+    return !request.hasBegin() || (begin.getLocal() && anyLog)
+        ? Optional.empty()
+        : gate.checkRead(begin.getLog(), begin.getLogIdentity());
+  }
+
   @Override
   public StreamObserver<CopyStoreRequest> copyStore(StreamObserver<CopyStoreResponse> responses) {
     ServerCallStreamObserver<CopyStoreResponse> caller =
@@ -56,9 +65,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     return new StreamObserver<>() {
       @Override
       public void onNext(CopyStoreRequest request) {
-        BeginCopy begin = request.getBegin();
-        Optional<Error> refused =
-            denied.or(() -> gate.checkRead(begin.getLog(), begin.getLogIdentity()));
+        Optional<Error> refused = denied.or(() -> checkLog(request));
         if (refused.isPresent()) {
           call.cancelled();
           responses.onError(Statuses.of(refused.get()));

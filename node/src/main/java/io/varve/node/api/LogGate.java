@@ -187,7 +187,7 @@ public final class LogGate {
   private static Error notFounded() {
     return Errors.of(
         ErrorCode.ERROR_CODE_UNAVAILABLE,
-        "this node holds no log yet: the cluster is not founded, or the node has not joined it");
+        "this node has applied nothing yet: it waits for its cluster to have a leader, or to take it in");
   }
 
   private static String hex(ByteString bytes) {

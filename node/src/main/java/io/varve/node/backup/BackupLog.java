@@ -9,6 +9,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -56,6 +57,20 @@ public final class BackupLog {
       return 0;
     }
     List<StoredEvent> last = reader.latest(SOURCE, LAST, "", 1, Long.MAX_VALUE).events();
-    return last.isEmpty() ? 0 : TimeUnit.MICROSECONDS.toSeconds(last.get(0).recordedMicros());
+    return last.isEmpty() ? 0 : TimeUnit.MICROSECONDS.toSeconds(completedMicros(last.get(0)));
+  }
+
+  /** While recorded time stands still in the future, it would keep the alert from firing. */
+  private static long completedMicros(StoredEvent note) {
+    long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    if (note.recordedMicros() <= now + TimeUnit.MINUTES.toMicros(1)) {
+      return note.recordedMicros();
+    }
+    try {
+      long taken = JSON.readTree(note.data().newInput()).path("takenMicros").asLong();
+      return taken <= now + TimeUnit.MINUTES.toMicros(1) ? taken : 0;
+    } catch (IOException e) {
+      return 0;
+    }
   }
 }

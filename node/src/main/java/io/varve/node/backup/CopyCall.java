@@ -86,7 +86,7 @@ public final class CopyCall {
       if (first == null || !first.hasBegin()) {
         throw new ErrorException(Errors.invalid("begin", "the first request must be begin"));
       }
-      try (StoreCopies.Copy copy = copies.make(first.getBegin().getLocal())) {
+      try (Copy copy = copies.make(first.getBegin())) {
         send(CopyStoreResponse.newBuilder().setCopy(copy.description()).build());
         ask.run();
         for (CopyStoreRequest next = take(); next != null; next = take()) {
@@ -106,7 +106,7 @@ public final class CopyCall {
     }
   }
 
-  private void send(StoreCopies.Copy copy, String name) throws IOException, InterruptedException {
+  private void send(Copy copy, String name) throws IOException, InterruptedException {
     StoreFile file =
         copy.description().getFilesList().stream()
             .filter(known -> known.getName().equals(name))

@@ -1,24 +1,17 @@
 package io.varve.node.backup;
 
 import io.varve.node.cluster.ClusterNode;
+import io.varve.node.cluster.Salvage;
 import io.varve.node.read.MessageSink;
 import io.varve.node.wire.ErrorException;
-import io.varve.node.wire.Timestamps;
+import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.StoreCopy;
-import io.varve.proto.v1.StoreFile;
-import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
-import io.varve.statemachine.store.LogSettings;
-import io.varve.statemachine.store.StoreContents;
-import io.varve.statemachine.store.StoreState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -33,21 +26,27 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class StoreCopies implements AutoCloseable {
 
+  /** Where in a data directory copies lie: on the store's file system. */
+  static final String COPIES = "copies";
+
   /** How many there are at a time. */
   static final int MOST = 2;
 
   /** How long a majority may take to confirm what was acknowledged. */
   private static final long BARRIER_SECONDS = 10;
 
+  /** A local copy does without, but need not read the Raft log if there is one. */
+  private static final long LOCAL_BARRIER_SECONDS = 2;
+
   private static final long CLOSE_SECONDS = 5;
 
   private final ClusterNode cluster;
   private final String nodeId;
+  private final Path dataDirectory;
   private final Path directory;
   private final AtomicLong number = new AtomicLong();
 
-  /** Tables that were written before checksums were kept, and had to be read for theirs. */
-  private volatile Map<StoreFile, WholeFile> read = Map.of();
+  private final CopyMaker maker = new CopyMaker();
 
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -63,12 +62,13 @@ public final class StoreCopies implements AutoCloseable {
           });
 
   /**
-   * @param directory where copies lie, on the store's file system; whatever is in it goes
+   * @param dataDirectory the node's; copies lie in it, and those that are there go
    */
-  public StoreCopies(ClusterNode cluster, String nodeId, Path directory) {
+  public StoreCopies(ClusterNode cluster, String nodeId, Path dataDirectory) {
     this.cluster = cluster;
     this.nodeId = nodeId;
-    this.directory = directory;
+    this.dataDirectory = dataDirectory;
+    this.directory = dataDirectory.resolve(COPIES);
     FileTrees.delete(directory);
   }
 
@@ -95,19 +95,26 @@ public final class StoreCopies implements AutoCloseable {
     }
   }
 
-  /**
-   * Makes a copy. Blocks.
-   *
-   * @param local whether of what is applied here, without waiting for what was acknowledged
-   */
-  Copy make(boolean local) throws InterruptedException {
-    if (!local) {
-      awaitAcknowledged();
+  /** Makes a copy. Blocks. */
+  Copy make(BeginCopy asked) throws InterruptedException {
+    boolean confirmed =
+        awaitAcknowledged(asked.getLocal() ? LOCAL_BARRIER_SECONDS : BARRIER_SECONDS);
+    if (!confirmed && !asked.getLocal()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_UNAVAILABLE,
+          "no majority confirms what the newest event is; a local copy needs none");
     }
     Path files = directory.resolve(Long.toString(number.incrementAndGet()));
     try {
       cluster.copyStore(files);
-      return new Copy(files, describe(files));
+      StoreCopy.Builder known =
+          confirmed
+              ? StoreCopy.newBuilder()
+              : CopyMaker.salvage(new Salvage(dataDirectory), files, asked.getSalvagedFilter());
+      return maker.describe(
+          files,
+          known.setNodeId(nodeId).setClusterId(cluster.clusterId()),
+          cluster.clock().instant());
     } catch (IOException e) {
       FileTrees.delete(files);
       throw new UncheckedIOException(e);
@@ -117,51 +124,14 @@ public final class StoreCopies implements AutoCloseable {
     }
   }
 
-  private void awaitAcknowledged() throws InterruptedException {
+  /** Whether a majority confirms in time that this node has applied all that was acknowledged. */
+  private boolean awaitAcknowledged(long seconds) throws InterruptedException {
     try {
-      cluster.readBarrier().get(BARRIER_SECONDS, TimeUnit.SECONDS);
+      cluster.readBarrier().get(seconds, TimeUnit.SECONDS);
+      return true;
     } catch (ExecutionException | TimeoutException e) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_UNAVAILABLE,
-          "no majority confirms what the newest event is; a local copy needs none");
+      return false;
     }
-  }
-
-  private StoreCopy describe(Path files) throws IOException {
-    StoreCopy.Builder copy =
-        StoreCopy.newBuilder().setNodeId(nodeId).setClusterId(cluster.clusterId());
-    Map<Path, WholeFile> known = new HashMap<>();
-    try (StoreContents contents = StoreContents.open(files, row -> {})) {
-      LogSettings settings = contents.settings().orElseThrow();
-      StoreState state = contents.state();
-      copy.setLogIdentity(settings.logIdentity())
-          .setLog(settings.log())
-          .setHead(state.head())
-          .setChainHash(state.chainHash())
-          .setStoreFormat(contents.format());
-      if (state.head() > 0) {
-        copy.setRecorded(Timestamps.ofMicros(state.recordedMicros()));
-      }
-      contents.tables().forEach(table -> known.put(table.path().getFileName(), table));
-    }
-    Map<StoreFile, WholeFile> nowRead = new HashMap<>();
-    for (Path path : FileTrees.children(files)) {
-      StoreFile file =
-          StoreFile.newBuilder()
-              .setName(path.getFileName().toString())
-              .setBytes(Files.size(path))
-              .setWritten(Files.getLastModifiedTime(path).to(TimeUnit.NANOSECONDS))
-              .build();
-      WholeFile whole = known.get(path.getFileName());
-      if (whole == null) {
-        whole = read.get(file);
-        whole = whole == null ? WholeFile.of(path) : whole;
-        nowRead.put(file, whole);
-      }
-      copy.addFiles(file.toBuilder().setCrc32C((int) whole.crc32c()));
-    }
-    read = nowRead;
-    return copy.build();
   }
 
   /** Ends every caller's copy. */
@@ -172,19 +142,6 @@ public final class StoreCopies implements AutoCloseable {
       threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * A copy, until it is closed.
-   *
-   * @param directory where its files are
-   * @param description what it is a copy of, and its files
-   */
-  record Copy(Path directory, StoreCopy description) implements AutoCloseable {
-    @Override
-    public void close() {
-      FileTrees.delete(directory);
     }
   }
 }

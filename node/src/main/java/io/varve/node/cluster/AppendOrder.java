@@ -56,16 +56,32 @@ final class AppendOrder {
     this.maxWaitingBytes = maxWaitingBytes;
   }
 
-  /** A server that keeps this order. */
-  static RaftServer keptBy(RaftServer server, long maxWaitingBytes) {
-    AppendOrder order = new AppendOrder(server::appendEntriesAsync, maxWaitingBytes);
+  /**
+   * A server that keeps this order, and takes only what the guard lets pass and the backlog has
+   * room for.
+   */
+  static RaftServer keptBy(
+      RaftServer server, CommitGuard guard, ApplyBacklog backlog, long maxWaitingBytes) {
+    Follower guarded =
+        request -> {
+          guard.check(request);
+          return server.appendEntriesAsync(request);
+        };
+    AppendOrder order = new AppendOrder(guarded, maxWaitingBytes);
+    Follower paced =
+        request -> {
+          if (request.getEntriesCount() > 0) {
+            backlog.awaitRoom(request);
+          }
+          return order.append(request);
+        };
     return (RaftServer)
         Proxy.newProxyInstance(
             RaftServer.class.getClassLoader(),
             new Class<?>[] {RaftServer.class},
             (proxy, method, arguments) ->
                 method.getName().equals("appendEntriesAsync")
-                    ? order.append((AppendEntriesRequestProto) arguments[0])
+                    ? paced.append((AppendEntriesRequestProto) arguments[0])
                     : call(server, method, arguments));
   }
 

@@ -127,15 +127,15 @@ public record ClusterConfig(
   }
 
   Path identityFile() {
-    return dataDirectory.resolve("identity");
+    return layout().identityFile();
   }
 
-  Path syncedMarkFile() {
-    return dataDirectory.resolve("raft-synced");
+  DataLayout layout() {
+    return new DataLayout(dataDirectory);
   }
 
   Path raftDirectory() {
-    return dataDirectory.resolve("raft");
+    return layout().raftDirectory();
   }
 
   /** A store that could not be opened, until its node has a fresh copy of everything. */
@@ -149,6 +149,6 @@ public record ClusterConfig(
   }
 
   Path storeDirectory() {
-    return dataDirectory.resolve("store");
+    return layout().storeDirectory();
   }
 }

@@ -4,9 +4,12 @@ import com.codahale.metrics.Histogram;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.LogReader;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -29,6 +32,7 @@ final class ClusterMetrics {
       LogReader reader,
       PendingEntries pending,
       Supplier<Optional<RaftMember>> raft,
+      Supplier<List<String>> otherMembers,
       Supplier<MemberRole> role,
       Supplier<Optional<String>> aside) {
     metrics.gauge(
@@ -38,7 +42,7 @@ final class ClusterMetrics {
     ClusterMetrics cluster = new ClusterMetrics(raft, role);
     cluster.place(metrics);
     cluster.progress(metrics, reader, pending);
-    cluster.peers(metrics);
+    cluster.peers(metrics, otherMembers);
     cluster.ratis(metrics);
     cluster.snapshots(metrics);
   }
@@ -111,7 +115,7 @@ final class ClusterMetrics {
         pending::size);
   }
 
-  private void peers(Metrics metrics) {
+  private void peers(Metrics metrics, Supplier<List<String>> otherMembers) {
     metrics.samples(
         "varve_raft_peer_lag_entries",
         MetricType.GAUGE,
@@ -121,7 +125,13 @@ final class ClusterMetrics {
         "varve_raft_peer_silence_seconds",
         MetricType.GAUGE,
         "On the leader: how long ago a peer last answered.",
-        () -> ofPeers(RaftMember::peerSilences));
+        () -> ofPeers(member -> silences(member.links(otherMembers.get()))));
+  }
+
+  private static Samples silences(Map<String, MemberLink> links) {
+    Samples samples = new Samples();
+    links.forEach((id, link) -> samples.add(link.getSilentMillis() / 1e3, "peer", id));
+    return samples;
   }
 
   private Samples ofPeers(Function<RaftMember, Samples> figures) {

@@ -7,6 +7,7 @@ import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogReader;
@@ -22,6 +23,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +61,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final PendingEntries pending;
   private final Members members;
   private final Peers peers;
+  private final PeerClocks peerClocks;
+  private final ClusterClock clock;
   private final ScheduledExecutorService timer;
   private final ThreadPoolExecutor peerWorker;
   private final ReadIndexes reads;
@@ -75,7 +81,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       DiskRoom room,
       DiskDamage damage,
       Halt halt,
-      Metrics metrics) {
+      Metrics metrics,
+      InstantSource wall) {
     this.config = config;
     this.store = store;
     this.damage = damage;
@@ -87,7 +94,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             config,
             () -> store.reader().version(RosterLog.SOURCE),
             () -> RosterLog.read(store.reader()));
-    this.peers = new Peers(config, members, new PeerClocks(metrics));
+    this.peerClocks = new PeerClocks(metrics);
+    this.peers = new Peers(config, members, peerClocks);
+    this.clock =
+        new ClusterClock(
+            wall,
+            System::nanoTime,
+            () -> members.otherIds().stream().filter(id -> !members.listensOnly(id)).toList(),
+            peerClocks::now);
     ScheduledThreadPoolExecutor scheduler =
         new ScheduledThreadPoolExecutor(1, daemon("varve-cluster-timer-" + config.nodeId()));
     scheduler.setRemoveOnCancelPolicy(true);
@@ -111,7 +125,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 config,
                 members,
                 peers,
-                new OwnNodeOnDisk(config, members, store, pending, damage, halt),
+                new OwnNodeOnDisk(
+                    config,
+                    members,
+                    store,
+                    pending,
+                    damage,
+                    halt,
+                    new RaftMember.Surroundings(members, peers, clock)),
                 reads,
                 settings,
                 damage,
@@ -134,7 +155,13 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
               restore.look();
             });
     ClusterMetrics.register(
-        metrics, store.reader(), pending, this::raft, this::ownRole, formation::aside);
+        metrics,
+        store.reader(),
+        pending,
+        this::raft,
+        members::otherIds,
+        this::ownRole,
+        formation::aside);
   }
 
   private static ThreadFactory daemon(String name) {
@@ -152,7 +179,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
    *     history without an identity, or damaged
    */
   public static ClusterNode start(ClusterConfig config) {
-    return start(config, Halt.process(), new Metrics());
+    return start(config, Halt.process());
   }
 
   /**
@@ -161,15 +188,17 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
    * @param halt what to do; may be called on any thread
    */
   public static ClusterNode start(ClusterConfig config, Halt halt) {
-    return start(config, halt, new Metrics());
+    return start(config, halt, new Metrics(), InstantSource.system());
   }
 
   /**
    * The same, with metrics that somebody looks at.
    *
    * @param halt what to do; may be called on any thread
+   * @param wall the clock that entries are stamped by
    */
-  public static ClusterNode start(ClusterConfig config, Halt halt, Metrics metrics) {
+  public static ClusterNode start(
+      ClusterConfig config, Halt halt, Metrics metrics, InstantSource wall) {
     try {
       Files.createDirectories(config.dataDirectory());
     } catch (IOException e) {
@@ -208,7 +237,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
               config.dataDirectory(),
               config.tuning().diskReserveBytes(),
               store.reader()::statistics);
-      ClusterNode node = new ClusterNode(config, identity, store, room, damage, halt, metrics);
+      ClusterNode node =
+          new ClusterNode(config, identity, store, room, damage, halt, metrics, wall);
       node.formation.start();
       node.watch.start();
       return node;
@@ -271,7 +301,33 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   /** The peer service, to be served beside the client API. */
   public BindableService peerService() {
-    return new PeerEndpoint(formation.requests(), peerWorker);
+    return new PeerEndpoint(
+        formation.requests(),
+        peerWorker,
+        // A peer that starts asks before it votes, so a leader has heard the clocks of its
+        // majority.
+        asking ->
+            members
+                .member(asking.getFrom())
+                .ifPresent(peer -> peerClocks.heard(peer.id(), asking.getClockMillis())));
+  }
+
+  /** The clock to stamp entries by: this node's own, unless that is evidently ahead. */
+  public InstantSource clock() {
+    return clock;
+  }
+
+  /** What is wrong with this node's clock or with the log's recorded time, for people. */
+  public List<String> clockRemarks() {
+    List<String> remarks = new ArrayList<>(clock.distrust().stream().toList());
+    Instant recorded = Instant.EPOCH.plus(store.reader().recordedMicros(), ChronoUnit.MICROS);
+    if (recorded.isAfter(clock.instant().plus(ClusterClock.MOST_AHEAD))) {
+      remarks.add(
+          "the newest event is recorded in the future by this node's clock, at "
+              + recorded
+              + ": new events get that time until then");
+    }
+    return remarks;
   }
 
   /**
@@ -386,6 +442,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                     : own.getLeaderId())
             .setTerm(own.getTerm())
             .setFormatLevel(store.reader().formatLevel());
+    Map<String, MemberLink> links = answers.getOrDefault(response.getLeaderId(), own).getLinksMap();
     for (MemberConfig member : members.refresh().all()) {
       Member.Builder described =
           Member.newBuilder()
@@ -401,8 +458,10 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             .setRole(answer.getRole())
             .setHead(answer.getHead())
             .setAppliedIndex(answer.getAppliedIndex())
-            .setFormatLevel(answer.getFormatLevel());
+            .setFormatLevel(answer.getFormatLevel())
+            .setDiverged(answer.getDiverged());
       }
+      Optional.ofNullable(links.get(member.id())).ifPresent(described::setLink);
       response.addMembers(described);
     }
     return response.addAllRemovedMembers(members.removed()).build();

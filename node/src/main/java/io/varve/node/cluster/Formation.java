@@ -52,7 +52,8 @@ import org.slf4j.LoggerFactory;
  * </table>
  *
  * <p>In any stage it stands aside while its disk cannot be written, and waits while the cluster has
- * removed it.
+ * removed it. If a leader lacks what it knew as committed, it leaves the group for good and keeps
+ * its files as they are.
  */
 final class Formation {
 
@@ -109,6 +110,7 @@ final class Formation {
   private volatile @Nullable GroupMember member;
   private volatile @Nullable Membership membership;
   private volatile boolean caughtUp;
+  private volatile Optional<String> diverged = Optional.empty();
   private volatile boolean closed;
 
   /** Whether a Raft server that does not run yet need not start any more. */
@@ -195,15 +197,27 @@ final class Formation {
     return abstention.why();
   }
 
+  /** Why this node has left its group to keep committed entries; empty = it has not. */
+  Optional<String> diverged() {
+    return diverged;
+  }
+
   /** What a node that has not caught up is waiting for. */
   String waitsFor() {
+    if (diverged.isPresent()) {
+      return diverged.get();
+    }
     Optional<String> aside = aside();
     if (aside.isPresent()) {
       return "it stands aside until its disk can be written: " + aside.get();
     }
     Optional<NodeIdentity> now = progress.identity();
+    String waiting = progress.reported();
+    if (member == null && now.filter(known -> known.stage() != Stage.FOUNDING).isPresent()) {
+      return "it takes no part in its cluster yet: "
+          + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
+    }
     if (now.isEmpty() || member == null) {
-      String waiting = progress.reported();
       return "it takes no part in a cluster yet: "
           + (waiting.isEmpty()
               ? config.founds()
@@ -215,7 +229,7 @@ final class Formation {
       return "it does not vote yet: it is catching up from its peers";
     }
     if (!own.founded()) {
-      return "the log is not founded yet";
+      return "it has applied no entry yet: that takes a leader";
     }
     return "it has not caught up yet: it waits for a read index of the leader";
   }
@@ -311,6 +325,9 @@ final class Formation {
   }
 
   private void resume(NodeIdentity now) throws InterruptedException {
+    if (staysOutIfDiverged()) {
+      return;
+    }
     Collection<ProbeResponse> answers = strangers.refuse(now);
     members.learn(answers);
     if (waitsWhileRemoved(now, answers)) {
@@ -362,6 +379,25 @@ final class Formation {
     } else {
       leave(started);
     }
+  }
+
+  /** Every other way on, a refill included, would destroy what only this node has. */
+  private boolean staysOutIfDiverged() throws InterruptedException {
+    Optional<String> how = own.diverged();
+    if (how.isEmpty()) {
+      return false;
+    }
+    diverged =
+        how.map(
+            text ->
+                "it has stopped taking part, to keep acknowledged events that the others have lost: "
+                    + text
+                    + "; docs/runbook.md#acknowledged-events-are-missing");
+    LOG.error("{}: {}", config.nodeId(), diverged.get());
+    while (!closed) {
+      waits.pause(DISK_MILLIS);
+    }
+    return true;
   }
 
   /**
@@ -457,6 +493,7 @@ final class Formation {
         awaitReadIndex();
       }
       if (started.leads()) {
+        started.keepSending();
         tidyGroup();
       }
       if (damage.found().isPresent() && caughtUp && leftForRepair(started, now)) {
@@ -545,6 +582,9 @@ final class Formation {
       abstention.begin(failure.text(), failure.cause());
     }
     leaveGroup(ended);
+    if (staysOutIfDiverged()) {
+      return;
+    }
     if (ended.disk().unusable()) {
       if (othersCanSpareThisNode(probe())) {
         progress

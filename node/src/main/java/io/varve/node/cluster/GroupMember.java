@@ -1,10 +1,15 @@
 package io.varve.node.cluster;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.peer.v1.LeaderLoss;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.Outcome;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +52,21 @@ interface GroupMember {
 
   /** Asks another voter to lead, once it has everything; goes on leading if it does not. */
   void handOver(String id);
+
+  /**
+   * On the leader, makes sure that everybody in the group is sent entries, and will be if a later
+   * addition fails. Ratis stops the senders to all that came as listeners then.
+   */
+  void keepSending();
+
+  /** On the leader, how each of these members takes entries; empty elsewhere. */
+  Map<String, MemberLink> links(Collection<String> members);
+
+  /** Present while its leader refuses connections: see {@link EarlyElection}. */
+  Optional<LeaderLoss> leaderLoss();
+
+  /** The time to stamp an entry with. */
+  Instant now();
 
   /** Who takes part in the group. */
   GroupConfiguration configuration();

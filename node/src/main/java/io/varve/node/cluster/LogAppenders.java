@@ -18,9 +18,16 @@ final class LogAppenders {
 
   private final Set<TrackedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<Confirmation> confirmations = ConcurrentHashMap.newKeySet();
+  private final MemberLinks links = new MemberLinks();
 
   void add(TrackedAppender appender) {
     appenders.add(appender);
+    links.add(appender);
+  }
+
+  /** What is known of each member, whether or not it has a sender now. */
+  MemberLinks links() {
+    return links;
   }
 
   void remove(TrackedAppender appender) {

@@ -23,11 +23,14 @@ final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoCloseable {
 
   private final Path directory;
   private final SyncedMark mark;
+  private final SyncedMark committed;
+  private final Path divergedFile;
   private final DiskDamage damage;
   private final Runnable onFailure;
   private volatile LongSupplier syncedIndex = () -> SyncedMark.NONE;
   private volatile @Nullable Failure failure;
   private volatile boolean unusable;
+  private volatile boolean diverged;
 
   /** When the directory had last changed as it was last synced, if nothing can hide behind it. */
   private long settledMillis = -1;
@@ -47,15 +50,53 @@ final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoCloseable {
 
   /**
    * @param directory where Ratis keeps the log, the term and the vote
-   * @param mark up to where the log was synced; closed with this
    * @param damage is told of what cannot be read any more
    * @param onFailure called at each failure, on any thread; must be short
+   * @throws IOException if the marks cannot be opened
    */
-  MemberDisk(Path directory, SyncedMark mark, DiskDamage damage, Runnable onFailure) {
+  MemberDisk(DataLayout layout, Path directory, DiskDamage damage, Runnable onFailure)
+      throws IOException {
     this.directory = directory;
-    this.mark = mark;
+    this.divergedFile = layout.divergedFile();
     this.damage = damage;
     this.onFailure = onFailure;
+    this.mark = SyncedMark.open(layout.syncedMarkFile());
+    try {
+      this.committed = SyncedMark.open(layout.committedMarkFile());
+    } catch (IOException e) {
+      mark.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public void onCommitted(long index) {
+    if (index > committed.index()) {
+      committed.follow(() -> index);
+    }
+  }
+
+  /** The newest index that this node has ever known as committed, unless a power cut hid it. */
+  long committedIndex() {
+    return committed.index();
+  }
+
+  /** A leader contradicts what is committed: this member must end, and never start again. */
+  synchronized void onDiverged(String why) {
+    if (diverged) {
+      return;
+    }
+    try {
+      FileTrees.write(divergedFile, why);
+      diverged = true;
+      onFailure.run();
+    } catch (UncheckedIOException e) {
+      onDiskFailure("cannot note that " + why, e);
+    }
+  }
+
+  boolean hasDiverged() {
+    return diverged;
   }
 
   /** Where to ask up to which index the log is synced. */
@@ -158,5 +199,6 @@ final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoCloseable {
   @Override
   public void close() {
     mark.close();
+    committed.close();
   }
 }

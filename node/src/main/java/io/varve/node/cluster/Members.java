@@ -134,6 +134,11 @@ final class Members {
     return all().stream().filter(member -> !member.id().equals(config.nodeId())).toList();
   }
 
+  /** Their ids. */
+  List<String> otherIds() {
+    return others().stream().map(MemberConfig::id).toList();
+  }
+
   /** Whether a member is to follow without ever voting. */
   boolean listensOnly(String id) {
     return belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER));

@@ -371,7 +371,7 @@ final class Membership implements MembershipChanges {
     entries.addAll(changes);
     List<Outcome> outcomes =
         await(
-            raft.replicate(RosterLog.change(version, entries).toByteString()),
+            raft.replicate(RosterLog.change(version, entries, raft.now()).toByteString()),
             "write the change to the log");
     if (!(outcomes.get(0) instanceof Outcome.Appended)) {
       throw unavailable("the membership was changed at the same time: " + outcomes.get(0), null);
@@ -380,6 +380,7 @@ final class Membership implements MembershipChanges {
   }
 
   private void change(GroupConfiguration from, GroupConfiguration to) {
+    raft.keepSending();
     Void unused = await(raft.change(from, to, members), "change the configuration");
   }
 

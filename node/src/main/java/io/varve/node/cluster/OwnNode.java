@@ -21,6 +21,9 @@ interface OwnNode {
    */
   Optional<String> lostDisk(NodeIdentity now) throws IOException;
 
+  /** How a leader has contradicted what this node knew as committed; empty = none has. */
+  Optional<String> diverged();
+
   /** Begins with an empty Raft log. */
   void format(NodeIdentity now);
 

@@ -6,6 +6,8 @@ import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +25,7 @@ final class OwnNodeOnDisk implements OwnNode {
   private final PendingEntries pending;
   private final DiskDamage damage;
   private final Halt halt;
+  private final RaftMember.Surroundings surroundings;
   private volatile boolean founded;
 
   OwnNodeOnDisk(
@@ -31,7 +34,9 @@ final class OwnNodeOnDisk implements OwnNode {
       LiveStore store,
       PendingEntries pending,
       DiskDamage damage,
-      Halt halt) {
+      Halt halt,
+      RaftMember.Surroundings surroundings) {
+    this.surroundings = surroundings;
     this.config = config;
     this.members = members;
     this.store = store;
@@ -57,16 +62,28 @@ final class OwnNodeOnDisk implements OwnNode {
   public Optional<String> lostDisk(NodeIdentity now) throws IOException {
     // A listener's log begins anew, behind what its store may still hold.
     long storeIndex = votes(now) ? store.core().appliedIndex() : -1;
-    try (SyncedMark mark = SyncedMark.open(config.syncedMarkFile())) {
+    try (SyncedMark mark = SyncedMark.open(config.layout().syncedMarkFile())) {
       return files(now).settle(storeIndex, mark.index());
     }
   }
 
   @Override
+  public Optional<String> diverged() {
+    Path file = config.layout().divergedFile();
+    try {
+      return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
   public void format(NodeIdentity now) {
-    // No memory of how far another log was synced.
-    try (SyncedMark mark = SyncedMark.open(config.syncedMarkFile())) {
-      mark.reset();
+    // No memory of how far another log was synced or committed.
+    try (SyncedMark synced = SyncedMark.open(config.layout().syncedMarkFile());
+        SyncedMark committed = SyncedMark.open(config.layout().committedMarkFile())) {
+      synced.reset();
+      committed.reset();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -106,17 +123,17 @@ final class OwnNodeOnDisk implements OwnNode {
 
   @Override
   public GroupMember start(NodeIdentity now, Runnable onDiskFailure) {
-    SyncedMark mark;
+    MemberDisk disk;
     try {
-      mark = SyncedMark.open(config.syncedMarkFile());
+      disk = new MemberDisk(config.layout(), files(now).current(), damage, onDiskFailure);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    MemberDisk disk = new MemberDisk(files(now).current(), mark, damage, onDiskFailure);
     // One that was removed may be needed until the group goes on without it.
     List<MemberConfig> group = new ArrayList<>(members.others());
     group.add(members.member(config.nodeId()).orElse(config.self()));
-    return RaftMember.start(config, group, now.clusterId(), votes(now), store, pending, halt, disk);
+    return RaftMember.start(
+        config, group, now.clusterId(), votes(now), store, pending, halt, disk, surroundings);
   }
 
   @Override

@@ -9,9 +9,11 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.proto.peer.v1.ProbeResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -20,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * How far the other nodes' clocks are from this node's. Each answer to a probe tells what time it
  * was there; it was given somewhere between the question and the answer, so the difference is known
- * to half of the time between them. Nothing is decided by this: operators are told. Thread-safe.
+ * to half of the time between them. Operators are told, and {@link ClusterClock} asks. Thread-safe.
  */
 final class PeerClocks {
 
@@ -35,6 +37,10 @@ final class PeerClocks {
   private final InstantSource clock;
   private final LongSupplier nanoTime;
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
+  private final Map<String, Reading> readings = new ConcurrentHashMap<>();
+
+  /** What a peer's clock showed, and when that was heard here, on the monotonic clock. */
+  private record Reading(long millis, long heardNanos) {}
 
   /**
    * What is known of one clock: how far ahead of this node's, since when, and whether that is far.
@@ -65,6 +71,7 @@ final class PeerClocks {
           public void onSuccess(ProbeResponse answer) {
             // Older nodes do not tell.
             if (answer.getClockMillis() != 0) {
+              heard(peer, answer.getClockMillis());
               answered(peer, sentNanos, nanoTime.getAsLong(), answer.getClockMillis());
             }
           }
@@ -75,6 +82,22 @@ final class PeerClocks {
           }
         },
         MoreExecutors.directExecutor());
+  }
+
+  /** A peer has told what its clock showed; 0 = it does not tell. */
+  void heard(String peer, long millis) {
+    if (millis != 0) {
+      readings.put(peer, new Reading(millis, nanoTime.getAsLong()));
+    }
+  }
+
+  /** What a peer's clock shows now at least, whatever this node's wall clock has done since. */
+  Optional<Instant> now(String peer) {
+    return Optional.ofNullable(readings.get(peer))
+        .map(
+            read ->
+                Instant.ofEpochMilli(read.millis())
+                    .plusNanos(nanoTime.getAsLong() - read.heardNanos()));
   }
 
   private void answered(String peer, long sentNanos, long receivedNanos, long peerMillis) {

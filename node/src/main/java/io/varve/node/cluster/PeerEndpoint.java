@@ -16,6 +16,7 @@ import io.varve.proto.peer.v1.ReadIndexRequest;
 import io.varve.proto.peer.v1.ReadIndexResponse;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -25,15 +26,18 @@ import java.util.function.Supplier;
 final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
   private final PeerRequests requests;
+  private final Consumer<ProbeRequest> onProbe;
   private final Executor worker;
 
-  PeerEndpoint(PeerRequests requests, Executor worker) {
+  PeerEndpoint(PeerRequests requests, Executor worker, Consumer<ProbeRequest> onProbe) {
+    this.onProbe = onProbe;
     this.requests = requests;
     this.worker = worker;
   }
 
   @Override
   public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
+    onProbe.accept(request);
     answer(observer, requests::probe);
   }
 

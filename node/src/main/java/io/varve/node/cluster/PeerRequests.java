@@ -64,12 +64,15 @@ final class PeerRequests {
             .setFormatLevel(FormatLevels.known(config))
             .putAllSettings(settings.own());
     identity.ifPresent(now -> response.setClusterId(now.clusterIdBytes()));
+    formation.diverged().ifPresent(response::setDiverged);
     formation
         .member()
         .ifPresent(
             member -> {
               response.setRole(member.role()).setTerm(member.term());
               member.leader().ifPresent(response::setLeaderId);
+              member.leaderLoss().ifPresent(response::setLeaderLoss);
+              response.putAllLinks(member.links(members.otherIds()));
               if (member.leads()) {
                 member
                     .settledConfiguration()

@@ -130,7 +130,11 @@ final class Peers implements PeerCalls, AutoCloseable {
   @Override
   public Map<String, ProbeResponse> probe(Duration deadline) {
     Set<String> silentBefore = Set.copyOf(silent);
-    ProbeRequest request = ProbeRequest.newBuilder().setFrom(config.nodeId()).build();
+    ProbeRequest request =
+        ProbeRequest.newBuilder()
+            .setFrom(config.nodeId())
+            .setClockMillis(System.currentTimeMillis())
+            .build();
     List<Asked> asked = new ArrayList<>();
     Set<String> addresses = new HashSet<>();
     for (MemberConfig member : members.others()) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -124,6 +125,39 @@ final class RaftLogFiles {
               + last);
     }
     return new Range(first, last);
+  }
+
+  /**
+   * Reads the whole entries from an index on, in order, up to the first that is missing or damaged.
+   * Changes nothing.
+   */
+  void forEachEntry(long from, Consumer<LogEntryProto> action) throws IOException {
+    NavigableMap<Long, Path> files = new TreeMap<>();
+    for (Path path : FileTrees.children(directory)) {
+      for (Pattern kind : List.of(CLOSED, OPEN)) {
+        Matcher name = kind.matcher(path.getFileName().toString());
+        if (name.matches()) {
+          files.put(Long.valueOf(name.group(1)), path);
+        }
+      }
+    }
+    Long first = files.floorKey(from);
+    while (first != null && files.containsKey(first)) {
+      Path path = files.remove(first);
+      try (InputStream file = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES)) {
+        first =
+            1
+                + readEntries(
+                    path,
+                    first,
+                    file,
+                    (entry, bytes) -> {
+                      if (entry.getIndex() >= from) {
+                        action.accept(entry);
+                      }
+                    });
+      }
+    }
   }
 
   /** The closed files, each of which must hold the entries that its name says. */
@@ -261,24 +295,34 @@ final class RaftLogFiles {
   /** Copies entry after entry up to the first that is not whole; answers the newest one copied. */
   private static long copyEntries(Path path, long first, InputStream from, OutputStream to)
       throws IOException {
+    to.write(HEADER);
+    return readEntries(path, first, from, (entry, bytes) -> to.write(bytes));
+  }
+
+  /** Takes an entry, with its bytes as they lie in the file. */
+  private interface EntrySink {
+    void take(LogEntryProto entry, byte[] bytes) throws IOException;
+  }
+
+  private static long readEntries(Path path, long first, InputStream from, EntrySink to)
+      throws IOException {
     long last = first - 1;
     long left = Files.size(path) - HEADER.length;
-    byte[] header = from.readNBytes(HEADER.length);
-    if (!Arrays.equals(header, HEADER)) {
+    if (!Arrays.equals(from.readNBytes(HEADER.length), HEADER)) {
       return last;
     }
-    to.write(header);
     while (true) {
       Optional<Frame> frame = Frame.read(from, left);
       if (frame.isEmpty()) {
         return last;
       }
-      long index = frame.get().entry().getIndex();
+      LogEntryProto entry = frame.get().entry();
+      long index = entry.getIndex();
       if (index != last + 1) {
         LOG.warn("{}: entry {} follows entry {}; it is left out", path, index, last);
         return last;
       }
-      to.write(frame.get().bytes);
+      to.take(entry, frame.get().bytes);
       left -= frame.get().bytes.length;
       last = index;
     }

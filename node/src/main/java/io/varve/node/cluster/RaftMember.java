@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.varve.node.cluster.PendingEntries.Pending;
 import io.varve.node.cluster.Replicator.NotAppendedException;
 import io.varve.node.metrics.Samples;
+import io.varve.proto.peer.v1.LeaderLoss;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.ratis.Halt;
@@ -13,13 +15,17 @@ import io.varve.statemachine.ratis.VarveStateMachine;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -56,6 +62,12 @@ final class RaftMember implements GroupMember {
   private final RatisFigures figures;
   private final RaftClientAsynchronousProtocol requests;
   private final PeerKeepAlive keepAlive;
+  private final LogCache logCache;
+  private final InstantSource clock;
+  private final EarlyElection earlyElection;
+
+  /** What a member needs of the rest of the cluster, beside Raft. */
+  record Surroundings(Members members, PeerCalls peers, InstantSource clock) {}
 
   private RaftMember(
       ClusterConfig config,
@@ -64,7 +76,9 @@ final class RaftMember implements GroupMember {
       VarveStateMachine stateMachine,
       MemberDisk disk,
       RaftGroupId groupId,
-      RaftServer server)
+      RaftServer server,
+      Surroundings surroundings,
+      Semaphore connectionsEnded)
       throws IOException {
     this.config = config;
     this.pending = pending;
@@ -80,6 +94,15 @@ final class RaftMember implements GroupMember {
     this.requests = (RaftClientAsynchronousProtocol) division;
     this.keepAlive =
         PeerKeepAlive.start(server, division, 2 * config.tuning().electionTimeoutMin().toMillis());
+    this.logCache = new LogCache(division.getRaftLog());
+    this.clock = surroundings.clock();
+    this.earlyElection =
+        new EarlyElection(
+            division,
+            surroundings.members(),
+            surroundings.peers(),
+            this::isMajority,
+            connectionsEnded);
   }
 
   /**
@@ -99,8 +122,10 @@ final class RaftMember implements GroupMember {
       LiveStore store,
       PendingEntries pending,
       Halt halt,
-      MemberDisk disk) {
+      MemberDisk disk,
+      Surroundings surroundings) {
     LogAppenders appenders = new LogAppenders();
+    Semaphore connectionsEnded = new Semaphore(0);
     VarveStateMachine stateMachine =
         new VarveStateMachine(
             store,
@@ -121,7 +146,8 @@ final class RaftMember implements GroupMember {
               .setServerId(RaftPeerId.valueOf(config.nodeId()))
               .setGroup(RaftGroup.valueOf(groupId, peers))
               .setProperties(RaftProps.of(config))
-              .setParameters(TrackingRpcType.parameters(appenders, disk, config.tls()))
+              .setParameters(
+                  TrackingRpcType.parameters(config, appenders, disk, connectionsEnded::release))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setStateMachineRegistry(
                   id -> {
@@ -137,7 +163,16 @@ final class RaftMember implements GroupMember {
         // Asked once entries are written: before that, there is no log.
         disk.follow(() -> division.getRaftLog().getFlushIndex());
         server.start();
-        return new RaftMember(config, pending, appenders, stateMachine, disk, groupId, server);
+        return new RaftMember(
+            config,
+            pending,
+            appenders,
+            stateMachine,
+            disk,
+            groupId,
+            server,
+            surroundings,
+            connectionsEnded);
       } catch (IOException | RuntimeException e) {
         server.close();
         throw e;
@@ -208,16 +243,26 @@ final class RaftMember implements GroupMember {
     return samples;
   }
 
-  /** How many seconds ago each follower answered; empty where this node does not lead. */
-  Samples peerSilences() {
-    Samples samples = new Samples();
-    appenders.forEach(
-        follower ->
-            samples.add(
-                follower.getLastRpcResponseTime().elapsedTimeMs() / 1e3,
-                "peer",
-                follower.getPeer().getId().toString()));
-    return samples;
+  @Override
+  public Map<String, MemberLink> links(Collection<String> members) {
+    return division.getInfo().isLeader() ? appenders.links().of(term(), members) : Map.of();
+  }
+
+  @Override
+  public void keepSending() {
+    if (leads()) {
+      appenders.links().keepSending(division);
+    }
+  }
+
+  @Override
+  public Optional<LeaderLoss> leaderLoss() {
+    return earlyElection.loss();
+  }
+
+  @Override
+  public Instant now() {
+    return clock.instant();
   }
 
   /** What Ratis measures. */
@@ -232,7 +277,10 @@ final class RaftMember implements GroupMember {
 
   @Override
   public boolean isWell() {
-    return disk.failure() == null && !disk.unusable() && division.getInfo().isAlive();
+    return disk.failure() == null
+        && !disk.unusable()
+        && !disk.hasDiverged()
+        && division.getInfo().isAlive();
   }
 
   /** Whether the Raft server has finished closing, and so receives no more entries. */
@@ -465,6 +513,8 @@ final class RaftMember implements GroupMember {
   @Override
   public boolean closeWithin(Duration patience) {
     keepAlive.close();
+    logCache.close();
+    earlyElection.close();
     Thread closing =
         new Thread(
             () -> {

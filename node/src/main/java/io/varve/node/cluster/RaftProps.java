@@ -87,6 +87,9 @@ final class RaftProps {
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         p, SizeInBytes.valueOf(tuning.entryBytes()));
+    // A follower that catches up has all of these in its heap, which is taken to be like this one.
+    GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(
+        p, (int) Math.max(2, Math.min(8, 2 * tuning.pendingBytes() / tuning.entryBytes())));
     // The write buffer must hold the largest entry and its frame.
     RaftServerConfigKeys.Log.setWriteBufferSize(
         p, SizeInBytes.valueOf(tuning.entryBytes() + MESSAGE_OVERHEAD_BYTES));
@@ -109,8 +112,8 @@ final class RaftProps {
     RaftServerConfigKeys.Log.setPurgeGap(p, 1);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
-        p, SizeInBytes.valueOf(tuning.snapshotChunkBytes()));
-    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, 2 * PacedRequests.WINDOW);
+        p, SizeInBytes.valueOf(Refill.pieceBytes(tuning)));
+    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, PieceBuffers.UNANSWERED);
     // Times the limit above: when an unanswered installation fails. The last piece is answered only
     // when the received files are durable.
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(

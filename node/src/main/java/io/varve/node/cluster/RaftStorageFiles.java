@@ -140,7 +140,8 @@ final class RaftStorageFiles {
         : Optional.of(file + " does not say in which term this node voted for whom");
   }
 
-  private long newestSnapshot() {
+  /** The index of the newest snapshot; −1 = none. */
+  long newestSnapshot() {
     return directories().stream().mapToLong(SnapshotDirectory::newestIndex).max().orElse(-1);
   }
 

@@ -25,6 +25,7 @@ import java.time.Duration;
  * @param readTimeout how long a read waits for its read index to be confirmed and applied
  * @param diskReserveBytes how much of the data directory's file system is kept free of appends,
  *     beside what merging the store's lists needs; 0 = a twentieth of it, from 64 MiB to 1 GiB
+ * @param refillBytesPerSecond how fast a leader sends a member a snapshot, at most; 0 = no limit
  * @param store the store's caches and buffers
  */
 public record RaftTuning(
@@ -42,6 +43,7 @@ public record RaftTuning(
     Duration retryCacheExpiry,
     Duration readTimeout,
     long diskReserveBytes,
+    long refillBytesPerSecond,
     StoreOptions store) {
 
   private static final int MIB = 1 << 20;
@@ -84,6 +86,7 @@ public record RaftTuning(
         Duration.ofSeconds(5),
         Duration.ofSeconds(5),
         0,
+        0,
         StoreOptions.defaults());
   }
 
@@ -104,6 +107,28 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
+        store);
+  }
+
+  /** The same, with another limit on the speed of refills. */
+  public RaftTuning withRefillBytesPerSecond(long bytes) {
+    return new RaftTuning(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        logSegmentBytes,
+        logPreallocatedBytes,
+        logCacheBytes,
+        entryBytes,
+        pendingEntries,
+        pendingBytes,
+        snapshotLogBytes,
+        snapshotsKept,
+        snapshotChunkBytes,
+        retryCacheExpiry,
+        readTimeout,
+        diskReserveBytes,
+        bytes,
         store);
   }
 
@@ -124,6 +149,7 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -144,6 +170,7 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -164,6 +191,7 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -184,6 +212,7 @@ public record RaftTuning(
         retryCacheExpiry,
         timeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -204,6 +233,7 @@ public record RaftTuning(
         expiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -224,6 +254,7 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         bytes,
+        refillBytesPerSecond,
         store);
   }
 
@@ -244,6 +275,7 @@ public record RaftTuning(
         retryCacheExpiry,
         readTimeout,
         diskReserveBytes,
+        refillBytesPerSecond,
         options);
   }
 

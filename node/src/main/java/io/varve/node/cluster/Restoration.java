@@ -23,10 +23,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongFunction;
 
 /**
  * Founds a new cluster on a copy of another one's store: everything is there, under a new log
@@ -59,7 +61,7 @@ public final class Restoration {
     /**
      * Writes the store's files.
      *
-     * @param directory where to; it exists and is empty
+     * @param directory where to; it exists, and may hold what an unfinished restore left
      * @throws IOException if they cannot be read or written
      */
     void into(Path directory) throws IOException;
@@ -86,17 +88,20 @@ public final class Restoration {
       List<String> members) {}
 
   /**
-   * Restores into this node's empty data directory. If it fails, nothing of it stays; after a kill,
-   * it can be run again.
+   * Restores into this node's empty data directory. After a refusal nothing of it stays. After a
+   * kill, or a failure to read or write, what was copied stays for the next run.
    *
    * @param config the node's, which must not run
-   * @param revocations events of the old log; those that the restored state lacks are appended to
-   *     it
+   * @param revocations given the newest position that is restored, the revoking events that the
+   *     restored state lacks; they are appended to it
    * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
    *     for
    */
   public static Result run(
-      ClusterConfig config, Copy copy, RestorePoint until, List<RecordedEvent> revocations) {
+      ClusterConfig config,
+      Copy copy,
+      RestorePoint until,
+      LongFunction<List<RecordedEvent>> revocations) {
     if (!config.founds()) {
       throw new RestoreException(
           config.nodeId()
@@ -107,7 +112,6 @@ public final class Restoration {
     try {
       return restoration.run(copy, until, revocations);
     } catch (IOException e) {
-      removeUnfinished(config);
       throw new UncheckedIOException(e);
     } catch (RuntimeException | Error e) {
       removeUnfinished(config);
@@ -117,12 +121,17 @@ public final class Restoration {
 
   private static void requireEmpty(ClusterConfig config) {
     if (isUnfinished(config)) {
-      removeUnfinished(config);
+      removeAllButTheStore(config);
     }
+    List<Path> resumed =
+        isUnfinished(config) ? List.of(config.storeDirectory(), config.restoringFile()) : List.of();
     List<String> found =
         FileTrees.children(config.dataDirectory()).stream()
             .map(path -> path.getFileName().toString())
-            .filter(name -> !NOT_OURS.contains(name))
+            .filter(
+                name ->
+                    !NOT_OURS.contains(name)
+                        && !resumed.contains(config.dataDirectory().resolve(name)))
             .toList();
     if (!found.isEmpty()) {
       throw new RestoreException(
@@ -137,16 +146,20 @@ public final class Restoration {
 
   private static void removeUnfinished(ClusterConfig config) {
     FileTrees.delete(config.storeDirectory());
-    FileTrees.delete(config.raftDirectory());
-    FileTrees.delete(config.identityFile().resolveSibling("identity.new"));
+    removeAllButTheStore(config);
     FileTrees.delete(config.restoringFile());
   }
 
-  private Result run(Copy copy, RestorePoint until, List<RecordedEvent> revocations)
+  private static void removeAllButTheStore(ClusterConfig config) {
+    FileTrees.delete(config.raftDirectory());
+    FileTrees.delete(config.identityFile().resolveSibling("identity.new"));
+  }
+
+  private Result run(Copy copy, RestorePoint until, LongFunction<List<RecordedEvent>> revocations)
       throws IOException {
     Path store = config.storeDirectory().resolve("1");
     Files.createDirectories(config.dataDirectory());
-    Files.createFile(config.restoringFile());
+    Files.write(config.restoringFile(), new byte[0]);
     FileTrees.syncDirectory(config.dataDirectory());
     Files.createDirectories(store);
     copy.into(store);
@@ -157,10 +170,7 @@ public final class Restoration {
     RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
     files.formatFor(config.self(), TERM, INDEX);
     List<NewEvent> later =
-        revocations.stream()
-            .filter(event -> event.getPosition() > taken.position())
-            .map(Restoration::repeated)
-            .toList();
+        revocations.apply(taken.position()).stream().map(Restoration::repeated).toList();
     long head =
         note(
             store,
@@ -186,7 +196,7 @@ public final class Restoration {
         .addAllTags(event.getTagsList())
         .setContentType(event.getContentType())
         .setData(event.getData())
-        .setOccurred(event.getRecorded())
+        .setOccurred(event.hasOccurred() ? event.getOccurred() : event.getRecorded())
         .build();
   }
 
@@ -199,7 +209,8 @@ public final class Restoration {
       Append.Builder append =
           Append.newBuilder().addEvents(RestoreLog.event(restored)).addAllEvents(revocations);
       membership(RosterLog.read(core.reader()), append);
-      Outcome outcome = core.apply(TERM, INDEX, RosterLog.command(append).toByteString()).get(0);
+      Outcome outcome =
+          core.apply(TERM, INDEX, RosterLog.command(append, Instant.now()).toByteString()).get(0);
       if (!(outcome instanceof Outcome.Appended)) {
         throw new IllegalStateException("the restore cannot be noted: " + outcome);
       }

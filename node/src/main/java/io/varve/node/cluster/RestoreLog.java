@@ -13,6 +13,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,18 +48,19 @@ public final class RestoreLog {
     List<Restored> restores = new ArrayList<>();
     try (EventCursor events = reader.source(SOURCE, 1, Direction.FORWARD)) {
       for (Optional<StoredEvent> next = events.next(); next.isPresent(); next = events.next()) {
-        restored(next.get()).ifPresent(restores::add);
+        restored(next.get().type(), next.get().data()).ifPresent(restores::add);
       }
     }
     return List.copyOf(restores);
   }
 
-  private static Optional<Restored> restored(StoredEvent event) {
-    if (!event.type().equals(RESTORED)) {
+  /** The restore that an event of this source tells of, if it does. */
+  public static Optional<Restored> restored(String type, ByteString payload) {
+    if (!type.equals(RESTORED)) {
       return Optional.empty();
     }
     try {
-      JsonNode data = JSON.readTree(event.data().newInput());
+      JsonNode data = JSON.readTree(payload.newInput());
       return Optional.of(
           new Restored(
               UUID.fromString(data.required("logIdentity").asText()),
@@ -88,7 +90,7 @@ public final class RestoreLog {
   }
 
   /** The command that notes that a majority has the log. */
-  static Command completed(LogReader reader) {
+  static Command completed(LogReader reader, Instant now) {
     return RosterLog.command(
         Append.newBuilder()
             .addConditions(
@@ -97,7 +99,8 @@ public final class RestoreLog {
                         ExpectedVersion.newBuilder()
                             .setSource(SOURCE)
                             .setExactly(reader.version(SOURCE))))
-            .addEvents(event(COMPLETED, "{}")));
+            .addEvents(event(COMPLETED, "{}")),
+        now);
   }
 
   private static NewEvent event(String type, String data) {

@@ -74,7 +74,8 @@ final class RestoreWait {
         .ifPresent(
             leader -> {
               LOG.info("a majority of the members has the restored log: it takes appends");
-              var unused = leader.replicate(RestoreLog.completed(reader).toByteString());
+              var unused =
+                  leader.replicate(RestoreLog.completed(reader, leader.now()).toByteString());
             });
   }
 }

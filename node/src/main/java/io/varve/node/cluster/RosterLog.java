@@ -77,7 +77,7 @@ final class RosterLog {
    *
    * @param version how often the membership must have been changed before
    */
-  static Command change(long version, Collection<RosterEntry> entries) {
+  static Command change(long version, Collection<RosterEntry> entries, Instant now) {
     Append.Builder append =
         Append.newBuilder()
             .addConditions(
@@ -85,12 +85,11 @@ final class RosterLog {
                     .setExpectedVersion(
                         ExpectedVersion.newBuilder().setSource(SOURCE).setExactly(version)));
     entries.forEach(entry -> append.addEvents(event(entry)));
-    return command(append);
+    return command(append, now);
   }
 
   /** An append of the cluster's own as a command. */
-  static Command command(Append.Builder append) {
-    Instant now = Instant.now();
+  static Command command(Append.Builder append, Instant now) {
     byte[] salt = new byte[16];
     RANDOM.nextBytes(salt);
     return Command.newBuilder()

@@ -3,6 +3,7 @@ package io.varve.node.cluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongSupplier;
@@ -16,6 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The mark is written after the sync that it describes and is not synced itself: an older one
  * says less, but nothing false. It is lowered, and synced, before entries below it are removed.
+ *
+ * <p>A second mark of this kind says up to which index entries are known to be committed.
  *
  * <p>The file has two places of 20 bytes, written in turn, so that a torn write leaves the other: a
  * number that rises with each write, the index, and the CRC-32C of both. Thread-safe.
@@ -58,6 +61,17 @@ final class SyncedMark implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
+    }
+  }
+
+  /** What a mark says, without writing anything; {@link #NONE} if there is none. */
+  static long peek(Path path) throws IOException {
+    try (SyncedMark mark = new SyncedMark(FileChannel.open(path), 0, NONE)) {
+      mark.read(0);
+      mark.read(1);
+      return mark.index();
+    } catch (NoSuchFileException e) {
+      return NONE;
     }
   }
 

@@ -2,7 +2,9 @@ package io.varve.node.cluster;
 
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.VarveStateMachine;
+import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -10,6 +12,8 @@ import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -17,6 +21,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +63,8 @@ final class TrackedAppender extends GrpcLogAppender {
 
   private static final long NONE = -1;
 
+  private static final long REPLACEMENT_MILLIS = 500;
+
   /** How long entries may be unconfirmed without a question about them being under way. */
   private static final long SEND_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -73,6 +80,17 @@ final class TrackedAppender extends GrpcLogAppender {
   private final MemberDisk disk;
   private final RatisSnapshots snapshots;
   private final AwaitForSignal wakeUp;
+  private final long term;
+  private final PieceBuffers pieceBuffers;
+  private final long refillBytesPerSecond;
+
+  /** What Ratis takes for the time of the last answer as long as there has been none. */
+  private final Timestamp neverAnswered;
+
+  private volatile @Nullable Timestamp stoppedAt;
+
+  /** The snapshot that is being sent, if one is. */
+  private volatile @Nullable Refill refill;
 
   /** An answer is waited for to a message with this call id, or a later one. */
   private final AtomicLong awaitedCallId = new AtomicLong();
@@ -102,7 +120,8 @@ final class TrackedAppender extends GrpcLogAppender {
       LeaderState state,
       FollowerInfo follower,
       LogAppenders appenders,
-      MemberDisk disk) {
+      MemberDisk disk,
+      RaftTuning tuning) {
     super(
         server,
         new ObservedLeaderState(
@@ -112,7 +131,63 @@ final class TrackedAppender extends GrpcLogAppender {
     this.disk = disk;
     this.snapshots = ((VarveStateMachine) server.getStateMachine()).snapshots();
     this.wakeUp = new LastingSignal(toString());
+    this.term = server.getInfo().getCurrentTerm();
+    this.pieceBuffers = new PieceBuffers(Refill.pieceBytes(tuning));
+    this.refillBytesPerSecond = tuning.refillBytesPerSecond();
+    this.neverAnswered = follower.getLastRpcResponseTime();
+    if (markIfMember()) {
+      // It replaces one that has ended. Ratis would begin with the whole snapshot.
+      follower.setNextIndex(server.getRaftLog().getNextIndex());
+    }
     appenders.add(this);
+  }
+
+  /** Whether it was stopped so long ago that Ratis would have made another, if it were to. */
+  boolean isAbandoned() {
+    Timestamp stopped = stoppedAt;
+    return stopped != null && stopped.elapsedTimeMs() > REPLACEMENT_MILLIS;
+  }
+
+  /** The term of the leader that it sends for. */
+  long term() {
+    return term;
+  }
+
+  /** When the follower last answered this sender; empty = it has not. */
+  Optional<Timestamp> lastAnswer() {
+    return Optional.of(getFollower().getLastRpcResponseTime())
+        .filter(time -> !time.equals(neverAnswered));
+  }
+
+  /** The snapshot that is being sent, if one is. */
+  Optional<Refill> refill() {
+    return Optional.ofNullable(refill);
+  }
+
+  /**
+   * Tells Ratis that a follower which is in the group has caught up. Ratis notes that only of those
+   * that come as voters. It waits for all others at each later addition, and stops their senders if
+   * that fails.
+   *
+   * @return whether Ratis did not know
+   */
+  boolean markIfMember() {
+    FollowerInfo follower = getFollower();
+    RaftPeer member =
+        getServer()
+            .getRaftConf()
+            .getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+    if (member == null || !getLeaderState().isFollowerBootstrapping(follower)) {
+      return false;
+    }
+    try {
+      Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
+      catchUp.setAccessible(true);
+      catchUp.invoke(follower);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this is not the Ratis that Varve was built for", e);
+    }
+    return true;
   }
 
   @Override
@@ -151,6 +226,7 @@ final class TrackedAppender extends GrpcLogAppender {
 
   @Override
   public CompletableFuture<LifeCycle.State> stopAsync() {
+    stoppedAt = Timestamp.currentTime();
     appenders.remove(this);
     return super.stopAsync();
   }
@@ -165,6 +241,7 @@ final class TrackedAppender extends GrpcLogAppender {
   public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
       throws RaftLogIOException {
     composedCallId = callId;
+    refill = null;
     AppendEntriesRequestProto request = request(callId, heartbeat);
     idle = request == null;
     if (request != null) {
@@ -251,12 +328,17 @@ final class TrackedAppender extends GrpcLogAppender {
     FollowerInfo follower = getFollower();
     // Each error is reported once: those from before are not this installation's.
     var unused = follower.getErrorState().getErrorCountToDelay();
-    return () ->
-        new PacedRequests<>(
-            snapshots.checked(snapshot, requests.iterator()),
-            follower::getLastRpcResponseTime,
-            () -> !isRunning() || follower.getErrorState().getErrorCountToDelay() > 0,
-            INSTALL_PATIENCE);
+    return () -> {
+      Refill begun =
+          new Refill(
+              snapshots.checked(snapshot, requests.iterator()), pieceBuffers, refillBytesPerSecond);
+      refill = begun;
+      return new PacedRequests<>(
+          begun,
+          follower::getLastRpcResponseTime,
+          () -> !isRunning() || follower.getErrorState().getErrorCountToDelay() > 0,
+          INSTALL_PATIENCE);
+    };
   }
 
   /** Called by the sender's own thread, before it waits for something to do. */

@@ -10,5 +10,7 @@ enum FormationBug {
   /** A leader goes on counting on what a lost disk has confirmed. */
   A_LOST_DISK_IS_NOT_FORGOTTEN,
   /** An identity is on the disk only some time after the steps that it allows. */
-  THE_IDENTITY_IS_KEPT_LATE
+  THE_IDENTITY_IS_KEPT_LATE,
+  /** A leader leaves it to Ratis whom it sends entries to. */
+  A_STOPPED_SENDER_STAYS_STOPPED
 }

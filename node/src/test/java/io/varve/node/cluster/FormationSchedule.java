@@ -37,6 +37,10 @@ final class FormationSchedule {
 
   private final VirtualTime time;
   private final SimulatedCluster cluster;
+
+  /** A new leader forgets much, and so would hide what goes wrong under one that stays. */
+  private final boolean sparesLeader;
+
   private boolean calm;
   private boolean standsStill;
 
@@ -44,6 +48,7 @@ final class FormationSchedule {
     time = new VirtualTime(seed);
     int founding = time.random().nextInt(4) == 0 ? 1 + 4 * time.random().nextInt(2) : 3;
     cluster = new SimulatedCluster(time, founding, bug);
+    sparesLeader = time.random().nextInt(4) == 0;
   }
 
   /** Everything that happened, one line each. */
@@ -103,6 +108,28 @@ final class FormationSchedule {
     }
     List<String> ids = cluster.ids();
     String id = ids.get(time.random().nextInt(ids.size()));
+    if (sparesLeader) {
+      troubleFollower(id);
+    } else {
+      trouble(id, ids);
+    }
+    time.in(millis(1_500), this::breakSomething);
+  }
+
+  private void troubleFollower(String id) {
+    if (cluster.group().leader().filter(leader -> !leader.id().equals(id)).isEmpty()) {
+      return;
+    }
+    int what = time.random().nextInt(4);
+    note(id + " follows, " + what);
+    switch (what) {
+      case 0 -> addMachine(id);
+      case 1 -> loseDisk(id);
+      default -> cutLinks(id);
+    }
+  }
+
+  private void trouble(String id, List<String> ids) {
     int what = time.random().nextInt(16);
     note(id + " " + what);
     switch (what) {
@@ -114,7 +141,6 @@ final class FormationSchedule {
       case 7, 8, 9 -> loseDisk(id);
       default -> changeMembers(id);
     }
-    time.in(millis(1_500), this::breakSomething);
   }
 
   private void restart(String id, Consumer<ModelDisk> meanwhile) {
@@ -149,7 +175,7 @@ final class FormationSchedule {
     long whole =
         voters.stream()
             .filter(voter -> !voter.equals(id) && !judge.isLost(voter))
-            .filter(voter -> cluster.disk(voter).isWhole())
+            .filter(voter -> cluster.disk(voter).isWhole() && !knowsOfDamage(voter))
             .count();
     long members =
         judge.state().roster().getEntriesList().stream()
@@ -160,12 +186,30 @@ final class FormationSchedule {
             .flatMap(each -> cluster.process(each).stream())
             .anyMatch(SimulatedProcess::isChangingGroup);
     return !changes
+        && !isAboutToVote(id)
         && !cluster.group().isChanging()
         && judge.group().isStable()
         && whole > voters.size() / 2
         && whole > members / 2
         // Before anybody was elected, nobody can take it back in; there is nothing to lose either.
         && judge.state().index() >= 0;
+  }
+
+  /** It may be giving its disk up just now, on the word of the node that is to be lost. */
+  private boolean knowsOfDamage(String id) {
+    return cluster.process(id).flatMap(process -> process.damage().found()).isPresent();
+  }
+
+  /** Its request for a vote may be on its way, and the change has begun with that. */
+  private boolean isAboutToVote(String id) {
+    return belonging(id) == Belonging.BELONGING_VOTER
+        && cluster
+            .group()
+            .leader()
+            .map(ModelRaftServer::configuration)
+            .filter(now -> now.listeners().contains(id))
+            .filter(now -> cluster.disk(id).store.index() >= now.index())
+            .isPresent();
   }
 
   private void loseDisk(String id) {
@@ -195,13 +239,19 @@ final class FormationSchedule {
         });
   }
 
-  private void changeMembers(String id) {
-    List<String> ids = cluster.ids();
-    int what = time.random().nextInt(6);
-    if (what == 0 && ids.size() < MACHINES && cluster.judge().state().index() >= 0) {
-      String added = "n" + (ids.size() + 1);
-      cluster.addMachine(added, List.of(id));
+  private void addMachine(String contact) {
+    int machines = cluster.ids().size();
+    if (machines < MACHINES && cluster.judge().state().index() >= 0) {
+      String added = "n" + (machines + 1);
+      cluster.addMachine(added, List.of(contact));
       cluster.startLater(added);
+    }
+  }
+
+  private void changeMembers(String id) {
+    int what = time.random().nextInt(6);
+    if (what == 0) {
+      addMachine(id);
       return;
     }
     boolean listens = time.random().nextInt(3) == 0;

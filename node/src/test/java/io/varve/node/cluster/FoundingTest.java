@@ -208,4 +208,20 @@ class FoundingTest extends WithOwnCluster {
         .findFirst()
         .orElseThrow();
   }
+
+  @Test
+  void aRestartedMemberSpeaksOfALeaderAndNotOfFounding() {
+    cluster = TestCluster.raftOnly(directory, 3, TestCluster.STEADY).start().awaitReady();
+    cluster.stop();
+
+    ClusterNode alone = cluster.start("n1");
+
+    Eventually.holds(
+        "it to miss a leader",
+        () -> {
+          String why = alone.notReady().orElseThrow();
+          assertThat(why).doesNotContain("found");
+          return why.contains("leader");
+        });
+  }
 }

@@ -12,11 +12,13 @@ final class ModelGroup {
 
   final VirtualTime time;
   final FormationJudge judge;
+  final FormationBug bug;
   private final SimulatedNetwork network;
   private final Map<String, ModelRaftServer> servers = new HashMap<>();
   private boolean calm;
 
-  ModelGroup(VirtualTime time, SimulatedNetwork network, FormationJudge judge) {
+  ModelGroup(VirtualTime time, SimulatedNetwork network, FormationJudge judge, FormationBug bug) {
+    this.bug = bug;
     this.time = time;
     this.network = network;
     this.judge = judge;

@@ -45,6 +45,11 @@ final class ModelLeader {
     long heardNanos;
     boolean wasOfferedSnapshot;
 
+    /** Ratis says so of those that a leader began with, and of those that came as voters. */
+    boolean isCaughtUp;
+
+    boolean isSentNothing;
+
     Follower(String id, long next, long heardNanos) {
       this.id = id;
       this.next = next;
@@ -59,6 +64,7 @@ final class ModelLeader {
     this.log = server.log();
     meet(server.conf(), log.last() + 1);
     followers.values().forEach(follower -> follower.wasOfferedSnapshot = true);
+    followers.values().forEach(follower -> follower.isCaughtUp = true);
     this.readyIndex = server.append(server.conf(), ByteString.EMPTY).index();
     spreadSoon();
   }
@@ -121,7 +127,7 @@ final class ModelLeader {
   /** Sends a follower what it lacks; whether it has confirmed that this node leads. */
   private boolean send(Follower follower) {
     Optional<ModelRaftServer> there = group.reach(server, follower.id);
-    if (there.isEmpty()) {
+    if (there.isEmpty() || follower.isSentNothing) {
       return false;
     }
     Snapshot snapshot = log.snapshot;
@@ -196,19 +202,25 @@ final class ModelLeader {
       return;
     }
     Configuration now = server.conf();
-    long now0 = group.time.nanoTime();
-    for (Follower follower : List.copyOf(followers.values())) {
-      boolean isNew = !now.voters().contains(follower.id) && !now.listeners().contains(follower.id);
-      if (isNew && now0 - follower.heardNanos > 2 * PATIENCE_NANOS) {
+    // An addition waits for all that are not known to have caught up, and its failure stops them
+    // all.
+    List<Follower> awaited =
+        followers.keySet().stream().allMatch(id -> isIn(now, id))
+            ? List.of()
+            : followers.values().stream().filter(follower -> !follower.isCaughtUp).toList();
+    for (Follower follower : awaited) {
+      if (group.time.nanoTime() - follower.heardNanos > 2 * PATIENCE_NANOS) {
         staged = null;
+        awaited.forEach(stopped -> stopped.isSentNothing = true);
         followers.keySet().removeIf(id -> !isIn(now, id));
         finishChange(new IllegalStateException(follower.id + " makes no progress"));
         return;
       }
-      if (isNew && follower.synced < server.commit()) {
-        return;
-      }
     }
+    if (awaited.stream().anyMatch(follower -> follower.synced < server.commit())) {
+      return;
+    }
+    awaited.forEach(follower -> follower.isCaughtUp = to.voters().contains(follower.id));
     staged = null;
     server.append(new Configuration(to.voters(), to.listeners(), now.voters()), ByteString.EMPTY);
     spreadSoon();
@@ -257,6 +269,15 @@ final class ModelLeader {
   }
 
   // ---- what else is asked of a leader ----
+
+  void keepSending() {
+    for (Follower follower : followers.values()) {
+      if (isIn(server.conf(), follower.id)) {
+        follower.isCaughtUp = true;
+        follower.isSentNothing = false;
+      }
+    }
+  }
 
   CompletableFuture<Long> readIndex() {
     CompletableFuture<Long> answer = new CompletableFuture<>();

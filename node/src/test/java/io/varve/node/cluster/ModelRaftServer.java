@@ -5,11 +5,15 @@ import io.varve.node.cluster.ModelDisk.Configuration;
 import io.varve.node.cluster.ModelDisk.Entry;
 import io.varve.node.cluster.ModelDisk.RaftLog;
 import io.varve.node.cluster.ModelDisk.Snapshot;
+import io.varve.proto.peer.v1.LeaderLoss;
+import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.Outcome;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -514,6 +518,28 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
     if (leading != null) {
       leading.handOver(to);
     }
+  }
+
+  @Override
+  public void keepSending() {
+    if (leading != null && group.bug != FormationBug.A_STOPPED_SENDER_STAYS_STOPPED) {
+      leading.keepSending();
+    }
+  }
+
+  @Override
+  public Map<String, MemberLink> links(Collection<String> members) {
+    return Map.of();
+  }
+
+  @Override
+  public Optional<LeaderLoss> leaderLoss() {
+    return Optional.empty();
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.EPOCH;
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -37,7 +38,7 @@ class RestorationTest extends WithOwnCluster {
   private static Restoration.Copy copyOf(Path store) {
     return target -> {
       for (Path file : FileTrees.children(store)) {
-        Files.copy(file, target.resolve(file.getFileName()));
+        Files.copy(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
     };
   }
@@ -52,7 +53,8 @@ class RestorationTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
 
     Result result =
-        Restoration.run(cluster.config("n2"), copyOf(backup), RestorePoint.at(15), List.of());
+        Restoration.run(
+            cluster.config("n2"), copyOf(backup), RestorePoint.at(15), position -> List.of());
 
     assertThat(result.head()).isEqualTo(16);
     ClusterNode first = cluster.start("n2");
@@ -92,7 +94,8 @@ class RestorationTest extends WithOwnCluster {
   void aRestartedFirstNodeGoesOnWaiting() throws Exception {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
-    Restoration.run(cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, List.of());
+    Restoration.run(
+        cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, position -> List.of());
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
 
@@ -110,14 +113,17 @@ class RestorationTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
 
-    assertThatThrownBy(() -> Restoration.run(config, copyOf(backup), RestorePoint.at(4), List.of()))
+    assertThatThrownBy(
+            () ->
+                Restoration.run(config, copyOf(backup), RestorePoint.at(4), position -> List.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
 
     Files.createFile(config.dataDirectory().resolve("notes"));
     assertThatThrownBy(
-            () -> Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of()))
+            () ->
+                Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -128,7 +134,7 @@ class RestorationTest extends WithOwnCluster {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of());
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of());
     // As if it had been killed just before it said whose this is.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
@@ -137,10 +143,31 @@ class RestorationTest extends WithOwnCluster {
         .hasMessage(
             config.dataDirectory()
                 + " has a restore that was not finished: run it again, or empty the directory");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, List.of());
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
     assertThat(config.restoringFile()).doesNotExist();
+  }
+
+  @Test
+  void whatWasFetchedStaysForTheNextTry() throws Exception {
+    Path backup = backup(3);
+    cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
+    ClusterConfig config = cluster.config("n1");
+    Restoration.Copy cut =
+        target -> {
+          copyOf(backup).into(target);
+          throw new IOException("the store is away");
+        };
+    assertThatThrownBy(
+            () -> Restoration.run(config, cut, RestorePoint.NEWEST, position -> List.of()))
+        .hasRootCauseMessage("the store is away");
+    assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("was not finished");
+
+    Restoration.run(config, fetchesNothing -> {}, RestorePoint.NEWEST, position -> List.of());
+
+    cluster.start().awaitReady();
+    assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
   }
 }

@@ -36,7 +36,7 @@ final class SimulatedCluster {
         IntStream.rangeClosed(1, founding).mapToObj(i -> member("n" + i)).toList();
     this.judge =
         new FormationJudge(time, founders.stream().map(MemberConfig::id).toList(), this::disk);
-    this.group = new ModelGroup(time, network, judge);
+    this.group = new ModelGroup(time, network, judge, bug);
     founders.forEach(founder -> put(founder.id(), founders, Optional.empty(), new ModelDisk()));
   }
 

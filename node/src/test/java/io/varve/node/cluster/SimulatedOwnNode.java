@@ -67,6 +67,12 @@ final class SimulatedOwnNode implements OwnNode {
     return Optional.ofNullable(log.lost);
   }
 
+  /** No model of a disk goes back to an earlier state. */
+  @Override
+  public Optional<String> diverged() {
+    return Optional.empty();
+  }
+
   @Override
   public void format(NodeIdentity now) {
     write(

@@ -1,0 +1,102 @@
+package io.varve.node.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The time with which this node stamps entries when it leads: that of its own clock, unless that is
+ * evidently ahead. Recorded time never runs backwards, so one stamp from the future would stop it
+ * until then. Thread-safe.
+ */
+final class ClusterClock implements InstantSource {
+  private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
+
+  /** How far a stamp may be ahead of the clocks of a majority. */
+  static final Duration MOST_AHEAD = Duration.ofMinutes(1);
+
+  /** How far the clock of a node that has nobody to ask may leap ahead of the time that passed. */
+  static final Duration LONGEST_LEAP = Duration.ofDays(1);
+
+  private final InstantSource wall;
+  private final LongSupplier nanoTime;
+  private final Supplier<List<String>> otherVoters;
+  private final Function<String, Optional<Instant>> peerClock;
+
+  private Instant last;
+  private long lastNanos;
+  private Optional<String> distrust = Optional.empty();
+
+  /**
+   * @param wall this node's clock
+   * @param otherVoters the ids of the other members that vote
+   * @param peerClock what a peer's clock shows now at least, if it has ever told
+   */
+  ClusterClock(
+      InstantSource wall,
+      LongSupplier nanoTime,
+      Supplier<List<String>> otherVoters,
+      Function<String, Optional<Instant>> peerClock) {
+    this.wall = wall;
+    this.nanoTime = nanoTime;
+    this.otherVoters = otherVoters;
+    this.peerClock = peerClock;
+    this.last = wall.instant();
+    this.lastNanos = nanoTime.getAsLong();
+  }
+
+  @Override
+  public synchronized Instant instant() {
+    Instant own = wall.instant();
+    long nanos = nanoTime.getAsLong();
+    Optional<Instant> majority = majorityTime(own);
+    Instant trusted = majority.orElse(last.plusNanos(nanos - lastNanos));
+    boolean ahead = own.isAfter(trusted.plus(majority.isPresent() ? MOST_AHEAD : LONGEST_LEAP));
+    if (ahead != distrust.isPresent()) {
+      distrust =
+          ahead ? Optional.of(explain(own, trusted, majority.isPresent())) : Optional.empty();
+      distrust.ifPresentOrElse(
+          why -> LOG.error("{}", why), () -> LOG.info("this node follows its clock again"));
+    }
+    last = ahead ? trusted : own;
+    lastNanos = nanos;
+    return last;
+  }
+
+  /** Why this node does not follow its own clock, for people; empty = it does. */
+  synchronized Optional<String> distrust() {
+    var unused = instant();
+    return distrust;
+  }
+
+  /** The latest time that the clocks of a majority have reached; empty = too few have told. */
+  private Optional<Instant> majorityTime(Instant own) {
+    List<String> others = otherVoters.get();
+    List<Instant> clocks = new ArrayList<>(List.of(own));
+    others.forEach(id -> peerClock.apply(id).ifPresent(clocks::add));
+    int majority = (others.size() + 1) / 2 + 1;
+    if (others.isEmpty() || clocks.size() < majority) {
+      return Optional.empty();
+    }
+    clocks.sort(Comparator.reverseOrder());
+    return Optional.of(clocks.get(majority - 1));
+  }
+
+  private static String explain(Instant own, Instant trusted, boolean byMajority) {
+    return byMajority
+        ? "this node's clock showed %s when those of a majority showed %s; it stamps events with their time"
+            .formatted(own, trusted)
+        : ("this node's clock leapt from %s to %s; it stamps events as if it had not. Correct the clock,"
+                + " or restart the node if the clock is right")
+            .formatted(trusted, own);
+  }
+}

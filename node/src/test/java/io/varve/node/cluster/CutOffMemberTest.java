@@ -1,0 +1,86 @@
+package io.varve.node.cluster;
+
+import io.varve.testing.Elections;
+import io.varve.testing.Eventually;
+import io.varve.testing.Ports;
+import io.varve.testing.nodes.TestCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * When an addition fails, Ratis stops sending to every member that came as a listener under the
+ * same leader. Those must go on getting entries all the same.
+ */
+@Timeout(180)
+class CutOffMemberTest extends WithOwnCluster {
+
+  /**
+   * Ratis gives an addition up when a peer is silent for three of the longest election timeouts.
+   */
+  private static final Duration GIVEN_UP = TestCluster.QUICK.electionTimeoutMax().multipliedBy(3);
+
+  /** Under one leader, which a hand-over would make forget how they came. */
+  @BeforeEach
+  void growFromOneToThree() {
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
+    for (String id : List.of("n2", "n3")) {
+      cluster.addJoining(id, "n1");
+      cluster.start(id);
+      cluster.awaitReady();
+    }
+  }
+
+  private void awaitSilenceOf(String id, Duration silence) {
+    Eventually.holds(
+        id + " to be reported silent",
+        () ->
+            cluster.node("n2").describe().getMembersList().stream()
+                .anyMatch(
+                    member ->
+                        member.getId().equals(id)
+                            && member.getLink().getSilentMillis() > silence.toMillis()));
+  }
+
+  @Elections
+  @Test
+  void aVoterThatIsAwayWhileAnotherJoinsComesBack() {
+    cluster.stop("n3");
+    awaitSilenceOf("n3", GIVEN_UP);
+    cluster.addJoining("n4", "n1");
+    cluster.start("n4");
+    cluster.awaitReady();
+    long head = cluster.append("s", 10).lastPosition();
+
+    cluster.start("n3");
+
+    cluster.awaitHead("n3", head);
+  }
+
+  @Elections
+  @Test
+  void aNewcomerWhoseRaftPortDoesNotAnswerCutsNobodyOff() {
+    cluster.addJoining("n4", "n1");
+    cluster.reconfigure(
+        "n4",
+        config ->
+            new ClusterConfig(
+                "n4",
+                config.dataDirectory(),
+                Optional.of(HostAndPort.parse(Ports.reserveAddress())),
+                config.members(),
+                config.joining(),
+                config.founding(),
+                config.tuning()));
+    cluster.start("n4");
+    awaitSilenceOf("n4", GIVEN_UP.multipliedBy(2));
+
+    long head = cluster.append("s", 10).lastPosition();
+
+    cluster.awaitHead("n2", head);
+    cluster.awaitHead("n3", head);
+  }
+}
