@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,6 +79,10 @@ public record ClusterDescription(
    * @param appliedIndex the newest Raft index it has applied
    * @param listener whether it is to follow without a vote until it is promoted
    * @param formatLevel the highest format level that it knows; 0 when it did not answer
+   * @param link how it takes entries from the leader; empty for the leader, and when no leader
+   *     tells
+   * @param diverged why it has stopped taking part: the leader lacks entries that it knew as
+   *     committed. Empty = it has not
    */
   public record Member(
       String id,
@@ -88,12 +93,41 @@ public record ClusterDescription(
       long head,
       long appliedIndex,
       boolean listener,
-      int formatLevel) {
+      int formatLevel,
+      Optional<Link> link,
+      Optional<String> diverged) {
     public Member {
+      Objects.requireNonNull(link, "link");
+      Objects.requireNonNull(diverged, "diverged");
       Objects.requireNonNull(id, "id");
       Objects.requireNonNull(clientAddress, "clientAddress");
       Objects.requireNonNull(peerAddress, "peerAddress");
       Objects.requireNonNull(role, "role");
+    }
+
+    /** A member of which no leader tells, and that has not diverged. */
+    public Member(
+        String id,
+        String clientAddress,
+        String peerAddress,
+        Role role,
+        boolean reachable,
+        long head,
+        long appliedIndex,
+        boolean listener,
+        int formatLevel) {
+      this(
+          id,
+          clientAddress,
+          peerAddress,
+          role,
+          reachable,
+          head,
+          appliedIndex,
+          listener,
+          formatLevel,
+          Optional.empty(),
+          Optional.empty());
     }
 
     /** A member that is to vote and knows the first format level. */
@@ -106,6 +140,20 @@ public record ClusterDescription(
         long head,
         long appliedIndex) {
       this(id, clientAddress, peerAddress, role, reachable, head, appliedIndex, false, 1);
+    }
+  }
+
+  /**
+   * What the leader knows of its sending to a member.
+   *
+   * @param silence how long ago the member last answered the leader's Raft server; under a second
+   *     or two when all is well
+   * @param refillBytes the size of the copy of the store that the member is being sent; 0 = none is
+   * @param refillSentBytes how much of it was sent
+   */
+  public record Link(Duration silence, long refillBytes, long refillSentBytes) {
+    public Link {
+      Objects.requireNonNull(silence, "silence");
     }
   }
 

@@ -83,7 +83,7 @@ final class AppendRetry {
     }
     boolean asIs = cause instanceof OutcomeUnknownException || cause instanceof InternalException;
     return op.outcomeUnknown(
-        asIs ? cause.getMessage() : "the answer was lost: " + cause.getMessage(), cause);
+        asIs ? cause.getMessage() : "the answer was lost: " + ofOneAttempt(cause), cause);
   }
 
   /**
@@ -96,7 +96,9 @@ final class AppendRetry {
     VarveException cause = last == null ? null : last.exception();
     String why = cause == null ? "" : ": " + cause.getMessage();
     if (op.maybeLanded) {
-      return op.outcomeUnknown("no answer within the deadline" + why, cause);
+      return op.outcomeUnknown(
+          "no answer within the deadline" + (cause == null ? "" : ": " + ofOneAttempt(cause)),
+          cause);
     }
     if (cause instanceof OverloadedException) {
       return cause;
@@ -104,5 +106,10 @@ final class AppendRetry {
     return cause == null
         ? new DeadlineExceededException("not sent within the deadline", null)
         : new UnavailableException("not appended within the deadline" + why, cause);
+  }
+
+  /** A node speaks of the attempt that it saw; an earlier one may have landed. */
+  private static String ofOneAttempt(VarveException failure) {
+    return String.valueOf(failure.getMessage()).replace("; nothing was appended", "");
   }
 }

@@ -25,6 +25,7 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SourceVersion;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -239,7 +240,16 @@ final class Convert {
               member.getHead(),
               member.getAppliedIndex(),
               member.getListener(),
-              member.getReachable() ? Math.max(1, member.getFormatLevel()) : 0));
+              member.getReachable() ? Math.max(1, member.getFormatLevel()) : 0,
+              Optional.of(member.getLink())
+                  .filter(link -> member.hasLink())
+                  .map(
+                      link ->
+                          new ClusterDescription.Link(
+                              Duration.ofMillis(link.getSilentMillis()),
+                              link.getRefillBytes(),
+                              link.getRefillSentBytes())),
+              Optional.of(member.getDiverged()).filter(why -> !why.isEmpty())));
     }
     return new ClusterDescription(
         Uuids.fromBytes(from.getClusterId()),

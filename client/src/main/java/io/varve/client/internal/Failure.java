@@ -97,7 +97,12 @@ record Failure(
       case INVALID_ARGUMENT -> refused(new InvalidArgumentException(message, ""));
       case OUT_OF_RANGE -> refused(new OutOfRangeException(message, ""));
       case NOT_FOUND -> refused(new LogNotFoundException(message));
-      case UNIMPLEMENTED -> refused(new UnimplementedException(message));
+      case UNIMPLEMENTED ->
+          refused(
+              new UnimplementedException(
+                  "the node does not know this call: it runs an older release of Varve, or is no Varve node ("
+                      + message
+                      + ")"));
       case PERMISSION_DENIED -> refused(new PermissionDeniedException(message, ""));
       case UNAUTHENTICATED -> refused(new UnauthenticatedException(message));
       case ALREADY_EXISTS, FAILED_PRECONDITION, DATA_LOSS ->

@@ -165,4 +165,16 @@ class AppendRetryTest {
         .isInstanceOf(OutcomeUnknownException.class)
         .hasMessage("no answer within the deadline: full");
   }
+
+  @Test
+  void anUnknownOutcomeNeverSaysThatNothingWasAppended() {
+    AppendOp op = sent(AppendOp.Naming.AUTOMATIC);
+    op.maybeLanded = true;
+    Failure refused = Failure.local("no leader is known; nothing was appended");
+
+    assertThat(AppendRetry.expired(op, refused))
+        .hasMessage("no answer within the deadline: no leader is known");
+    assertThat(AppendRetry.givenUp(op, refused.exception()))
+        .hasMessage("the answer was lost: no leader is known");
+  }
 }
