@@ -3,15 +3,19 @@ package io.varve.backup;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A complete backup: the store of one node as it was at one position.
  *
+ * @param name that of its manifest
+ * @param sequence counts the backups that were written to its target; 0 if it was not counted
  * @param taken when it was begun, by the clock of who made it
+ * @param nodeClock the same by the node's clock; empty if the node did not tell
  * @param madeBy the program that made it, and its release
  * @param node the id of the node that it is of
  * @param clusterId the cluster's id
@@ -21,10 +25,15 @@ import java.util.UUID;
  * @param chainHash the chain hash at the head, 64 hexadecimal digits
  * @param recorded the recorded time of the event at the head; empty if the log was empty
  * @param storeFormat the format of the store
- * @param files the store's files
+ * @param unconfirmedFrom from this position on, events may not have been acknowledged; 0 = all were
+ *     committed
+ * @param bytes the size of the store's files
  */
 public record Backup(
+    String name,
+    long sequence,
     Instant taken,
+    Optional<Instant> nodeClock,
     String madeBy,
     String node,
     UUID clusterId,
@@ -34,22 +43,24 @@ public record Backup(
     String chainHash,
     Optional<Instant> recorded,
     int storeFormat,
-    List<BackupFile> files) {
+    long unconfirmedFrom,
+    long bytes) {
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  public Backup {
-    files = List.copyOf(files);
-  }
-
-  /** Its name: when it was taken and its head. Names sort by time. */
-  public String name() {
+  /** The name of a new one: when it was taken, and its head. */
+  static String name(Instant taken, long head) {
     return TIME.format(taken) + "-" + head;
   }
 
-  /** The bytes of all its files. */
-  public long bytes() {
-    return files.stream().mapToLong(BackupFile::bytes).sum();
+  /** When it was begun, by each clock that told. One of them may be wrong. */
+  Stream<Instant> times() {
+    return Stream.concat(Stream.of(taken), nodeClock.stream());
+  }
+
+  /** When it was begun, by the clock that says the earlier time. */
+  public Instant takenAtTheEarliest() {
+    return times().min(Comparator.naturalOrder()).orElseThrow();
   }
 }

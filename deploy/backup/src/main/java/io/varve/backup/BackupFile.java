@@ -21,4 +21,9 @@ public record BackupFile(String name, long bytes, long crc32c, long written, Lis
   public BackupFile {
     pieces = List.copyOf(pieces);
   }
+
+  /** How long the piece with this number is, counted from 0. */
+  long pieceBytes(int number) {
+    return Math.min(PIECE_BYTES, bytes - (long) number * PIECE_BYTES);
+  }
 }

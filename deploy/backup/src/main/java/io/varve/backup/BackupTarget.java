@@ -19,8 +19,9 @@ public interface BackupTarget extends AutoCloseable {
    * @param name its folder and name, {@code FOLDER/NAME}
    * @param bytes its length
    * @param modified when it was last written, by the target's clock
+   * @param archived whether it is in a storage class from which it cannot be read at once
    */
-  record Item(String name, long bytes, Instant modified) {}
+  record Item(String name, long bytes, Instant modified, boolean archived) {}
 
   /** The files of a folder, by name; none if there is no such folder. */
   List<Item> list(String folder) throws IOException;
@@ -29,6 +30,7 @@ public interface BackupTarget extends AutoCloseable {
    * Reads a file.
    *
    * @throws NoSuchFileException if there is none of that name
+   * @throws BrokenBackupException if it is archived
    */
   byte[] read(String name) throws IOException;
 

@@ -19,10 +19,10 @@ public final class BackupTargets {
    * @param environment the environment variables, which have the keys of stores
    * @throws IllegalArgumentException if it is neither, or the environment says too little
    */
-  public static BackupTarget open(String name, Map<String, String> environment) {
+  public static BackupTarget open(String name, Map<String, String> environment, S3Options s3) {
     if (!SCHEME.matcher(name).matches()) {
       return new DirectoryTarget(Path.of(name));
     }
-    return S3Stores.open(name, environment);
+    return S3Stores.open(name, environment, s3);
   }
 }

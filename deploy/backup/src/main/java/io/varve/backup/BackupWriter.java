@@ -1,11 +1,13 @@
 package io.varve.backup;
 
 import com.google.protobuf.Timestamp;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
@@ -42,58 +45,68 @@ public final class BackupWriter {
   /**
    * Makes a backup.
    *
+   * @param before the backups that the target has
    * @param taken when the copy was begun
    * @param onBytes told how many bytes were dealt with, again and again, out of all that the copy
    *     has
    * @throws IOException if the copy cannot be read or the target not written; there is no backup
    *     then, and the next one need not copy again what was copied
    */
-  public Written write(CopiedStore store, Instant taken, LongConsumer onBytes)
+  public Written write(CopiedStore store, Catalog before, Instant taken, LongConsumer onBytes)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
     List<BackupFile> files = new ArrayList<>();
+    // First, so that no backup is newer than what stands beside it.
+    UUID log = Ids.of(copy.getLogIdentity());
+    List<RecordedEvent> events = store.keptBeside();
+    Lineage.note(target, log, events);
+    new Revocations(target).note(log, events);
     try (Mark mark = Mark.writing(target);
         PieceWriter pieces = new PieceWriter(target)) {
-      Map<StoreFile, List<String>> known = known(copy);
+      Map<BackupFile, BackupFile> known = known(copy, before);
       for (StoreFile file : copy.getFilesList()) {
-        List<String> names = known.getOrDefault(file, List.of());
-        if (names.isEmpty() || !pieces.holds(names)) {
-          names = copy(store, file, pieces, onBytes);
-        } else {
+        BackupFile earlier = known.get(described(file, List.of()));
+        if (earlier != null && pieces.holds(earlier)) {
+          files.add(earlier);
           onBytes.accept(file.getBytes());
+        } else {
+          files.add(described(file, copy(store, file, pieces, onBytes)));
         }
-        files.add(
-            new BackupFile(
-                file.getName(),
-                file.getBytes(),
-                Integer.toUnsignedLong(file.getCrc32C()),
-                file.getWritten(),
-                names));
       }
-      Backup backup = describe(copy, taken, files);
+      long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
+      Backup backup = describe(copy, sequence, taken);
       mark.requireKept();
-      target.write(Backups.manifest(backup.name()), Manifest.write(backup));
+      target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
       return new Written(backup, pieces.written());
     }
   }
 
-  /** The pieces of files that earlier backups of the same node have copied. */
-  private Map<StoreFile, List<String>> known(StoreCopy copy) throws IOException {
-    Map<StoreFile, List<String>> known = new HashMap<>();
-    for (Backup backup : new Backups(target).list(broken -> {})) {
-      if (backup.node().equals(copy.getNodeId())
-          && backup.logIdentity().equals(Ids.of(copy.getLogIdentity()))) {
-        for (BackupFile file : backup.files()) {
-          known.put(
-              StoreFile.newBuilder()
-                  .setName(file.name())
-                  .setBytes(file.bytes())
-                  .setCrc32C((int) file.crc32c())
-                  .setWritten(file.written())
-                  .build(),
-              file.pieces());
-        }
+  private static BackupFile described(StoreFile file, List<String> pieces) {
+    return new BackupFile(
+        file.getName(),
+        file.getBytes(),
+        Integer.toUnsignedLong(file.getCrc32C()),
+        file.getWritten(),
+        pieces);
+  }
+
+  /** The files of the same node's last backup, each by itself without its pieces. */
+  private Map<BackupFile, BackupFile> known(StoreCopy copy, Catalog before) throws IOException {
+    Optional<Backup> last =
+        before.lastWritten(
+            backup ->
+                backup.node().equals(copy.getNodeId())
+                    && backup.logIdentity().equals(Ids.of(copy.getLogIdentity())));
+    Map<BackupFile, BackupFile> known = new HashMap<>();
+    try {
+      for (BackupFile file :
+          last.isPresent() ? new Backups(target).files(last.get().name()) : List.<BackupFile>of()) {
+        known.put(
+            new BackupFile(file.name(), file.bytes(), file.crc32c(), file.written(), List.of()),
+            file);
       }
+    } catch (NoSuchFileException e) {
+      // It was deleted meanwhile: every file is read from the node again.
     }
     return known;
   }
@@ -131,9 +144,12 @@ public final class BackupWriter {
         "no backup was made of node " + store.description().getNodeId() + ": " + what);
   }
 
-  private Backup describe(StoreCopy copy, Instant taken, List<BackupFile> files) {
+  private Backup describe(StoreCopy copy, long sequence, Instant taken) {
     return new Backup(
+        Backup.name(taken, copy.getHead()),
+        sequence,
         taken,
+        copy.hasMade() ? Optional.of(instant(copy.getMade())) : Optional.empty(),
         madeBy,
         copy.getNodeId(),
         Ids.of(copy.getClusterId()),
@@ -143,7 +159,8 @@ public final class BackupWriter {
         HexFormat.of().formatHex(copy.getChainHash().toByteArray()),
         copy.hasRecorded() ? Optional.of(instant(copy.getRecorded())) : Optional.empty(),
         copy.getStoreFormat(),
-        files);
+        copy.getUnconfirmedFrom(),
+        copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum());
   }
 
   private static Instant instant(Timestamp time) {

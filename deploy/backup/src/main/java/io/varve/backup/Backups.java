@@ -5,21 +5,20 @@ import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreState;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -45,24 +44,31 @@ public final class Backups {
   }
 
   /**
-   * Every backup, oldest first.
+   * Every backup. Reads all manifests, and keeps none of their lists of files.
    *
    * @param onBroken told of each manifest that cannot be understood, which is left out
    */
-  public List<Backup> list(Consumer<BrokenBackupException> onBroken) throws IOException {
+  public Catalog list(Consumer<BrokenBackupException> onBroken) throws IOException {
     List<Backup> backups = new ArrayList<>();
-    for (BackupTarget.Item item : target.list(MANIFESTS)) {
+    for (String name : names()) {
       try {
-        if (item.name().endsWith(SUFFIX)) {
-          backups.add(Manifest.read(item.name(), target.read(item.name())));
-        }
+        backups.add(read(name));
       } catch (BrokenBackupException e) {
         onBroken.accept(e);
       } catch (NoSuchFileException e) {
         // Deleted meanwhile.
       }
     }
-    return backups;
+    return new Catalog(backups, Lineage.read(target));
+  }
+
+  /** The names of all backups, whether or not their manifests can be understood. */
+  public List<String> names() throws IOException {
+    return target.list(MANIFESTS).stream()
+        .map(BackupTarget.Item::name)
+        .filter(file -> file.endsWith(SUFFIX))
+        .map(file -> file.substring(MANIFESTS.length() + 1, file.length() - SUFFIX.length()))
+        .toList();
   }
 
   /**
@@ -72,35 +78,18 @@ public final class Backups {
    * @throws BrokenBackupException if its manifest cannot be understood
    */
   public Backup read(String name) throws IOException {
-    String manifest = manifest(name);
-    return Manifest.read(manifest, target.read(manifest));
+    return Manifest.read(name, target.read(manifest(name))).backup();
   }
 
-  /**
-   * The newest backup whose manifest can be understood.
-   *
-   * @param onBroken as for {@link #list}
-   */
-  public Optional<Backup> newest(Consumer<BrokenBackupException> onBroken) throws IOException {
-    return newest(Instant.MAX, onBroken);
-  }
-
-  /**
-   * The newest backup that was taken at or before a time.
-   *
-   * @param onBroken as for {@link #list}
-   */
-  public Optional<Backup> newest(Instant time, Consumer<BrokenBackupException> onBroken)
-      throws IOException {
-    return list(onBroken).stream()
-        .filter(backup -> !backup.taken().isAfter(time))
-        .reduce((older, newer) -> newer);
+  /** The files of a backup's store. Throws as {@link #read} does. */
+  List<BackupFile> files(String name) throws IOException {
+    return Manifest.read(name, target.read(manifest(name))).files();
   }
 
   /**
    * Brings the store of a backup back, compares each file with its checksums, and the store with
    * the head, chain hash and log identity that the manifest names. All is durable when this
-   * returns. After a failure, what there is of it is of no use.
+   * returns. After a failure, {@link #resume} goes on with what there is.
    *
    * @param directory where to; created if it does not exist
    * @param onBytes told how many bytes were written, again and again
@@ -108,12 +97,26 @@ public final class Backups {
    * @throws IOException if the directory is not empty or cannot be written, or the target not read
    */
   public void materialise(Backup backup, Path directory, LongConsumer onBytes) throws IOException {
+    if (Files.isDirectory(directory) && !FileTrees.children(directory).isEmpty()) {
+      throw new IOException(directory + " is not empty");
+    }
+    resume(backup, directory, onBytes);
+  }
+
+  /**
+   * The same in a directory that an earlier attempt may have left: pieces that are there and right
+   * are not fetched again, and everything else in it is deleted.
+   */
+  public void resume(Backup backup, Path directory, LongConsumer onBytes) throws IOException {
+    List<BackupFile> files = files(backup.name());
+    Set<Path> paths =
+        files.stream().map(file -> directory.resolve(file.name())).collect(Collectors.toSet());
     Files.createDirectories(directory);
     try {
-      if (!FileTrees.children(directory).isEmpty()) {
-        throw new IOException(directory + " is not empty");
-      }
-      for (BackupFile file : backup.files()) {
+      FileTrees.children(directory).stream()
+          .filter(path -> !paths.contains(path))
+          .forEach(FileTrees::delete);
+      for (BackupFile file : files) {
         write(backup, file, directory.resolve(file.name()), onBytes);
       }
       FileTrees.sync(directory);
@@ -127,18 +130,20 @@ public final class Backups {
       throws IOException {
     CRC32C crc = new CRC32C();
     long bytes = 0;
-    try (FileChannel channel =
-        FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+    try (RandomAccessFile there = new RandomAccessFile(path.toFile(), "rw")) {
       for (String sha256 : file.pieces()) {
-        byte[] piece = piece(backup, file, sha256);
-        crc.update(piece);
-        ByteBuffer rest = ByteBuffer.wrap(piece);
-        while (rest.hasRemaining()) {
-          channel.write(rest);
+        byte[] piece = new byte[(int) Math.min(BackupFile.PIECE_BYTES, there.length() - bytes)];
+        there.readFully(piece);
+        if (piece.length == 0 || !Pieces.sha256(piece).equals(sha256)) {
+          piece = piece(backup, file, sha256);
+          there.seek(bytes);
+          there.write(piece);
         }
+        crc.update(piece);
         bytes += piece.length;
         onBytes.accept(piece.length);
       }
+      there.setLength(bytes);
     }
     if (bytes != file.bytes() || crc.getValue() != file.crc32c()) {
       throw broken(backup, file.name() + " does not have the length and checksum it should have");

@@ -50,7 +50,8 @@ final class DirectoryTarget implements BackupTarget {
             new Item(
                 folder + "/" + file.getFileName(),
                 attributes.size(),
-                attributes.lastModifiedTime().toInstant()));
+                attributes.lastModifiedTime().toInstant(),
+                false));
       }
     } catch (NoSuchFileException e) {
       // Somebody deletes files meanwhile: it is as if it had never been there.

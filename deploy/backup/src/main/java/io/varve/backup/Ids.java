@@ -12,4 +12,9 @@ final class Ids {
     ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
     return new UUID(buffer.getLong(), buffer.getLong());
   }
+
+  /** Whether a text is a UUID as it is printed. */
+  static boolean isOne(String text) {
+    return text.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+  }
 }

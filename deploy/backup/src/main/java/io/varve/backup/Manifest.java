@@ -16,7 +16,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** A backup's manifest: JSON, so that people and other programs can read it. */
-final class Manifest {
+record Manifest(Backup backup, List<BackupFile> files) {
 
   /** Grows when a reader of this format could not make a whole store of what is written. */
   static final int FORMAT = 1;
@@ -29,9 +29,7 @@ final class Manifest {
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
 
-  private Manifest() {}
-
-  static byte[] write(Backup backup) {
+  byte[] write() {
     ObjectNode manifest =
         JSON.createObjectNode()
             .put("format", FORMAT)
@@ -45,10 +43,15 @@ final class Manifest {
             .put("chainHash", backup.chainHash());
     backup.recorded().ifPresent(recorded -> manifest.put("recorded", recorded.toString()));
     manifest.put("storeFormat", backup.storeFormat());
-    ArrayNode files = manifest.putArray("files");
-    for (BackupFile file : backup.files()) {
+    manifest.put("sequence", backup.sequence());
+    backup.nodeClock().ifPresent(time -> manifest.put("nodeClock", time.toString()));
+    if (backup.unconfirmedFrom() > 0) {
+      manifest.put("unconfirmedFrom", backup.unconfirmedFrom());
+    }
+    ArrayNode listed = manifest.putArray("files");
+    for (BackupFile file : files) {
       ObjectNode written =
-          files
+          listed
               .addObject()
               .put("name", file.name())
               .put("bytes", file.bytes())
@@ -67,10 +70,11 @@ final class Manifest {
   /**
    * Reads a manifest.
    *
-   * @param name the file's, for messages
+   * @param backup the backup's name
    * @throws BrokenBackupException if it is no manifest, or of a later format
    */
-  static Backup read(String name, byte[] text) throws BrokenBackupException {
+  static Manifest read(String backup, byte[] text) throws BrokenBackupException {
+    String name = Backups.manifest(backup);
     JsonNode manifest;
     try {
       manifest = JSON.readTree(text);
@@ -83,31 +87,39 @@ final class Manifest {
           name + " has format " + format + "; this version of Varve reads " + FORMAT);
     }
     try {
-      return backup(manifest);
+      return parse(backup, manifest);
     } catch (IllegalArgumentException | DateTimeException e) {
       throw new BrokenBackupException(name + " is damaged: " + e.getMessage());
     }
   }
 
-  private static Backup backup(JsonNode manifest) {
+  private static Manifest parse(String name, JsonNode manifest) {
     List<BackupFile> files = new ArrayList<>();
     for (JsonNode file : field(manifest, "files")) {
       files.add(file(file));
     }
-    return new Backup(
-        Instant.parse(text(manifest, "taken")),
-        text(manifest, "madeBy"),
-        text(manifest, "node"),
-        UUID.fromString(text(manifest, "clusterId")),
-        UUID.fromString(text(manifest, "logIdentity")),
-        text(manifest, "log"),
-        number(manifest, "head"),
-        matching(SHA_256, text(manifest, "chainHash")),
-        manifest.has("recorded")
-            ? Optional.of(Instant.parse(text(manifest, "recorded")))
-            : Optional.empty(),
-        (int) number(manifest, "storeFormat"),
-        files);
+    Backup backup =
+        new Backup(
+            name,
+            manifest.has("sequence") ? number(manifest, "sequence") : 0,
+            Instant.parse(text(manifest, "taken")),
+            time(manifest, "nodeClock"),
+            text(manifest, "madeBy"),
+            text(manifest, "node"),
+            UUID.fromString(text(manifest, "clusterId")),
+            UUID.fromString(text(manifest, "logIdentity")),
+            text(manifest, "log"),
+            number(manifest, "head"),
+            matching(SHA_256, text(manifest, "chainHash")),
+            time(manifest, "recorded"),
+            (int) number(manifest, "storeFormat"),
+            manifest.has("unconfirmedFrom") ? number(manifest, "unconfirmedFrom") : 0,
+            files.stream().mapToLong(BackupFile::bytes).sum());
+    return new Manifest(backup, files);
+  }
+
+  private static Optional<Instant> time(JsonNode object, String name) {
+    return object.has(name) ? Optional.of(Instant.parse(text(object, name))) : Optional.empty();
   }
 
   private static BackupFile file(JsonNode file) {

@@ -11,20 +11,30 @@ import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreRequest;
 import io.varve.proto.v1.CopyStoreResponse;
+import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadConsistency;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.UUID;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The store of a running node. The node deletes its copy when this is closed. */
 public final class NodeStore implements CopiedStore {
 
   private final BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call;
+  private final Channel node;
   private final StoreCopy description;
 
-  private NodeStore(BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call, BeginCopy begin) {
+  private NodeStore(
+      BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call, Channel node, boolean local) {
     this.call = call;
+    this.node = node;
+    BeginCopy begin = BeginCopy.newBuilder().setLocal(local).setSalvagedFilter(KEPT_BESIDE).build();
     send(CopyStoreRequest.newBuilder().setBegin(begin).build());
     this.description = receive().getCopy();
   }
@@ -32,13 +42,14 @@ public final class NodeStore implements CopiedStore {
   /**
    * Has a node copy its store.
    *
+   * @param local whether it may do without a majority
    * @throws VarveException if it does not
    */
-  public static NodeStore begin(Channel node, BeginCopy begin) {
+  public static NodeStore begin(Channel node, boolean local) {
     BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call =
         BackupServiceGrpc.newBlockingV2Stub(node).copyStore();
     try {
-      return new NodeStore(call, begin);
+      return new NodeStore(call, node, local);
     } catch (RuntimeException e) {
       call.cancel("the copy was not begun", e);
       throw e;
@@ -75,9 +86,34 @@ public final class NodeStore implements CopiedStore {
     return new UnavailableException("interrupted", e);
   }
 
-  /** The identity of the log that was copied. */
-  public UUID logIdentity() {
-    return Ids.of(description.getLogIdentity());
+  /** The connection that it came over. */
+  public Channel node() {
+    return node;
+  }
+
+  @Override
+  public List<RecordedEvent> keptBeside() {
+    if (description.getSalvaged()) {
+      return CopiedStore.super.keptBeside();
+    }
+    List<RecordedEvent> events = new ArrayList<>();
+    var read =
+        LogServiceGrpc.newBlockingV2Stub(node)
+            .read(
+                ReadRequest.newBuilder()
+                    .setFilter(KEPT_BESIDE)
+                    .setConsistency(ReadConsistency.newBuilder().setLocal(true))
+                    .build());
+    try {
+      for (ReadResponse page = read.read(); page != null; page = read.read()) {
+        events.addAll(page.getEventsList());
+      }
+    } catch (StatusException e) {
+      throw NodeCalls.exception(e);
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
+    return events;
   }
 
   @Override

@@ -1,10 +1,7 @@
 package io.varve.backup;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -12,7 +9,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 
 /**
  * Writes pieces that a target does not hold, a few at a time. For one caller; closing it waits for
@@ -26,7 +22,7 @@ final class PieceWriter implements AutoCloseable {
   private static final long CLEAN_UP_SECONDS = 10;
 
   private final BackupTarget target;
-  private final Set<String> held;
+  private final HeldPieces held;
   private final AtomicLong written = new AtomicLong();
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -44,15 +40,12 @@ final class PieceWriter implements AutoCloseable {
 
   PieceWriter(BackupTarget target) throws IOException {
     this.target = target;
-    this.held =
-        target.list(Backups.PIECES).stream()
-            .map(item -> item.name().substring(Backups.PIECES.length() + 1))
-            .collect(Collectors.toCollection(ConcurrentHashMap::newKeySet));
+    this.held = new HeldPieces(target);
   }
 
-  /** Whether the target holds all of these. */
-  boolean holds(List<String> pieces) {
-    return held.containsAll(pieces);
+  /** Whether the target holds every piece of a file. */
+  boolean holds(BackupFile file) {
+    return held.hasAllOf(file);
   }
 
   /** How many bytes the target did not hold. */
@@ -69,7 +62,7 @@ final class PieceWriter implements AutoCloseable {
     Callable<String> work =
         () -> {
           String sha256 = Pieces.sha256(piece);
-          if (held.add(sha256)) {
+          if (held.add(sha256, piece.length)) {
             target.write(Backups.PIECES + "/" + sha256, piece);
             written.addAndGet(piece.length);
           }

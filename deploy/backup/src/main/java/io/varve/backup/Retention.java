@@ -3,15 +3,14 @@ package io.varve.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 
 /**
- * Which of a log's backups stay: the newest ones, and those that are not old yet.
+ * Which of a log's backups stay: the newest ones, those that are not old yet, the one that was just
+ * made, and the newest whose pieces are all there.
  *
  * @param newest how many stay at least, from 1
  * @param age how long each stays at least; empty = no longer than {@code newest} says
@@ -26,61 +25,36 @@ public record Retention(int newest, Optional<Duration> age) {
   }
 
   /**
-   * What was deleted.
+   * Deletes the other backups of the log, as {@link Deletion#run} does.
    *
-   * @param backups names of backups
-   * @param bytes what that made free
+   * @param made the backup that was just made; it says which log, and what time it is
    */
-  public record Deleted(List<String> backups, long bytes) {}
-
-  /**
-   * Deletes a log's other backups, then all pieces that no backup of any log needs.
-   *
-   * @return what was deleted; empty if somebody writes a backup just now, and nothing was
-   * @throws BrokenBackupException if a manifest cannot be understood, since nobody knows then which
-   *     pieces it needs; backups may have been deleted, but no pieces
-   */
-  public Optional<Deleted> apply(BackupTarget target, UUID logIdentity, Instant now)
-      throws IOException {
-    Optional<Mark> mark = Mark.deleting(target);
-    if (mark.isEmpty()) {
-      return Optional.empty();
-    }
-    try (Mark kept = mark.get()) {
-      List<BrokenBackupException> broken = new ArrayList<>();
-      List<Backup> backups = new ArrayList<>(new Backups(target).list(broken::add));
-      List<Backup> old = old(backups, logIdentity, now);
-      target.delete(old.stream().map(backup -> Backups.manifest(backup.name())).toList());
-      if (!broken.isEmpty()) {
-        throw broken.get(0);
-      }
-      backups.removeAll(old);
-      kept.requireKept();
-      return Optional.of(
-          new Deleted(old.stream().map(Backup::name).toList(), deleteUnused(target, backups)));
-    }
+  public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {
+    return Deletion.run(target, backups -> old(backups, new HeldPieces(target), made));
   }
 
-  private List<Backup> old(List<Backup> all, UUID logIdentity, Instant now) {
-    List<Backup> own =
-        all.stream().filter(backup -> backup.logIdentity().equals(logIdentity)).toList();
+  private List<String> old(Backups backups, HeldPieces held, Backup made) throws IOException {
+    // A broken manifest stays, and the deletion names it.
+    List<Backup> own = backups.list(broken -> {}).of(made.logIdentity());
+    Set<String> kept = new HashSet<>(Set.of(made.name()));
+    for (int i = own.size() - 1; i >= 0; i--) {
+      if (backups.files(own.get(i).name()).stream().allMatch(held::hasAllOf)) {
+        kept.add(own.get(i).name());
+        break;
+      }
+    }
     return own.subList(0, Math.max(0, own.size() - newest)).stream()
-        .filter(backup -> age.map(least -> backup.taken().isBefore(now.minus(least))).orElse(true))
+        .filter(backup -> !kept.contains(backup.name()) && isOld(backup, made.takenAtTheEarliest()))
+        .map(Backup::name)
         .toList();
   }
 
-  private static long deleteUnused(BackupTarget target, List<Backup> backups) throws IOException {
-    Set<String> used = new HashSet<>();
-    for (Backup backup : backups) {
-      for (BackupFile file : backup.files()) {
-        file.pieces().forEach(piece -> used.add(Backups.PIECES + "/" + piece));
-      }
+  /** Old by every clock that can be right: one that dates it in the future cannot. */
+  private boolean isOld(Backup backup, Instant now) {
+    if (age.isEmpty()) {
+      return true;
     }
-    List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
-    target.list(Backups.PIECES).stream()
-        .filter(piece -> !used.contains(piece.name()))
-        .forEach(unused::add);
-    target.delete(unused.stream().map(BackupTarget.Item::name).toList());
-    return unused.stream().mapToLong(BackupTarget.Item::bytes).sum();
+    List<Instant> times = backup.times().filter(time -> !time.isAfter(now)).toList();
+    return !times.isEmpty() && times.stream().allMatch(time -> time.isBefore(now.minus(age.get())));
   }
 }

@@ -1,17 +1,13 @@
 package io.varve.backup;
 
-import io.grpc.Channel;
-import io.grpc.StatusException;
-import io.varve.client.internal.NodeCalls;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.ReservedSources;
+import io.varve.node.cluster.Administration;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
-import io.varve.proto.v1.LogServiceGrpc;
-import io.varve.proto.v1.ReadConsistency;
-import io.varve.proto.v1.ReadRequest;
-import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -19,12 +15,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.LongFunction;
 
 /**
- * The revocations of a log, kept beside its backups: a restore of an earlier state must not let in
- * again who was shut out since.
+ * The revocations of the logs in a target, kept beside their backups: a restore of an earlier state
+ * must not let in again who was shut out since.
  *
  * <p>The file {@code revocations/LOG-SHA256} has all of a log's revoking events, as
  * length-delimited {@code RecordedEvent}s. The list only grows, so the longest file is the newest.
@@ -33,7 +32,7 @@ public final class Revocations {
 
   private static final String FOLDER = "revocations";
 
-  private static final Filter REVOKING =
+  static final Filter REVOKING =
       Filter.newBuilder()
           .addAnyOf(
               FilterItem.newBuilder()
@@ -45,56 +44,84 @@ public final class Revocations {
           .build();
 
   private final BackupTarget target;
-  private final String prefix;
 
-  /** Those of one log in one target. */
-  public Revocations(BackupTarget target, UUID logIdentity) {
+  /** What makes two events the same revocation, however often restores have repeated it. */
+  private record Identity(
+      String source, String type, String key, ByteString data, Timestamp first) {
+    static Identity of(RecordedEvent event) {
+      return new Identity(
+          event.getSource(),
+          event.getType(),
+          event.getKey(),
+          event.getData(),
+          event.hasOccurred() ? event.getOccurred() : event.getRecorded());
+    }
+  }
+
+  public Revocations(BackupTarget target) {
     this.target = target;
-    this.prefix = FOLDER + "/" + logIdentity + "-";
   }
 
-  /**
-   * Copies those that a node has, unless the target has more.
-   *
-   * @throws io.varve.client.VarveException if the node does not answer
-   */
-  public void copyFrom(Channel node) throws IOException, InterruptedException {
-    ByteArrayOutputStream events = new ByteArrayOutputStream();
-    var call =
-        LogServiceGrpc.newBlockingV2Stub(node)
-            .read(
-                ReadRequest.newBuilder()
-                    .setFilter(REVOKING)
-                    .setConsistency(ReadConsistency.newBuilder().setLocal(true))
-                    .build());
-    try {
-      for (ReadResponse page = call.read(); page != null; page = call.read()) {
-        for (RecordedEvent event : page.getEventsList()) {
-          event.writeDelimitedTo(events);
-        }
+  /** Keeps the revocations among these events of a log, unless the target has more. */
+  void note(UUID log, List<RecordedEvent> events) throws IOException {
+    ByteArrayOutputStream revoking = new ByteArrayOutputStream();
+    for (RecordedEvent event : events) {
+      if (!event.getSource().equals(Administration.RESTORES_SOURCE)) {
+        event.writeDelimitedTo(revoking);
       }
-    } catch (StatusException e) {
-      throw NodeCalls.exception(e);
     }
-    byte[] content = events.toByteArray();
+    byte[] content = revoking.toByteArray();
     if (content.length > 0) {
-      target.write(prefix + Pieces.sha256(content), content);
-      target.delete(longestFirst().stream().skip(1).toList());
+      target.write(prefix(log) + Pieces.sha256(content), content);
+      target.delete(longestFirst(log).stream().skip(1).toList());
     }
   }
 
   /**
-   * All that the target has, oldest first.
+   * Reads the revocations of a log and of all that are related to it.
    *
-   * @throws BrokenBackupException if their file is damaged
+   * @return given the newest position of that log that is restored, those that the restored state
+   *     lacks, each once
+   * @throws BrokenBackupException if one of their files is damaged
    */
-  public List<RecordedEvent> read() throws IOException {
-    List<String> files = longestFirst();
+  public LongFunction<List<RecordedEvent>> lackedBy(UUID log) throws IOException {
+    List<RecordedEvent> own = read(log);
+    List<RecordedEvent> all = new ArrayList<>(own);
+    Lineage lineage = Lineage.read(target);
+    for (UUID other : logs()) {
+      if (!other.equals(log) && lineage.related(log, other)) {
+        all.addAll(read(other));
+      }
+    }
+    return position -> {
+      Set<Identity> had = new HashSet<>();
+      own.stream()
+          .filter(event -> event.getPosition() <= position)
+          .forEach(event -> had.add(Identity.of(event)));
+      return all.stream().filter(event -> had.add(Identity.of(event))).toList();
+    };
+  }
+
+  private List<UUID> logs() throws IOException {
+    return target.list(FOLDER).stream()
+        .map(item -> item.name().substring(FOLDER.length() + 1).replaceFirst("-[^-]*$", ""))
+        .filter(Ids::isOne)
+        .distinct()
+        .map(UUID::fromString)
+        .toList();
+  }
+
+  private static String prefix(UUID log) {
+    return FOLDER + "/" + log + "-";
+  }
+
+  private List<RecordedEvent> read(UUID log) throws IOException {
+    List<String> files = longestFirst(log);
     if (files.isEmpty()) {
       return List.of();
     }
     byte[] content = target.read(files.get(0));
-    if (!files.get(0).equals(prefix + Pieces.sha256(content))) {
+    if (!files.get(0).equals(prefix(log) + Pieces.sha256(content))) {
       throw new BrokenBackupException(
           files.get(0)
               + " is damaged. Delete it, restore, and repeat the revocations that are newer"
@@ -107,9 +134,9 @@ public final class Revocations {
     return List.copyOf(events);
   }
 
-  private List<String> longestFirst() throws IOException {
+  private List<String> longestFirst(UUID log) throws IOException {
     return target.list(FOLDER).stream()
-        .filter(item -> item.name().startsWith(prefix))
+        .filter(item -> item.name().startsWith(prefix(log)))
         .sorted(Comparator.comparingLong(BackupTarget.Item::bytes).reversed())
         .map(BackupTarget.Item::name)
         .toList();

@@ -1,21 +1,25 @@
 package io.varve.backup;
 
+import io.varve.backup.S3Options.Addressing;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentials;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.client.config.ClientOverrideConfiguration;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
@@ -23,7 +27,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  * Opens targets in S3-compatible stores, as the environment says.
  *
  * <p>Everything that the AWS library would otherwise look for by itself is set: it reads no files
- * of the user's and asks no machine for its role.
+ * of the user's and asks no machine for its role unless it is told to.
  */
 final class S3Stores {
 
@@ -36,6 +40,12 @@ final class S3Stores {
   /** How long a store may send or take nothing. */
   private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(1);
 
+  /** With the pauses below, a little over five minutes: a store's restart, a router's failover. */
+  private static final int ATTEMPTS = 22;
+
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+
   private S3Stores() {}
 
   /**
@@ -44,49 +54,83 @@ final class S3Stores {
    * @param name {@code s3://BUCKET/PREFIX}
    * @throws IllegalArgumentException if it is none, or the environment says too little; says which
    */
-  static BackupTarget open(String name, Map<String, String> environment) {
+  static BackupTarget open(String name, Map<String, String> variables, S3Options options) {
     Matcher parts = NAME.matcher(name);
     if (!parts.matches()) {
       throw new IllegalArgumentException("'" + name + "' is not s3://BUCKET/PREFIX");
     }
     String prefix = Optional.ofNullable(parts.group(2)).orElse("").replaceAll("/+$", "");
-    return new S3Target(client(environment), parts.group(1), prefix.isEmpty() ? "" : prefix + "/");
+    return new S3Target(
+        client(new Environment(variables), options),
+        parts.group(1),
+        prefix.isEmpty() ? "" : prefix + "/");
   }
 
-  private static S3Client client(Map<String, String> environment) {
+  private static S3Client client(Environment environment, S3Options options) {
     Optional<String> endpoint =
-        value(environment, "AWS_ENDPOINT_URL_S3").or(() -> value(environment, "AWS_ENDPOINT_URL"));
+        environment.value("AWS_ENDPOINT_URL_S3").or(() -> environment.value("AWS_ENDPOINT_URL"));
+    Function<Region, AwsCredentialsProvider> keys = S3Keys.of(options.credentials(), environment);
+    Region region = Region.of(region(environment, endpoint.isPresent()));
     S3ClientBuilder client =
         S3Client.builder()
-            .credentialsProvider(StaticCredentialsProvider.create(credentials(environment)))
-            .region(Region.of(region(environment, endpoint.isPresent())))
+            .credentialsProvider(keys.apply(region))
+            .region(region)
             .defaultsMode(DefaultsMode.STANDARD)
-            .overrideConfiguration(
-                override -> override.defaultProfileFile(ProfileFile.aggregator().build()))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(CONNECTION_TIMEOUT)
-                    .socketTimeout(SOCKET_TIMEOUT))
+            .overrideConfiguration(patient(environment, options.onRetry()))
+            .httpClientBuilder(http())
             // Stores other than AWS's own do not all know the newer checksums and encodings.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
-            .forcePathStyle(endpoint.isPresent());
+            .forcePathStyle(
+                options.addressing().map(Addressing.PATH::equals).orElse(endpoint.isPresent()));
     endpoint.map(S3Stores::address).ifPresent(client::endpointOverride);
     return client.build();
   }
 
-  private static AwsCredentials credentials(Map<String, String> environment) {
-    String id = required(environment, "AWS_ACCESS_KEY_ID");
-    String secret = required(environment, "AWS_SECRET_ACCESS_KEY");
-    return value(environment, "AWS_SESSION_TOKEN")
-        .<AwsCredentials>map(token -> AwsSessionCredentials.create(id, secret, token))
-        .orElseGet(() -> AwsBasicCredentials.create(id, secret));
+  /** What all clients of AWS's protocols connect with. */
+  static UrlConnectionHttpClient.Builder http() {
+    return UrlConnectionHttpClient.builder()
+        .connectionTimeout(CONNECTION_TIMEOUT)
+        .socketTimeout(SOCKET_TIMEOUT);
   }
 
-  private static String region(Map<String, String> environment, boolean elsewhere) {
-    return value(environment, "AWS_REGION")
-        .or(() -> value(environment, "AWS_DEFAULT_REGION"))
+  /** Settings that read no file of the user's, and try a failed request again for minutes. */
+  static ClientOverrideConfiguration patient(Environment environment, Consumer<String> onRetry) {
+    int attempts = environment.positive("AWS_MAX_ATTEMPTS").orElse(ATTEMPTS);
+    BackoffStrategy growing =
+        BackoffStrategy.exponentialDelayWithoutJitter(FIRST_PAUSE, LONGEST_PAUSE);
+    BackoffStrategy told =
+        attempt -> {
+          Duration pause = growing.computeDelay(attempt);
+          if (attempt > 1) {
+            onRetry.accept(
+                String.format(
+                    Locale.ROOT,
+                    "a request to the store has failed; attempt %d of %d in %.1f s",
+                    attempt,
+                    attempts,
+                    pause.toMillis() / 1e3));
+          }
+          return pause;
+        };
+    return ClientOverrideConfiguration.builder()
+        .defaultProfileFile(ProfileFile.aggregator().build())
+        .retryStrategy(
+            AwsRetryStrategy.standardRetryStrategy().toBuilder()
+                .maxAttempts(attempts)
+                .backoffStrategy(told)
+                .throttlingBackoffStrategy(told)
+                // It would end the retries of all requests once some hundred have failed.
+                .circuitBreakerEnabled(false)
+                .build())
+        .build();
+  }
+
+  private static String region(Environment environment, boolean elsewhere) {
+    return environment
+        .value("AWS_REGION")
+        .or(() -> environment.value("AWS_DEFAULT_REGION"))
         // Other stores mostly have none, and take this one's name in signatures.
         .or(() -> elsewhere ? Optional.of("us-east-1") : Optional.empty())
         .orElseThrow(
@@ -102,14 +146,5 @@ final class S3Stores {
           "AWS_ENDPOINT_URL is not https://HOST or https://HOST:PORT: " + endpoint);
     }
     return URI.create(endpoint);
-  }
-
-  private static String required(Map<String, String> environment, String name) {
-    return value(environment, name)
-        .orElseThrow(() -> new IllegalArgumentException("the environment has no " + name));
-  }
-
-  private static Optional<String> value(Map<String, String> environment, String name) {
-    return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
   }
 }

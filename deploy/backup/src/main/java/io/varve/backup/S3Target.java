@@ -9,12 +9,16 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.InvalidObjectStateException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
@@ -22,6 +26,12 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  * once, as S3 promises.
  */
 final class S3Target implements BackupTarget {
+
+  /** What lies there must be brought back before it can be read, and only stays for a while. */
+  private static final Set<ObjectStorageClass> ARCHIVES =
+      EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
+
+  private static final int NOT_FOUND = 404;
 
   private final S3Client store;
   private final String bucket;
@@ -47,7 +57,10 @@ final class S3Target implements BackupTarget {
               .contents()) {
         items.add(
             new Item(
-                object.key().substring(prefix.length()), object.size(), object.lastModified()));
+                object.key().substring(prefix.length()),
+                object.size(),
+                object.lastModified(),
+                ARCHIVES.contains(object.storageClass())));
       }
     } catch (SdkException e) {
       throw failed(e);
@@ -64,6 +77,8 @@ final class S3Target implements BackupTarget {
           .asByteArrayUnsafe();
     } catch (NoSuchKeyException e) {
       throw new NoSuchFileException(name);
+    } catch (InvalidObjectStateException e) {
+      throw new BrokenBackupException(name + " is archived: have the store bring it back first");
     } catch (SdkException e) {
       throw failed(e);
     }
@@ -93,12 +108,15 @@ final class S3Target implements BackupTarget {
   /** One by one, since stores differ in how they want to be asked for many. */
   @Override
   public void delete(Collection<String> names) throws IOException {
-    try {
-      for (String name : names) {
+    for (String name : names) {
+      try {
         store.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
+      } catch (SdkException e) {
+        // Some stores say so of what is gone already, as it is when a request is repeated.
+        if (!(e instanceof AwsServiceException answer && answer.statusCode() == NOT_FOUND)) {
+          throw failed(e);
+        }
       }
-    } catch (SdkException e) {
-      throw failed(e);
     }
   }
 

@@ -14,11 +14,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was backed up is what is read back, and what is broken is named. */
 class BackupsTest {
@@ -46,7 +49,7 @@ class BackupsTest {
 
   private BackupWriter.Written backUp(Instant taken) throws IOException, InterruptedException {
     try (CopiedStore copy = store.copy()) {
-      return new BackupWriter(target, "a test").write(copy, taken, bytes -> {});
+      return SmallStore.backUp(copy, target, taken);
     }
   }
 
@@ -77,10 +80,8 @@ class BackupsTest {
 
     assertThat(first.name()).isEqualTo("20261201T030000.000Z-500");
     assertThat(backups.read(first.name())).isEqualTo(first);
-    assertThat(backups.list(broken -> {})).containsExactly(first, second);
-    assertThat(backups.newest(broken -> {})).contains(second);
-    assertThat(backups.newest(SECOND.minusMillis(1), broken -> {})).contains(first);
-    assertThat(backups.newest(FIRST.minusMillis(1), broken -> {})).isEmpty();
+    assertThat(backups.list(broken -> {}).all()).containsExactly(first, second);
+    assertThat(backups.list(broken -> {}).newestOfEachHistory()).containsExactly(second);
     assertThatThrownBy(() -> backups.read("other")).isInstanceOf(NoSuchFileException.class);
   }
 
@@ -120,13 +121,12 @@ class BackupsTest {
             @Override
             public void close() {}
           };
-      assertThatThrownBy(() -> new BackupWriter(target, "a test").write(cut, FIRST, bytes -> {}))
+      assertThatThrownBy(() -> SmallStore.backUp(cut, target, FIRST))
           .hasMessage("the node is gone");
-      assertThat(backups.list(broken -> {})).isEmpty();
+      assertThat(backups.list(broken -> {}).all()).isEmpty();
       assertThat(target.list("marks")).isEmpty();
 
-      BackupWriter.Written written =
-          new BackupWriter(target, "a test").write(copy, SECOND, bytes -> {});
+      BackupWriter.Written written = SmallStore.backUp(copy, target, SECOND);
 
       assertThat(written.copied()).isEqualTo(copy.description().getFiles(last).getBytes());
       materialise(written.backup());
@@ -156,12 +156,11 @@ class BackupsTest {
             public void close() {}
           };
 
-      assertThatThrownBy(
-              () -> new BackupWriter(target, "a test").write(damaging, FIRST, bytes -> {}))
+      assertThatThrownBy(() -> SmallStore.backUp(damaging, target, FIRST))
           .isInstanceOf(BrokenBackupException.class)
           .hasMessageStartingWith("no backup was made of node n1: ")
           .hasMessageContaining("is damaged there, or was on its way");
-      assertThat(backups.list(broken -> {})).isEmpty();
+      assertThat(backups.list(broken -> {}).all()).isEmpty();
     }
   }
 
@@ -169,7 +168,7 @@ class BackupsTest {
   void aMissingOrDamagedPieceIsNamed() throws Exception {
     Backup backup = backUp(FIRST).backup();
     BackupFile file =
-        backup.files().stream()
+        backups.files(backup.name()).stream()
             .filter(any -> any.name().endsWith(".sst"))
             .findFirst()
             .orElseThrow();
@@ -205,7 +204,7 @@ class BackupsTest {
       Files.writeString(manifest, damaged);
       List<String> broken = new ArrayList<>();
 
-      assertThat(backups.newest(e -> broken.add(e.getMessage()))).contains(first);
+      assertThat(backups.list(e -> broken.add(e.getMessage())).all()).containsExactly(first);
       assertThat(broken).hasSize(1).allMatch(message -> message.contains(second.name()));
     }
   }
@@ -216,5 +215,52 @@ class BackupsTest {
     Path directory = materialise(backup);
 
     assertThatThrownBy(() -> materialise(backup)).hasMessage(directory + " is not empty");
+  }
+
+  @Test
+  void theOrderIsThatOfTheHeadsWhateverTheClockSaid() throws Exception {
+    Backup datedAhead = backUp(SECOND).backup();
+    store.append(1);
+    Backup later = backUp(FIRST).backup();
+
+    assertThat(backups.list(broken -> {}).all()).containsExactly(datedAhead, later);
+    assertThat(backups.list(broken -> {}).newestOfEachHistory()).containsExactly(later);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-1, 0, 7})
+  void noBackupBuildsOnAPieceThatIsMissingOrCut(int length) throws Exception {
+    backUp(FIRST);
+    for (BackupTarget.Item piece : target.list("files")) {
+      if (length < 0) {
+        target.delete(List.of(piece.name()));
+      } else {
+        target.write(piece.name(), new byte[length]);
+      }
+    }
+
+    Backup second = backUp(SECOND).backup();
+
+    assertThat(StoreAudit.run(materialise(second)).head()).isEqualTo(500);
+  }
+
+  @Test
+  void aRestoreThatWasCutFetchesOnlyWhatItLacks() throws Exception {
+    Backup backup = backUp(FIRST).backup();
+    Path directory = materialise(backup);
+    BackupFile cut =
+        backups.files(backup.name()).stream().max(Comparator.comparing(BackupFile::bytes)).get();
+    Files.write(directory.resolve(cut.name()), new byte[7]);
+    Files.writeString(directory.resolve("stray"), "of another backup");
+    target.delete(
+        target.list("files").stream()
+            .map(BackupTarget.Item::name)
+            .filter(name -> !cut.pieces().contains(name.substring("files/".length())))
+            .toList());
+
+    backups.resume(backup, directory, bytes -> {});
+
+    assertThat(StoreAudit.run(directory).clean()).isTrue();
+    assertThat(directory.resolve("stray")).doesNotExist();
   }
 }

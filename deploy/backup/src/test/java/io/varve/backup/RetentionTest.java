@@ -48,14 +48,12 @@ class RetentionTest {
   private Backup backUp(SmallStore of, int day) throws IOException, InterruptedException {
     of.append(1);
     try (CopiedStore copy = of.copy()) {
-      return new BackupWriter(target, "a test")
-          .write(copy, BEGIN.plus(Duration.ofDays(day)), bytes -> {})
-          .backup();
+      return SmallStore.backUp(copy, target, BEGIN.plus(Duration.ofDays(day))).backup();
     }
   }
 
   private List<String> names() throws IOException {
-    return backups.list(broken -> {}).stream().map(Backup::name).toList();
+    return backups.list(broken -> {}).all().stream().map(Backup::name).toList();
   }
 
   private void requireWhole(Backup backup) throws IOException {
@@ -70,19 +68,22 @@ class RetentionTest {
       last = backUp(store, day);
       all.add(last.name());
     }
-    Instant now = last.taken();
 
-    new Retention(1, Optional.of(Duration.ofDays(3))).apply(target, last.logIdentity(), now);
+    new Retention(1, Optional.of(Duration.ofDays(3))).apply(target, last);
     assertThat(names()).isEqualTo(all.subList(2, 6));
-    new Retention(3, Optional.of(Duration.ofDays(1))).apply(target, last.logIdentity(), now);
+    new Retention(3, Optional.of(Duration.ofDays(1))).apply(target, last);
     assertThat(names()).isEqualTo(all.subList(3, 6));
-    Retention.Deleted deleted = ONE.apply(target, last.logIdentity(), now).orElseThrow();
+    Deletion.Deleted deleted = ONE.apply(target, last).orElseThrow();
 
     assertThat(deleted.backups()).isEqualTo(all.subList(3, 5));
     assertThat(deleted.bytes()).isPositive();
     requireWhole(last);
     assertThat(target.list("files"))
-        .hasSameSizeAs(last.files().stream().flatMap(f -> f.pieces().stream()).distinct().toList());
+        .hasSameSizeAs(
+            backups.files(last.name()).stream()
+                .flatMap(f -> f.pieces().stream())
+                .distinct()
+                .toList());
     assertThat(target.list("marks")).isEmpty();
   }
 
@@ -90,10 +91,10 @@ class RetentionTest {
   void anotherLogsBackupsAreLeftAlone() throws Exception {
     try (SmallStore other = new SmallStore(root.resolve("other"), "n1", "fedcba9876543210")) {
       Backup theirs = backUp(other, 0);
-      Backup first = backUp(store, 1);
+      backUp(store, 1);
       Backup second = backUp(store, 2);
 
-      ONE.apply(target, first.logIdentity(), second.taken());
+      ONE.apply(target, second);
 
       assertThat(names()).containsExactly(theirs.name(), second.name());
       requireWhole(theirs);
@@ -107,8 +108,7 @@ class RetentionTest {
     target.write("files/" + Pieces.sha256(new byte[] {1}), new byte[] {1});
     Files.writeString(Files.createDirectories(root.resolve("target/partial")).resolve("x"), "half");
 
-    assertThat(ONE.apply(target, backup.logIdentity(), backup.taken()).orElseThrow().bytes())
-        .isEqualTo(1 + "half".length());
+    assertThat(ONE.apply(target, backup).orElseThrow().bytes()).isEqualTo(1 + "half".length());
     requireWhole(backup);
   }
 
@@ -126,20 +126,17 @@ class RetentionTest {
 
             @Override
             public InputStream open(StoreFile file) throws IOException {
-              assertThat(ONE.apply(target, first.logIdentity(), BEGIN)).isEmpty();
+              assertThat(ONE.apply(target, first)).isEmpty();
               return copy.open(file);
             }
 
             @Override
             public void close() {}
           };
-      Backup second =
-          new BackupWriter(target, "a test")
-              .write(deletingMeanwhile, BEGIN.plusSeconds(1), bytes -> {})
-              .backup();
+      Backup second = SmallStore.backUp(deletingMeanwhile, target, BEGIN.plusSeconds(1)).backup();
 
       requireWhole(second);
-      assertThat(ONE.apply(target, first.logIdentity(), BEGIN)).isPresent();
+      assertThat(ONE.apply(target, first)).isPresent();
     }
   }
 
@@ -171,14 +168,55 @@ class RetentionTest {
 
   @Test
   void nothingGoesThatABrokenManifestMayNeed() throws Exception {
-    Backup first = backUp(store, 0);
+    backUp(store, 0);
     Backup second = backUp(store, 1);
     target.write("backups/20261201T000000.000Z-9.json", new byte[] {'{'});
     int pieces = target.list("files").size();
 
-    assertThatThrownBy(() -> ONE.apply(target, first.logIdentity(), second.taken()))
+    assertThatThrownBy(() -> ONE.apply(target, second))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining("20261201T000000.000Z-9.json");
     assertThat(target.list("files")).hasSize(pieces);
+  }
+
+  @Test
+  void aBackupDatedAYearAheadOutlivesNoNewerOne() throws Exception {
+    backUp(store, 365);
+    backUp(store, 1);
+    Backup made = backUp(store, 2);
+
+    ONE.apply(target, made);
+
+    assertThat(names()).containsExactly(made.name());
+  }
+
+  @Test
+  void theBackupJustMadeStaysThoughAnotherHoldsMore() throws Exception {
+    store.append(1);
+    try (CopiedStore lagging = store.copy()) {
+      Backup fuller = backUp(store, 0);
+      Backup made = SmallStore.backUp(lagging, target, BEGIN.plusSeconds(1)).backup();
+
+      ONE.apply(target, made);
+
+      assertThat(names()).containsExactly(made.name(), fuller.name());
+    }
+  }
+
+  @Test
+  void theLastSoundBackupStays() throws Exception {
+    Backup sound = backUp(store, 0);
+    List<BackupTarget.Item> itsPieces = target.list("files");
+    Backup broken = backUp(store, 1);
+    target.delete(
+        target.list("files").stream()
+            .filter(piece -> !itsPieces.contains(piece))
+            .map(BackupTarget.Item::name)
+            .toList());
+
+    ONE.apply(target, broken);
+
+    assertThat(names()).containsExactly(sound.name(), broken.name());
+    requireWhole(sound);
   }
 }

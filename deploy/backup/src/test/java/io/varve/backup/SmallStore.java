@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
 /** A store without a node, to make backups of. */
@@ -96,6 +97,13 @@ final class SmallStore implements AutoCloseable {
               .setWritten(Files.getLastModifiedTime(path).to(TimeUnit.NANOSECONDS)));
     }
     return new LocalCopy(checkpoint, copy.build());
+  }
+
+  /** Backs up a copy, as somebody does whose clock shows that time. */
+  static BackupWriter.Written backUp(CopiedStore copy, BackupTarget target, Instant taken)
+      throws IOException, InterruptedException {
+    return new BackupWriter(target, "a test")
+        .write(copy, new Backups(target).list(broken -> {}), taken, bytes -> {});
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.varve.cli.access.AccessCreateCommand;
 import io.varve.cli.access.AccessListCommand;
 import io.varve.cli.access.AccessRevokeCommand;
 import io.varve.cli.backup.BackupCommand;
+import io.varve.cli.backup.BackupDeleteCommand;
 import io.varve.cli.backup.BackupListCommand;
 import io.varve.cli.backup.BackupVerifyCommand;
 import io.varve.cli.backup.RestoreCommand;
@@ -128,7 +129,8 @@ final class Subcommands {
       case "backup" ->
           new CommandLine(new BackupCommand(globals, console))
               .addSubcommand(new BackupListCommand(globals, console))
-              .addSubcommand(new BackupVerifyCommand(globals, console));
+              .addSubcommand(new BackupVerifyCommand(globals, console))
+              .addSubcommand(new BackupDeleteCommand(globals, console));
       case "restore" -> new RestoreCommand(globals, console);
       case "certs" -> new CertsCommand(globals, console);
       case "access" ->

@@ -1,5 +1,7 @@
 package io.varve.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.varve.cli.command.Console;
@@ -103,6 +105,12 @@ public final class Cli {
     /** Every line of standard output, as JSON. */
     public List<JsonNode> json() {
       return lines().stream().map(Cli::json).toList();
+    }
+
+    /** The same as {@link #onlyJson}, of a command that must have succeeded. */
+    public JsonNode done() {
+      assertThat(exit).as(toString()).isZero();
+      return onlyJson();
     }
 
     /** The only line of standard output, as JSON. */

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DocumentationTest {
   private static final Path README = ROOT.resolve("README.md");
   private static final Path CLI = ROOT.resolve("docs/cli.md");
-  private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z-]+)");
+  private static final Pattern OPTION = Pattern.compile("(?<![\\w-])(--[a-z][a-z0-9-]+)");
   private static final Pattern CODE = Pattern.compile("(?s)```.*?```");
   private static final Pattern LINK = Pattern.compile("\\]\\(([^)#]+)\\)");
 
@@ -118,6 +118,7 @@ class DocumentationTest {
             "inspect",
             "doctor",
             "backup",
+            "backup delete",
             "backup list",
             "backup verify",
             "restore",

@@ -6,6 +6,7 @@ import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupTargets;
 import io.varve.backup.Backups;
+import io.varve.backup.S3Options;
 import io.varve.client.VarveClient;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -139,14 +140,17 @@ class OperationsUnderFaultsTest {
 
   /** Every backup is sound and has the log's own chain hash. Returns how many there are. */
   private int assertBackupsAreOfTheLog(ProcessCluster cluster) throws IOException {
-    try (BackupTarget target = BackupTargets.open(backups().toString(), Map.of());
+    try (BackupTarget target =
+            BackupTargets.open(backups().toString(), Map.of(), S3Options.DEFAULTS);
         VarveClient client = DeviceLoad.client(cluster)) {
       Backups backups = new Backups(target);
       List<Backup> all =
-          backups.list(
-              broken -> {
-                throw new AssertionError(broken);
-              });
+          backups
+              .list(
+                  broken -> {
+                    throw new AssertionError(broken);
+                  })
+              .all();
       assertThat(all).hasSizeGreaterThan(ROUNDS);
       for (Backup backup : all) {
         Path store = directory.resolve(backup.name());

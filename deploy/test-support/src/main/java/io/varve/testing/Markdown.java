@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the pages of the manual. */
 public final class Markdown {
@@ -14,10 +15,22 @@ public final class Markdown {
 
   /** A page's code in one language, block by block. */
   public static List<String> blocks(Path document, String language) throws IOException {
+    return blocks(Files.readString(document), language);
+  }
+
+  /** The same of one section, named by its heading of the second level. */
+  public static List<String> blocks(Path document, String heading, String language)
+      throws IOException {
+    return Stream.of(Files.readString(document).split("\n## "))
+        .filter(section -> section.startsWith(heading + "\n"))
+        .findFirst()
+        .map(section -> blocks(section, language))
+        .orElseThrow(() -> new AssertionError(document + " has no section '" + heading + "'"));
+  }
+
+  private static List<String> blocks(String text, String language) {
     List<String> blocks = new ArrayList<>();
-    Matcher block =
-        Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$")
-            .matcher(Files.readString(document));
+    Matcher block = Pattern.compile("(?ms)^```" + language + "\n(.*?)^```$").matcher(text);
     while (block.find()) {
       blocks.add(block.group(1));
     }

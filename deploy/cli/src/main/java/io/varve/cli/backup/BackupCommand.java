@@ -1,17 +1,21 @@
 package io.varve.cli.backup;
 
 import com.google.protobuf.Timestamp;
-import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupNodes;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupWriter;
 import io.varve.backup.Backups;
+import io.varve.backup.Catalog;
+import io.varve.backup.CopiedStore;
+import io.varve.backup.Deletion;
+import io.varve.backup.Lineage;
 import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
-import io.varve.backup.Revocations;
+import io.varve.backup.StoppedNodeStore;
 import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
@@ -25,18 +29,19 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.internal.NodeCalls;
 import io.varve.proto.v1.BackupServiceGrpc;
-import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
+import io.varve.statemachine.StoreException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,8 +66,6 @@ import picocli.CommandLine.Option;
       "  varve backup s3://company-backups/varve --keep-days 30"
     })
 public final class BackupCommand extends ClientCommand {
-
-  private static final int MIB = 1 << 20;
 
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
 
@@ -91,9 +94,21 @@ public final class BackupCommand extends ClientCommand {
   @Option(
       names = "--local",
       description =
-          "Copy what that node has, without asking the leader for the newest events: for a cluster"
-              + " that has lost its majority.")
+          "Do without a majority if none answers: copy everything that the node has, its Raft log included.")
   private boolean local;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Copy everything from the data directory of a stopped node, its Raft log included. Connects to nothing.")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--scratch",
+      paramLabel = "DIR",
+      description = "With --data: where to work meanwhile. Default: in the data directory.")
+  private @Nullable Path scratch;
 
   private final GlobalOptions globals;
   private final Console console;
@@ -108,6 +123,12 @@ public final class BackupCommand extends ClientCommand {
   protected void check() {
     requirePositive("--keep", keep);
     requirePositive("--keep-days", keepDays);
+    if (data != null && from != null) {
+      throw new UsageException("--data and --from exclude each other");
+    }
+    if (data == null && scratch != null) {
+      throw new UsageException("--scratch needs --data");
+    }
   }
 
   private static void requirePositive(String option, @Nullable Integer value) {
@@ -116,31 +137,31 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  /** A node's store, and the connection it came over. */
-  private record Source(NodeStore store, Channel node) implements AutoCloseable {
-    @Override
-    public void close() {
-      store.close();
-    }
-  }
-
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
-    try (BackupTarget target = at.open(console.environment())) {
+    try (BackupTarget target = at.open(console)) {
       // First, so that a target that is of no use costs the cluster nothing.
-      Optional<Backup> last =
-          new Backups(target).newest(broken -> output.remark("varve: " + broken.getMessage()));
+      Catalog before =
+          new Backups(target).list(broken -> output.remark("varve: " + broken.getMessage()));
       Instant taken = Instant.now();
-      try (Source source = source(client, last.map(Backup::node).orElse(""))) {
-        back(source, target, taken, output);
+      String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
+      try (CopiedStore store = data != null ? stopped(data) : running(client, last)) {
+        return back(store, target, before, taken, output);
       }
-      return ExitCode.DONE;
     } catch (IOException e) {
       throw at.failed(e);
     }
   }
 
-  private Source source(VarveClient client, String last) {
+  private CopiedStore stopped(Path directory) {
+    try {
+      return new StoppedNodeStore(directory, Optional.ofNullable(scratch));
+    } catch (IOException | UncheckedIOException | StoreException e) {
+      throw CommandException.invalid("cannot copy the node: " + e.getMessage(), "--data");
+    }
+  }
+
+  private CopiedStore running(VarveClient client, String last) {
     List<String> addresses =
         from != null
             ? List.of(from)
@@ -150,9 +171,7 @@ public final class BackupCommand extends ClientCommand {
     VarveException failure = new UnavailableException("no node can hand out its store now", null);
     for (String address : addresses) {
       try {
-        Channel node = NodeCalls.channel(client, address);
-        return new Source(
-            NodeStore.begin(node, BeginCopy.newBuilder().setLocal(local).build()), node);
+        return NodeStore.begin(NodeCalls.channel(client, address), local);
       } catch (VarveException e) {
         // Another may be free, or of a release that has backups.
         failure = e;
@@ -163,40 +182,54 @@ public final class BackupCommand extends ClientCommand {
     throw failure;
   }
 
-  private void back(Source source, BackupTarget target, Instant taken, Output output)
+  private ExitCode back(
+      CopiedStore store, BackupTarget target, Catalog before, Instant taken, Output output)
       throws IOException, InterruptedException {
-    // First, so that no backup is newer than the revocations beside it.
-    new Revocations(target, source.store().logIdentity()).copyFrom(source.node());
-    long bytes =
-        source.store().description().getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
-    Progress progress = new Progress(output, "MiB");
-    AtomicLong done = new AtomicLong();
+    StoreCopy copy = store.description();
+    long bytes = copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
+    Progress progress = new Progress(output, "MiB").alsoInLogs();
     BackupWriter.Written written;
     try {
       written =
           new BackupWriter(target, new Version().getVersion()[0])
-              .write(
-                  source.store(),
-                  taken,
-                  more -> {
-                    long now = done.addAndGet(more);
-                    progress.show(now / MIB, (double) now / bytes);
-                  });
+              .write(store, before, taken, progress.ofBytes(bytes));
     } finally {
       progress.clear();
     }
-    note(source, written.backup(), output);
-    Optional<Retention.Deleted> deleted = Optional.empty();
+    nameOtherLogs(before, Lineage.read(target), written.backup(), output);
+    // Without a majority nothing can be appended.
+    if (store instanceof NodeStore running && !copy.getSalvaged()) {
+      note(running, written.backup(), output);
+    }
+    boolean whole = copy.getLacks().isEmpty();
+    Optional<Deletion.Deleted> deleted = Optional.empty();
     try {
-      deleted = deleteOld(target, written.backup(), output);
+      deleted = whole ? deleteOld(target, written.backup(), output) : deleted;
     } finally {
-      report(written, deleted, progress.seconds(), output);
+      report(written, copy.getLacks(), deleted, progress.seconds(), output);
+    }
+    return whole ? ExitCode.DONE : ExitCode.REFUSED;
+  }
+
+  /** A node that came up on an empty disk founds a new log, and nobody may have noticed. */
+  private static void nameOtherLogs(Catalog before, Lineage lineage, Backup made, Output output) {
+    List<Backup> unrelated =
+        before.newestOfEachHistory().stream()
+            .filter(other -> !lineage.related(other.logIdentity(), made.logIdentity()))
+            .toList();
+    if (!unrelated.isEmpty()) {
+      output.remark(
+          "varve: this is the log "
+              + made.logIdentity()
+              + ", and the target holds backups of another: "
+              + BackupText.withLogs(unrelated)
+              + ". If that is unexpected, the cluster has lost its data; else 'varve backup delete' removes them");
     }
   }
 
   /** The backup is good without, but nobody would know. */
-  private void note(Source source, Backup backup, Output output) throws InterruptedException {
-    StoreCopy copy = source.store().description();
+  private void note(NodeStore source, Backup backup, Output output) throws InterruptedException {
+    StoreCopy copy = source.description();
     Instant taken = backup.taken();
     NoteBackupRequest request =
         NoteBackupRequest.newBuilder()
@@ -219,15 +252,14 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  private Optional<Retention.Deleted> deleteOld(BackupTarget target, Backup backup, Output output)
+  private Optional<Deletion.Deleted> deleteOld(BackupTarget target, Backup backup, Output output)
       throws IOException {
     if (keep == null && keepDays == null) {
       return Optional.empty();
     }
     Retention retention =
         new Retention(keep == null ? 1 : keep, Optional.ofNullable(keepDays).map(Duration::ofDays));
-    Optional<Retention.Deleted> deleted =
-        retention.apply(target, backup.logIdentity(), backup.taken());
+    Optional<Deletion.Deleted> deleted = retention.apply(target, backup);
     if (deleted.isEmpty()) {
       output.remark("varve: nothing was deleted, since another backup is being written");
     }
@@ -236,14 +268,18 @@ public final class BackupCommand extends ClientCommand {
 
   private static void report(
       BackupWriter.Written written,
-      Optional<Retention.Deleted> deleted,
+      String lacks,
+      Optional<Deletion.Deleted> deleted,
       double seconds,
       Output output) {
     Backup backup = written.backup();
-    List<String> gone = deleted.map(Retention.Deleted::backups).orElse(List.of());
+    List<String> gone = deleted.map(Deletion.Deleted::backups).orElse(List.of());
     output.result(
         out -> {
-          out.writeStringField("outcome", "complete");
+          out.writeStringField("outcome", lacks.isEmpty() ? "complete" : "partial");
+          if (!lacks.isEmpty()) {
+            out.writeStringField("lacks", lacks);
+          }
           BackupText.write(backup, out);
           out.writeNumberField("copiedBytes", written.copied());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
@@ -255,12 +291,14 @@ public final class BackupCommand extends ClientCommand {
         },
         String.format(
             Locale.ROOT,
-            "backup %s of node %s is complete: %s, of which %s are new, in %.1f s%s",
+            "backup %s of node %s is %s: %s, of which %s are new, in %.1f s%s%s",
             backup.name(),
             backup.node(),
+            lacks.isEmpty() ? "complete" : "PARTIAL, as " + lacks,
             BackupText.size(backup.bytes()),
             BackupText.size(written.copied()),
             seconds,
-            gone.isEmpty() ? "" : "; deleted " + gone.size() + " older"));
+            gone.isEmpty() ? "" : "; deleted " + gone.size() + " older",
+            BackupText.unconfirmed(backup)));
   }
 }

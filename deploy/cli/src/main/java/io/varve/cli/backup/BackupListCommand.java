@@ -43,14 +43,15 @@ public final class BackupListCommand implements Callable<Integer> {
   public Integer call() {
     Output output = new Output(console, globals.json());
     AtomicBoolean damaged = new AtomicBoolean();
-    try (BackupTarget target = at.open(console.environment())) {
+    try (BackupTarget target = at.open(console)) {
       List<Backup> backups =
           new Backups(target)
               .list(
                   broken -> {
                     damaged.set(true);
                     output.remark("varve: " + broken.getMessage());
-                  });
+                  })
+              .all();
       print(backups, output);
     } catch (IOException e) {
       throw at.failed(e);

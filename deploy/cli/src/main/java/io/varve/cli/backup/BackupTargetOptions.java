@@ -3,11 +3,20 @@ package io.varve.cli.backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupTargets;
 import io.varve.backup.BrokenBackupException;
+import io.varve.backup.S3Options;
+import io.varve.backup.S3Options.Addressing;
+import io.varve.backup.S3Options.Credentials;
 import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
 import io.varve.cli.command.UsageException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.util.Map;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Where backups lie. */
@@ -19,21 +28,52 @@ final class BackupTargetOptions {
       description = "Where backups lie: a directory, or s3://BUCKET/PREFIX.")
   private String name = "";
 
+  @Option(
+      names = "--s3-addressing",
+      paramLabel = "path|host",
+      description =
+          "Where the bucket's name stands in an address. Default: host with AWS, else path.")
+  private @Nullable String addressing;
+
+  @Option(
+      names = "--s3-credentials",
+      paramLabel = "KIND",
+      description =
+          "Where keys come from: keys (the environment; default), web-identity, container or instance.")
+  private String credentials = "keys";
+
   /**
    * Opens it.
    *
-   * @param environment the environment variables, which have the keys of stores
    * @throws UsageException if it is missing or no target, or a key is missing
    */
-  BackupTarget open(Map<String, String> environment) {
+  BackupTarget open(Console console) {
     if (name.isEmpty()) {
       throw new UsageException("TARGET is missing: a directory, or s3://BUCKET/PREFIX");
     }
+    S3Options s3 =
+        new S3Options(
+            Optional.ofNullable(addressing)
+                .map(word -> choice("--s3-addressing", word, Addressing.values())),
+            choice("--s3-credentials", credentials, Credentials.values()),
+            words -> console.err().println("varve: " + words));
     try {
-      return BackupTargets.open(name, environment);
+      return BackupTargets.open(name, console.environment(), s3);
     } catch (IllegalArgumentException e) {
       throw new UsageException("TARGET: " + e.getMessage());
     }
+  }
+
+  private static <E extends Enum<E>> E choice(String option, String word, E[] choices) {
+    List<String> words =
+        Stream.of(choices)
+            .map(one -> one.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+            .toList();
+    if (!words.contains(word)) {
+      throw new UsageException(
+          option + " must be one of " + String.join(", ", words) + ": " + word);
+    }
+    return choices[words.indexOf(word)];
   }
 
   /** What a failure to read or write there means. */

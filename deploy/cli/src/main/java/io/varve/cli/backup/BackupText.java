@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.backup.Backup;
 import io.varve.client.json.Json;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** How commands tell what a backup is. */
 final class BackupText {
@@ -24,6 +26,25 @@ final class BackupText {
       out.writeStringField("recorded", Json.time(backup.recorded().get()));
     }
     out.writeNumberField("bytes", backup.bytes());
+    if (backup.unconfirmedFrom() > 0) {
+      out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
+    }
+  }
+
+  /** A line on the events that may not have been acknowledged, after a line break; or nothing. */
+  static String unconfirmed(Backup backup) {
+    return backup.unconfirmedFrom() == 0
+        ? ""
+        : "\nEvents from position "
+            + backup.unconfirmedFrom()
+            + " on may not have been acknowledged.";
+  }
+
+  /** Names backups with their logs and heads. */
+  static String withLogs(List<Backup> backups) {
+    return backups.stream()
+        .map(one -> "%s (log %s, head %d)".formatted(one.name(), one.logIdentity(), one.head()))
+        .collect(Collectors.joining(", "));
   }
 
   /** Bytes for people. */

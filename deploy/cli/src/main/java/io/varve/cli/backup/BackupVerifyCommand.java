@@ -3,6 +3,9 @@ package io.varve.cli.backup;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
+import io.varve.backup.BrokenBackupException;
+import io.varve.backup.Revocations;
+import io.varve.cli.command.AuditProgress;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
@@ -15,8 +18,9 @@ import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,8 +46,6 @@ import picocli.CommandLine.Option;
     })
 public final class BackupVerifyCommand implements Callable<Integer> {
 
-  private static final int MIB = 1 << 20;
-
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
 
   @Mixin private final ChosenBackup chosen = new ChosenBackup();
@@ -65,13 +67,31 @@ public final class BackupVerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Output output = new Output(console, globals.json());
-    try (BackupTarget target = at.open(console.environment())) {
+    try (BackupTarget target = at.open(console)) {
       Backups backups = new Backups(target);
-      Backup backup = chosen.find(backups, output);
-      StoreAudit.Report report = audit(backups, backup, output);
-      report(backup, report, output);
+      List<String> problems = new ArrayList<>();
+      Backup backup =
+          chosen.find(
+              backups,
+              broken -> {
+                problems.add(broken.getMessage());
+                output.remark("varve: " + broken.getMessage());
+              },
+              newest ->
+                  output.remark(
+                      "varve: the target holds unrelated logs; the last of these is checked: "
+                          + BackupText.withLogs(newest)));
+      try {
+        var unused = new Revocations(target).lackedBy(backup.logIdentity());
+      } catch (BrokenBackupException e) {
+        problems.add(e.getMessage());
+      }
+      StoreAudit.Report audited = audit(backups, backup, output);
+      long count = problems.size() + audited.problemCount();
+      problems.addAll(audited.problems());
+      report(backup, problems, count, output);
       output.flush();
-      return (report.clean() ? ExitCode.DONE : ExitCode.REFUSED).code();
+      return (count == 0 ? ExitCode.DONE : ExitCode.REFUSED).code();
     } catch (IOException e) {
       throw at.failed(e);
     }
@@ -84,20 +104,13 @@ public final class BackupVerifyCommand implements Callable<Integer> {
             ? Files.createTempDirectory("varve-verify-")
             : Files.createTempDirectory(scratch, "varve-verify-");
     try {
-      Progress progress = new Progress(output, "MiB");
-      AtomicLong done = new AtomicLong();
+      Progress progress = new Progress(output, "MiB").alsoInLogs();
       try {
-        backups.materialise(
-            backup,
-            directory,
-            more -> {
-              long now = done.addAndGet(more);
-              progress.show(now / MIB, (double) now / backup.bytes());
-            });
+        backups.materialise(backup, directory, progress.ofBytes(backup.bytes()));
       } finally {
         progress.clear();
       }
-      return StoreAudit.run(directory);
+      return AuditProgress.run(directory, Long.MAX_VALUE, output);
     } catch (StoreException e) {
       throw CommandException.refused("backup " + backup.name() + " is broken: " + e.getMessage());
     } finally {
@@ -105,25 +118,25 @@ public final class BackupVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static void report(Backup backup, StoreAudit.Report report, Output output) {
+  private static void report(Backup backup, List<String> problems, long count, Output output) {
     output.result(
         out -> {
-          out.writeStringField("outcome", report.clean() ? "sound" : "damaged");
+          out.writeStringField("outcome", count == 0 ? "sound" : "damaged");
           BackupText.write(backup, out);
-          out.writeNumberField("problemCount", report.problemCount());
+          out.writeNumberField("problemCount", count);
           out.writeArrayFieldStart("problems");
-          for (String problem : report.problems()) {
+          for (String problem : problems) {
             out.writeString(problem);
           }
           out.writeEndArray();
         },
-        report.clean()
+        count == 0
             ? "sound: backup "
                 + backup.name()
                 + " has "
                 + backup.head()
                 + " events, and its chain hash is "
                 + backup.chainHash()
-            : report.problemCount() + " problems:\n  " + String.join("\n  ", report.problems()));
+            : count + " problems:\n  " + String.join("\n  ", problems));
   }
 }

@@ -2,10 +2,12 @@ package io.varve.cli.backup;
 
 import io.varve.backup.Backup;
 import io.varve.backup.Backups;
+import io.varve.backup.BrokenBackupException;
 import io.varve.cli.command.CommandException;
-import io.varve.cli.command.Output;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,12 +20,25 @@ final class ChosenBackup {
       description = "Which one, as 'varve backup list' names it. Default: the newest.")
   private @Nullable String name;
 
-  /** Finds it; says which backups cannot be read. */
-  Backup find(Backups backups, Output output) throws IOException {
+  /**
+   * Finds it.
+   *
+   * @param onBroken told of each manifest that cannot be read, and might be the newest
+   * @param onUnrelated told of the newest backup of each history if there are several; the one that
+   *     was written to last is taken unless this throws
+   */
+  Backup find(
+      Backups backups, Consumer<BrokenBackupException> onBroken, Consumer<List<Backup>> onUnrelated)
+      throws IOException {
     if (name == null) {
-      return backups
-          .newest(broken -> output.remark("varve: " + broken.getMessage()))
-          .orElseThrow(() -> CommandException.refused("there is no backup"));
+      List<Backup> newest = backups.list(onBroken).newestOfEachHistory();
+      if (newest.isEmpty()) {
+        throw CommandException.refused("there is no backup");
+      }
+      if (newest.size() > 1) {
+        onUnrelated.accept(newest);
+      }
+      return newest.get(newest.size() - 1);
     }
     try {
       return backups.read(name);

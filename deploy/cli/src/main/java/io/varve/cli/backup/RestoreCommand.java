@@ -3,6 +3,7 @@ package io.varve.cli.backup;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
+import io.varve.backup.BrokenBackupException;
 import io.varve.backup.Revocations;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -17,6 +18,7 @@ import io.varve.node.cluster.ClusterConfig;
 import io.varve.node.cluster.Restoration;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.StoreException;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.RestoreException;
 import io.varve.statemachine.store.RestorePoint;
 import io.varve.statemachine.store.RestoredStore;
@@ -24,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -31,7 +34,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,7 +59,8 @@ import picocli.CommandLine.Option;
     })
 public final class RestoreCommand implements Callable<Integer> {
 
-  private static final int MIB = 1 << 20;
+  /** Clocks that are this far apart are not merely unsynchronized. */
+  private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(2);
 
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
 
@@ -89,12 +93,16 @@ public final class RestoreCommand implements Callable<Integer> {
     Output output = new Output(console, globals.json());
     RestorePoint until = until();
     ClusterConfig config = node.load(console.environment()).cluster();
-    try (BackupTarget target = at.open(console.environment())) {
+    try (BackupTarget target = at.open(console)) {
       Backups backups = new Backups(target);
-      Backup backup = chosen.find(backups, output);
+      Backup backup =
+          chosen.find(
+              backups,
+              broken -> output.remark("varve: " + broken.getMessage()),
+              RestoreCommand::refuseToChoose);
       requireTime(backup, until);
-      Progress progress = new Progress(output, "MiB");
-      List<RecordedEvent> revocations = new Revocations(target, backup.logIdentity()).read();
+      Progress progress = new Progress(output, "MiB").alsoInLogs();
+      var revocations = new Revocations(target).lackedBy(backup.logIdentity());
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       report(backup, result, config, progress.seconds(), output);
       output.flush();
@@ -102,6 +110,13 @@ public final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw at.failed(e);
     }
+  }
+
+  private static void refuseToChoose(List<Backup> newest) {
+    throw CommandException.invalid(
+        "the target holds unrelated logs; name a backup with --backup. The newest of each: "
+            + BackupText.withLogs(newest),
+        "--backup");
   }
 
   private RestorePoint until() {
@@ -126,10 +141,19 @@ public final class RestoreCommand implements Callable<Integer> {
 
   /** What came after a backup was taken is missing in it, not left out. */
   private static void requireTime(Backup backup, RestorePoint until) {
-    if (until.recordedMicros() != Long.MAX_VALUE
-        && until.recordedMicros() > micros(backup.taken())) {
+    if (until.recordedMicros() == Long.MAX_VALUE) {
+      return;
+    }
+    Instant taken = backup.takenAtTheEarliest();
+    if (backup.recorded().filter(newest -> newest.isAfter(taken.plus(CLOCKS_DIFFER))).isPresent()) {
       throw CommandException.invalid(
-          "backup " + backup.name() + " was taken before that, at " + Json.time(backup.taken()),
+          "backup %s was taken at %s, and its newest event is recorded at %s: a clock was wrong, so recorded times do not say what was written when. Use --until-position"
+              .formatted(backup.name(), Json.time(taken), Json.time(backup.recorded().get())),
+          "--until-time");
+    }
+    if (until.recordedMicros() > micros(taken)) {
+      throw CommandException.invalid(
+          "backup " + backup.name() + " was taken before that, at " + Json.time(taken),
           "--until-time");
     }
   }
@@ -139,27 +163,27 @@ public final class RestoreCommand implements Callable<Integer> {
       Backup backup,
       ClusterConfig config,
       RestorePoint until,
-      List<RecordedEvent> revocations,
+      LongFunction<List<RecordedEvent>> revocations,
       Progress progress)
       throws IOException {
-    AtomicLong done = new AtomicLong();
     try {
       return Restoration.run(
           config,
           directory -> {
             requireRoom(backup, directory);
-            backups.materialise(
-                backup,
-                directory,
-                more -> {
-                  long now = done.addAndGet(more);
-                  progress.show(now / MIB, (double) now / backup.bytes());
-                });
+            try {
+              backups.resume(backup, directory, progress.ofBytes(backup.bytes()));
+            } catch (BrokenBackupException e) {
+              // No second run would get further, so nothing is kept for one.
+              throw CommandException.refused(String.valueOf(e.getMessage()));
+            }
           },
           until,
           revocations);
     } catch (UncheckedIOException e) {
-      throw e.getCause();
+      throw new IOException(
+          e.getCause().getMessage() + ". Run the same command again: it goes on where it stopped",
+          e);
     } catch (RestoreException | StoreException e) {
       throw CommandException.refused("cannot restore " + backup.name() + ": " + e.getMessage());
     } finally {
@@ -168,7 +192,11 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private static void requireRoom(Backup backup, Path directory) throws IOException {
-    long free = Files.getFileStore(directory).getUsableSpace();
+    long free =
+        Files.getFileStore(directory).getUsableSpace()
+            + FileTrees.children(directory).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
     if (free < backup.bytes()) {
       throw new RestoreException(
           "it has %s, and %s are free in %s"
@@ -183,6 +211,7 @@ public final class RestoreCommand implements Callable<Integer> {
       double seconds,
       Output output) {
     RestoredStore.TakenOver taken = result.taken();
+    boolean doubtful = backup.unconfirmedFrom() > 0 && backup.unconfirmedFrom() <= taken.position();
     List<String> others =
         result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
     output.result(
@@ -199,13 +228,16 @@ public final class RestoreCommand implements Callable<Integer> {
             out.writeStringField("recorded", Json.time(instant(taken.recordedMicros())));
           }
           out.writeNumberField("leftOut", taken.head() - taken.position());
+          if (doubtful) {
+            out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
+          }
           out.writeNumberField("revokedAgain", result.revokedAgain());
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
         },
         String.format(
             Locale.ROOT,
-            "%s is restored up to position %d%s, in %.1f s%nThe log's identity is now %s.%s%nStart %s"
+            "%s is restored up to position %d%s, in %.1f s%s%nThe log's identity is now %s.%s%nStart %s"
                 + " now%s.",
             backup.name(),
             taken.position(),
@@ -213,6 +245,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 ? ", without the " + (taken.head() - taken.position()) + " events after it"
                 : "",
             seconds,
+            doubtful ? BackupText.unconfirmed(backup) : "",
             result.logIdentity(),
             result.revokedAgain() > 0
                 ? " Later revocations that still hold: " + result.revokedAgain() + "."

@@ -5,14 +5,18 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.text.MemberText;
 import io.varve.cli.text.TextTable;
 import io.varve.client.ClusterDescription;
+import io.varve.client.ClusterDescription.Link;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.VarveClient;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
 /** {@code varve cluster describe}: members, leader, and how far each has come. */
@@ -49,6 +53,17 @@ public final class ClusterDescribeCommand extends ClientCommand {
             out.writeNumberField("appliedIndex", member.appliedIndex());
             out.writeBooleanField("listener", member.listener());
             out.writeNumberField("formatLevel", member.formatLevel());
+            if (member.link().isPresent()) {
+              Link link = member.link().get();
+              out.writeNumberField("silentSeconds", link.silence().toMillis() / 1e3);
+              if (link.refillBytes() > 0) {
+                out.writeNumberField("refillBytes", link.refillBytes());
+                out.writeNumberField("refillSentBytes", link.refillSentBytes());
+              }
+            }
+            if (member.diverged().isPresent()) {
+              out.writeStringField("diverged", member.diverged().get());
+            }
             out.writeEndObject();
           }
           out.writeEndArray();
@@ -94,9 +109,19 @@ public final class ClusterDescribeCommand extends ClientCommand {
         + formatLevel(cluster)
         + "\n"
         + table
+        + cluster.members().stream()
+            .map(ClusterDescribeCommand::notes)
+            .collect(Collectors.joining())
         + (cluster.removedMembers().isEmpty()
             ? ""
             : "\nremoved: " + String.join(", ", cluster.removedMembers()));
+  }
+
+  private static String notes(Member member) {
+    return Stream.of(MemberText.refill(member), MemberText.silence(member), member.diverged())
+        .flatMap(Optional::stream)
+        .map(note -> "\n" + member.id() + ": " + note)
+        .collect(Collectors.joining());
   }
 
   private static String formatLevel(ClusterDescription cluster) {

@@ -38,10 +38,9 @@ public final class GlobalOptions {
   @Option(
       names = "--deadline",
       paramLabel = "SECONDS",
-      defaultValue = "10",
       scope = ScopeType.INHERIT,
-      description = "How long one call may take, retries included. Default: ${DEFAULT-VALUE}.")
-  private double deadlineSeconds;
+      description = "How long one call may take, retries included. Default: 10.")
+  private @Nullable Double deadlineSeconds;
 
   @Option(
       names = "--token",
@@ -135,6 +134,14 @@ public final class GlobalOptions {
    * @throws UsageException if it is out of bounds
    */
   public Duration deadline() {
+    return deadline(Duration.ofSeconds(10));
+  }
+
+  /** The same, for a command with a default of its own. */
+  public Duration deadline(Duration otherwise) {
+    if (deadlineSeconds == null) {
+      return otherwise;
+    }
     if (!(deadlineSeconds >= MIN_DEADLINE_SECONDS && deadlineSeconds <= MAX_DEADLINE_SECONDS)) {
       throw new UsageException(
           "--deadline must be "

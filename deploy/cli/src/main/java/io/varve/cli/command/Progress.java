@@ -2,14 +2,18 @@ package io.varve.cli.command;
 
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * Shows the person who watches how far a long command has come: a bar, the rate and the time left.
- * Shows nothing where nobody watches (no terminal, or JSON output). Not thread-safe.
+ * Where nobody watches (no terminal, or JSON output) it shows nothing, unless it is {@linkplain
+ * #alsoInLogs told to}. Not thread-safe.
  */
 public final class Progress {
   private static final long REDRAW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int WIDTH = 24;
 
   /** A rate measured over less is noise, and a time left drawn from it misleads. */
@@ -21,6 +25,7 @@ public final class Progress {
   private final boolean shown;
   private final long begin;
   private long last;
+  private boolean logged;
   private double from = Double.NaN;
 
   /** Of events; begins now. */
@@ -47,6 +52,12 @@ public final class Progress {
     this.last = begin;
   }
 
+  /** Where nobody watches, it prints a line to standard error every ten seconds. */
+  public Progress alsoInLogs() {
+    logged = true;
+    return this;
+  }
+
   /** How long it has been going on. */
   public double seconds() {
     return (nanos.getAsLong() - begin) / 1e9;
@@ -67,12 +78,21 @@ public final class Progress {
     if (Double.isNaN(from)) {
       from = done;
     }
-    if (!shown || nanos.getAsLong() - last < REDRAW_NANOS) {
+    if (!(shown || logged) || nanos.getAsLong() - last < (shown ? REDRAW_NANOS : LINE_NANOS)) {
       return;
     }
     last = nanos.getAsLong();
-    output.console().err().print("\r" + text(count, done) + "\u001b[K");
+    output
+        .console()
+        .err()
+        .print(shown ? "\r" + text(count, done) + "\u001b[K" : text(count, done) + "\n");
     output.console().err().flush();
+  }
+
+  /** Shows, in MiB, how many of so many bytes are done; is told of each further lot. */
+  public LongConsumer ofBytes(long bytes) {
+    AtomicLong done = new AtomicLong();
+    return more -> show(done.addAndGet(more) >> 20, (double) done.get() / bytes);
   }
 
   /** Takes the bar away. */

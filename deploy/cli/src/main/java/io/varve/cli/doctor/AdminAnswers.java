@@ -22,8 +22,6 @@ import javax.net.ssl.SSLContext;
  * @param metrics that of {@code /metrics}
  */
 record AdminAnswers(String live, String ready, String metrics) {
-  private static final Duration TIMEOUT = Duration.ofSeconds(3);
-
   /** Ten times what a node of three says. */
   private static final int MAX_BYTES = 4 << 20;
 
@@ -32,9 +30,11 @@ record AdminAnswers(String live, String ready, String metrics) {
    *
    * @param reached an address at which the node was reached
    * @param admin where it says that its admin port listens; empty = nowhere
+   * @param deadline how long each answer may take
    * @return empty if that port is not reached from here
    */
-  static Optional<AdminAnswers> ask(String reached, String admin, Optional<SSLContext> tls) {
+  static Optional<AdminAnswers> ask(
+      String reached, String admin, Optional<SSLContext> tls, Duration deadline) {
     if (admin.isEmpty()) {
       return Optional.empty();
     }
@@ -46,11 +46,13 @@ record AdminAnswers(String live, String ready, String metrics) {
       HttpClient.Builder builder = HttpClient.newBuilder();
       tls.ifPresent(builder::sslContext);
       HttpClient http =
-          builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+          builder.version(HttpClient.Version.HTTP_1_1).connectTimeout(deadline).build();
       String base = (tls.isPresent() ? "https://" : "http://") + address.get().text();
       return Optional.of(
           new AdminAnswers(
-              get(http, base + "/live"), get(http, base + "/ready"), get(http, base + "/metrics")));
+              get(http, base + "/live", deadline),
+              get(http, base + "/ready", deadline),
+              get(http, base + "/metrics", deadline)));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     } catch (InterruptedException e) {
@@ -79,8 +81,9 @@ record AdminAnswers(String live, String ready, String metrics) {
     return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
   }
 
-  private static String get(HttpClient http, String uri) throws IOException, InterruptedException {
-    HttpRequest request = HttpRequest.newBuilder(URI.create(uri)).timeout(TIMEOUT).build();
+  private static String get(HttpClient http, String uri, Duration deadline)
+      throws IOException, InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(uri)).timeout(deadline).build();
     HttpResponse<InputStream> response =
         http.send(request, HttpResponse.BodyHandlers.ofInputStream());
     try (InputStream body = response.body()) {

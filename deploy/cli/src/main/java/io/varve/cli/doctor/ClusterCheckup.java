@@ -1,5 +1,6 @@
 package io.varve.cli.doctor;
 
+import io.varve.cli.text.MemberText;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.ClusterDescription.Role;
 import java.time.Duration;
@@ -11,12 +12,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Whether a cluster works, by what its nodes said. */
 public final class ClusterCheckup {
 
   /** As the metric {@code varve_subscriptions_behind} has it: more is more than a moment's. */
   private static final long FAR_BEHIND = 10_000;
+
+  private static final String CERTIFICATES =
+      "the nodes run, and TLS fails: renew the certificate that is named, or correct the settings; docs/runbook.md#a-certificate-has-expired";
 
   private final Survey survey;
   private final List<Finding> findings = new ArrayList<>();
@@ -52,6 +57,10 @@ public final class ClusterCheckup {
             + survey.silent().entrySet().stream()
                 .map(silent -> silent.getKey() + ": " + silent.getValue())
                 .collect(Collectors.joining("; "));
+    if (survey.silent().values().stream().anyMatch(ClusterCheckup::isAboutTls)) {
+      findings.add(Finding.problem("cluster", "", seen, CERTIFICATES));
+      return;
+    }
     findings.add(
         expected
             ? Finding.problem(
@@ -67,6 +76,21 @@ public final class ClusterCheckup {
                     + " docs/runbook.md#no-node-answers"));
   }
 
+  /** Nodes and clients tell such failures in words only. */
+  private static boolean isAboutTls(String failure) {
+    return failure.contains("certificate") || failure.contains("TLS handshake");
+  }
+
+  /** What to do about members that are away, unless they run and are refused. */
+  private String unlessRefused(String todo) {
+    boolean refused =
+        Stream.concat(
+                survey.silent().values().stream(),
+                survey.nodes().values().stream().flatMap(node -> node.report().remarks().stream()))
+            .anyMatch(failure -> isAboutTls(failure) && failure.contains("expired"));
+    return refused ? CERTIFICATES : todo;
+  }
+
   private void leader(NodeSight best) {
     findings.add(
         best.cluster()
@@ -78,7 +102,8 @@ public final class ClusterCheckup {
                         "leader",
                         "",
                         "no node leads, so no append is accepted",
-                        "start the nodes that are away; docs/runbook.md#no-leader")));
+                        unlessRefused(
+                            "start the nodes that are away; docs/runbook.md#no-leader"))));
   }
 
   private void majority(NodeSight best) {
@@ -94,7 +119,7 @@ public final class ClusterCheckup {
               "majority",
               "",
               seen + ", and it takes " + majority,
-              "start the nodes that are away; docs/runbook.md#no-leader"));
+              unlessRefused("start the nodes that are away; docs/runbook.md#no-leader")));
     } else if (voting == majority && voting < voters) {
       findings.add(
           Finding.warning(
@@ -126,8 +151,28 @@ public final class ClusterCheckup {
                   + best.id()
                   + " at "
                   + member.clientAddress(),
-              "start it, or mend its network; if its machine is gone for good,"
-                  + " docs/runbook.md#a-machine-is-gone-for-good"));
+              unlessRefused(
+                  "start it, or mend its network; if its machine is gone for good,"
+                      + " docs/runbook.md#a-machine-is-gone-for-good")));
+      return;
+    }
+    if (member.diverged().isPresent()) {
+      findings.add(
+          Finding.problem(
+              "member",
+              member.id(),
+              member.diverged().get(),
+              "do not empty its disk; docs/runbook.md#acknowledged-events-are-missing"));
+      return;
+    }
+    Optional<String> silence = MemberText.silence(member);
+    if (silence.isPresent()) {
+      findings.add(
+          Finding.problem(
+              "member",
+              member.id(),
+              "runs, but " + silence.get() + " at " + member.peerAddress(),
+              "open its peer port to the other nodes; docs/runbook.md#a-node-is-not-ready"));
       return;
     }
     long newest = best.cluster().members().stream().mapToLong(Member::head).max().orElse(0);
@@ -138,7 +183,8 @@ public final class ClusterCheckup {
             + member.head()
             + ", "
             + behind
-            + " behind the newest";
+            + " behind the newest"
+            + MemberText.refill(member).map(refill -> "; it " + refill).orElse("");
     boolean waits = !votes(member) && !member.listener();
     if (waits || behind > FAR_BEHIND) {
       findings.add(
@@ -195,7 +241,17 @@ public final class ClusterCheckup {
 
   private void node(NodeSight node) {
     String notReady = node.report().notReady();
-    List<String> remarks = node.report().remarks();
+    Map<Boolean, List<String>> aboutClocks =
+        node.report().remarks().stream()
+            .collect(Collectors.partitioningBy(remark -> remark.contains("'s clock")));
+    aboutClocks
+        .get(true)
+        .forEach(
+            remark ->
+                findings.add(
+                    Finding.problem(
+                        "clocks", node.id(), remark, "docs/runbook.md#a-clock-was-ahead")));
+    List<String> remarks = aboutClocks.get(false);
     if (!notReady.isEmpty()) {
       findings.add(
           Finding.problem(

@@ -104,7 +104,10 @@ public final class DoctorCommand implements Callable<Integer> {
     }
     Survey survey =
         Survey.ask(
-            addresses, this::connect, globals.tls(console.environment()).map(GatewayHttp::context));
+            addresses,
+            this::connect,
+            globals.tls(console.environment()).map(GatewayHttp::context),
+            globals.deadline(PATIENCE));
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
@@ -161,12 +164,11 @@ public final class DoctorCommand implements Callable<Integer> {
 
   /** A client that speaks to one node and to no other. */
   private VarveClient connect(String address) {
-    Duration deadline = globals.deadline();
     try {
       return globals
           .client(console.environment(), address)
           .learnAddresses(false)
-          .deadline(deadline.compareTo(PATIENCE) < 0 ? deadline : PATIENCE)
+          .deadline(globals.deadline(PATIENCE))
           .build();
     } catch (IllegalArgumentException e) {
       throw new UsageException("--target: " + e.getMessage());

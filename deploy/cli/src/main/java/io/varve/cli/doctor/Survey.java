@@ -54,11 +54,15 @@ public record Survey(
    * Asks at these addresses, and then every member that they name and that has not answered yet.
    *
    * @param connect makes a client of one address that speaks to no other; closed here
+   * @param deadline how long an admin port may take
    */
   public static Survey ask(
-      Collection<String> addresses, Function<String, VarveClient> connect, Optional<SSLContext> tls)
+      Collection<String> addresses,
+      Function<String, VarveClient> connect,
+      Optional<SSLContext> tls,
+      Duration deadline)
       throws InterruptedException {
-    Function<String, Asked> question = address -> ask(address, connect, tls);
+    Function<String, Asked> question = address -> ask(address, connect, tls, deadline);
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
       Map<String, NodeSight> nodes = new LinkedHashMap<>();
@@ -105,7 +109,10 @@ public record Survey(
   }
 
   private static Asked ask(
-      String address, Function<String, VarveClient> connect, Optional<SSLContext> tls) {
+      String address,
+      Function<String, VarveClient> connect,
+      Optional<SSLContext> tls,
+      Duration deadline) {
     try (VarveClient client = connect.apply(address)) {
       ClusterDescription cluster = client.describe();
       // Asked on its own, over a connection that is there: the sooner it is answered, the more the
@@ -124,7 +131,7 @@ public record Survey(
                   report,
                   ahead,
                   half,
-                  AdminAnswers.ask(address, report.adminAddress(), tls))),
+                  AdminAnswers.ask(address, report.adminAddress(), tls, deadline))),
           "");
     } catch (VarveException e) {
       return new Asked(address, Optional.empty(), String.valueOf(e.getMessage()));

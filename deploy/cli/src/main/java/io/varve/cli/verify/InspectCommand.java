@@ -1,5 +1,6 @@
 package io.varve.cli.verify;
 
+import io.varve.cli.command.AuditProgress;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
@@ -60,7 +61,7 @@ public final class InspectCommand implements Callable<Integer> {
       throw new UsageException("--position must be 1 or more: " + position);
     }
     Output output = new Output(console, globals.json());
-    StoreAudit.Report report = audit();
+    StoreAudit.Report report = audit(output);
     output.result(
         fields -> {
           fields.writeStringField("outcome", report.clean() ? "sound" : "damaged");
@@ -81,7 +82,7 @@ public final class InspectCommand implements Callable<Integer> {
     return (report.clean() ? ExitCode.DONE : ExitCode.REFUSED).code();
   }
 
-  private StoreAudit.Report audit() {
+  private StoreAudit.Report audit(Output output) {
     Path stores = directory.resolve("store");
     Path store =
         (Files.isDirectory(stores) ? LiveStore.locate(stores) : Optional.<Path>empty())
@@ -90,7 +91,7 @@ public final class InspectCommand implements Callable<Integer> {
                     CommandException.invalid(
                         directory + " is no node's data directory: it has no store", "DIR"));
     try {
-      return StoreAudit.run(store, position);
+      return AuditProgress.run(store, position, output);
     } catch (EmptyStoreException e) {
       throw CommandException.refused(
           "the store is empty: the node was killed before its first flush, and everything it had is in"

@@ -10,6 +10,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.text.TextTable;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterDescription;
+import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ public final class VerifyCommand extends ClientCommand {
     private Optional<ChainHash> common = Optional.empty();
     private String failure = "";
 
+    /** Its store may not show it: what it has not applied is in its Raft log. */
+    private Optional<String> diverged = Optional.empty();
+
     Node(String id, String address, VarveClient client) {
       this.id = id;
       this.address = address;
@@ -94,6 +98,21 @@ public final class VerifyCommand extends ClientCommand {
       } catch (VarveException e) {
         failure = String.valueOf(e.getMessage());
         return Optional.empty();
+      }
+    }
+
+    void askWhetherDiverged() {
+      try {
+        ClusterDescription cluster = client.describe();
+        diverged =
+            cluster.members().stream()
+                .filter(member -> member.id().equals(cluster.nodeId()))
+                .findFirst()
+                .flatMap(ClusterDescription.Member::diverged);
+      } catch (UnimplementedException e) {
+        // It can be compared all the same.
+      } catch (VarveException e) {
+        failure = String.valueOf(e.getMessage());
       }
     }
 
@@ -128,6 +147,7 @@ public final class VerifyCommand extends ClientCommand {
           asked.add(new Node(member.id(), address, only(address)));
         }
       }
+      asked.forEach(Node::askWhetherDiverged);
       return compare(asked, output);
     } finally {
       asked.forEach(Node::close);
@@ -144,7 +164,7 @@ public final class VerifyCommand extends ClientCommand {
   }
 
   private static ExitCode compare(List<Node> asked, Output output) {
-    asked.forEach(node -> node.head = node.ask(0));
+    answering(asked).forEach(node -> node.head = node.ask(0));
     requireDistinct(answering(asked));
     boolean sameLog = answering(asked).stream().map(Node::log).distinct().count() <= 1;
     long newest = sameLog ? heads(asked).max().orElse(0) : 0;
@@ -159,7 +179,14 @@ public final class VerifyCommand extends ClientCommand {
     long firstDifference = equal ? 0 : firstDifference(compared, position);
 
     boolean complete = asked.stream().noneMatch(node -> node.failed() || node.behind(newest) > 0);
-    String outcome = !equal || !sameLog ? "different" : complete ? "equal" : "incomplete";
+    String diverged =
+        asked.stream()
+            .flatMap(
+                node ->
+                    node.diverged.map(why -> "DIFFERENT: node " + node.id + ": " + why).stream())
+            .collect(Collectors.joining("\n"));
+    String outcome =
+        !equal || !sameLog || !diverged.isEmpty() ? "different" : complete ? "equal" : "incomplete";
     output.result(
         out -> {
           out.writeStringField("outcome", outcome);
@@ -173,6 +200,9 @@ public final class VerifyCommand extends ClientCommand {
             out.writeStartObject();
             out.writeStringField("id", node.id);
             out.writeStringField("address", node.address);
+            if (node.diverged.isPresent()) {
+              out.writeStringField("diverged", node.diverged.get());
+            }
             if (node.failed()) {
               out.writeStringField("error", node.failure);
             } else {
@@ -189,7 +219,10 @@ public final class VerifyCommand extends ClientCommand {
         },
         text(asked)
             + "\n"
-            + verdict(outcome, position, sameLog, firstDifference, compared.size(), asked.size())
+            + (diverged.isEmpty()
+                ? verdict(
+                    outcome, position, sameLog, firstDifference, compared.size(), asked.size())
+                : diverged)
             + behind(compared, newest));
     return switch (outcome) {
       case "equal" -> ExitCode.DONE;

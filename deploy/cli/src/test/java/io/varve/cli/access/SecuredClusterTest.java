@@ -461,4 +461,19 @@ class SecuredClusterTest {
         .send(
             HttpRequest.newBuilder(URI.create(uri)).build(), HttpResponse.BodyHandlers.ofString());
   }
+
+  @Test
+  void theDoctorNamesAnExpiredCertificateAndDoesNotAdviseAStart() throws Exception {
+    Cli.Result result =
+        cluster
+            .cli()
+            .with("VARVE_TLS_CERT", cluster.secrets + "/expired/tls.crt")
+            .with("VARVE_TLS_KEY", cluster.secrets + "/expired/tls.key")
+            .run("doctor", "--deadline", "60");
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.out())
+        .contains("expired at", "runbook.md#a-certificate-has-expired")
+        .doesNotContain("start ");
+  }
 }

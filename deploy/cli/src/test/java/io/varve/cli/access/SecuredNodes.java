@@ -20,15 +20,15 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /** Three nodes in this process with what {@code varve certs} makes, and what they log. */
-final class SecuredNodes implements AutoCloseable {
+public final class SecuredNodes implements AutoCloseable {
   final Path secrets;
-  final CliNodes nodes;
+  public final CliNodes nodes;
   final String administrator;
 
   private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
-  SecuredNodes(Path directory) throws IOException {
+  public SecuredNodes(Path directory) throws IOException {
     logged.list = new CopyOnWriteArrayList<>();
     logged.start();
     root.addAppender(logged);
@@ -66,7 +66,7 @@ final class SecuredNodes implements AutoCloseable {
   }
 
   /** The administrator's command line. */
-  Cli cli() throws IOException {
+  public Cli cli() throws IOException {
     return nodes.cli().with(variables("administrator.sh"));
   }
 

@@ -3,8 +3,18 @@ package io.varve.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.backup.Backup;
+import io.varve.backup.BackupTarget;
+import io.varve.backup.BackupTargets;
+import io.varve.backup.BackupWriter;
+import io.varve.backup.Backups;
+import io.varve.backup.NodeStore;
+import io.varve.backup.Retention;
+import io.varve.backup.S3Options;
 import io.varve.cli.Cli;
 import io.varve.cli.SharedCluster;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.NodeCalls;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
@@ -15,8 +25,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -177,6 +190,36 @@ class BackupCommandTest {
   }
 
   @Test
+  void aManifestThatMightBeTheNewestAndCannotBeReadFailsTheCheck(Cli cli) throws IOException {
+    done(cli.run("backup", target(), "--json"));
+    Files.writeString(root.resolve("target/backups/cut.json"), "{");
+
+    refused(cli, 1, "backups/cut.json is no JSON", "backup", "verify", target());
+
+    done(cli.run("backup", "delete", target(), "--backup", "cut", "--json"));
+    done(cli.run("backup", "verify", target(), "--json"));
+  }
+
+  @Test
+  void aClockThatIsAheadMakesNoBackupOld(Cli cli, TestCluster cluster) throws Exception {
+    String address = cluster.address("node-1");
+    String good = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    try (BackupTarget at = BackupTargets.open(target(), Map.of(), S3Options.DEFAULTS);
+        VarveClient client = VarveClient.builder().target(address).build();
+        NodeStore store = NodeStore.begin(NodeCalls.channel(client, address), false)) {
+      Instant ahead = Instant.now().plus(Duration.ofDays(365));
+      Backup made =
+          new BackupWriter(at, "a test")
+              .write(store, new Backups(at).list(broken -> {}), ahead, bytes -> {})
+              .backup();
+
+      new Retention(1, Optional.of(Duration.ofDays(30))).apply(at, made);
+
+      assertThat(new Backups(at).names()).containsExactlyInAnyOrder(good, made.name());
+    }
+  }
+
+  @Test
   void whatIsWrongWithACallIsNamed(Cli cli) throws IOException {
     Path file = Files.writeString(root.resolve("file"), "");
 
@@ -185,6 +228,9 @@ class BackupCommandTest {
     refused(cli, 2, "--keep-days must be 1 or more: -1", "backup", target(), "--keep-days", "-1");
     refused(cli, 2, "--from: ", "backup", target(), "--from", "nowhere");
     refused(cli, 1, "cannot use " + file, "backup", file.toString());
+    refused(cli, 2, "--scratch needs --data", "backup", target(), "--scratch", "x");
+    refused(cli, 1, "is no node's data directory", "backup", target(), "--data", root.toString());
+    refused(cli, 2, "give either --log or --backup", "backup", "delete", target());
     refused(cli, 1, "there is no backup", "backup", "verify", target());
     refused(cli, 1, "there is no backup named x", "backup", "verify", target(), "--backup", "x");
     assertThat(cli.run("backup", "list", target()).out()).isEqualTo("no backups\n");

@@ -71,6 +71,18 @@ class ProgressTest {
     assertThat(shown()).isEmpty();
   }
 
+  @Test
+  void aLongCommandTellsItsLogEveryTenSeconds() {
+    Progress progress = progress(false, true).alsoInLogs();
+
+    for (int second = 1; second <= 25; second++) {
+      nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+      progress.show(second, second / 100.0);
+    }
+
+    assertThat(shown().lines()).hasSize(2).last().asString().contains(" 20%  20 events");
+  }
+
   private Progress progress(boolean terminal, boolean json) {
     Console console =
         Console.of(

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.varve.cli.doctor.Finding.Severity;
 import io.varve.client.ClusterDescription;
 import io.varve.client.NodeReport;
+import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,9 +99,11 @@ class CheckupsTest {
     try {
       String admin = "127.0.0.1:" + server.getAddress().getPort();
 
-      assertThat(AdminAnswers.ask("192.0.2.1:4520", admin, Optional.empty())).isEmpty();
+      assertThat(AdminAnswers.ask("192.0.2.1:4520", admin, Optional.empty(), Eventually.PATIENCE))
+          .isEmpty();
       assertThat(asked).hasValue(0);
-      assertThat(AdminAnswers.ask("127.0.0.1:4520", admin, Optional.empty())).isPresent();
+      assertThat(AdminAnswers.ask("127.0.0.1:4520", admin, Optional.empty(), Eventually.PATIENCE))
+          .isPresent();
       assertThat(asked).hasValue(3);
     } finally {
       server.stop(0);

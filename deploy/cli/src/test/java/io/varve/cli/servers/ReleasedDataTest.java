@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.demo.DemoPorts;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
+import io.varve.testing.Releases;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +97,32 @@ class ReleasedDataTest {
     JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
     if (described.get("formatLevel").asInt() < described.get("newestFormatLevel").asInt()) {
       finishUpgrade(cli, ports);
+    }
+  }
+
+  static Stream<Path> setsWithBackups() throws IOException {
+    return Releases.dataSets().stream().filter(set -> Files.exists(set.resolve("backup.tar.xz")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("setsWithBackups")
+  void everythingThatWasBackedUpIsRestored(Path set) throws Exception {
+    unpack(set.resolve("backup.tar.xz"));
+    String backups = directory.resolve("backup").toString();
+    assertThat(new Cli().run("backup", "verify", backups).out()).startsWith("sound: ");
+
+    try (CliNodes restored = new CliNodes(directory)) {
+      Cli cli = restored.cli();
+      JsonNode result =
+          cli.run("restore", backups, "--config", restored.config(0).toString(), "--json")
+              .onlyJson();
+      restored.start(0);
+      restored.awaitReads(0);
+
+      int events = result.get("position").asInt();
+      assertThat(events).isGreaterThan(9_000);
+      assertThat(cli.run("export", "--target", restored.address(0)).lines().subList(0, events))
+          .isEqualTo(unpacked(set.resolve("export.jsonl.xz")).lines().limit(events).toList());
     }
   }
 

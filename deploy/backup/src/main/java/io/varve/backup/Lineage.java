@@ -1,0 +1,72 @@
+package io.varve.backup;
+
+import io.varve.node.cluster.Administration;
+import io.varve.node.cluster.RestoreLog;
+import io.varve.proto.v1.RecordedEvent;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/**
+ * Which logs of a target were restored from which. An empty file {@code logs/LOG.ANCESTOR} says so
+ * for each ancestor of a log. It outlives the backups of both, as their revocations do.
+ */
+public final class Lineage {
+  private static final String FOLDER = "logs";
+
+  private final Map<UUID, Set<UUID>> ancestors = new HashMap<>();
+
+  private Lineage() {}
+
+  /** What a target knows. */
+  public static Lineage read(BackupTarget target) throws IOException {
+    Lineage lineage = new Lineage();
+    for (BackupTarget.Item item : target.list(FOLDER)) {
+      String[] logs = item.name().substring(FOLDER.length() + 1).split("\\.", -1);
+      if (logs.length == 2 && Ids.isOne(logs[0]) && Ids.isOne(logs[1])) {
+        lineage
+            .ancestors
+            .computeIfAbsent(UUID.fromString(logs[0]), log -> new HashSet<>())
+            .add(UUID.fromString(logs[1]));
+      }
+    }
+    return lineage;
+  }
+
+  /** Notes the restores that these events of a log tell of. */
+  static void note(BackupTarget target, UUID log, List<RecordedEvent> events) throws IOException {
+    Set<UUID> known = read(target).ancestorsOf(log);
+    for (RecordedEvent event : events) {
+      Optional<UUID> ancestor =
+          RestoreLog.restored(event.getType(), event.getData())
+              .filter(restored -> event.getSource().equals(Administration.RESTORES_SOURCE))
+              .map(RestoreLog.Restored::logIdentity);
+      if (ancestor.isPresent() && !known.contains(ancestor.get())) {
+        target.write(FOLDER + "/" + log + "." + ancestor.get(), new byte[0]);
+      }
+    }
+  }
+
+  private Set<UUID> ancestorsOf(UUID log) {
+    return ancestors.getOrDefault(log, Set.of());
+  }
+
+  /** Whether a log was restored from another, in any number of steps. */
+  boolean descends(UUID log, UUID from) {
+    return ancestorsOf(log).contains(from);
+  }
+
+  /** Whether two logs belong to one history: they are the same, or began as the same. */
+  public boolean related(UUID one, UUID other) {
+    return one.equals(other)
+        || descends(one, other)
+        || descends(other, one)
+        || !Collections.disjoint(ancestorsOf(one), ancestorsOf(other));
+  }
+}

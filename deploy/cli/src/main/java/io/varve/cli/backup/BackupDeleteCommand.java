@@ -1,0 +1,107 @@
+package io.varve.cli.backup;
+
+import io.varve.backup.Backup;
+import io.varve.backup.BackupTarget;
+import io.varve.backup.Backups;
+import io.varve.backup.Deletion;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code varve backup delete}: removes backups that retention leaves alone. */
+@Command(
+    name = "delete",
+    sortOptions = false,
+    description = {
+      "Delete all backups of one log, or one backup, and the files that only they need.",
+      "Revocations stay, for restores of related logs. The last backups of a target are not deleted."
+    },
+    footer = {
+      "",
+      "Example:",
+      "  varve backup delete /mnt/backups/varve --log 4a4e2b6c-5b0d-4f57-9d1e-0c6c3b0a6f11"
+    })
+public final class BackupDeleteCommand implements Callable<Integer> {
+  @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
+
+  @Option(
+      names = "--log",
+      paramLabel = "IDENTITY",
+      description = "The log, as 'varve backup list' names it.")
+  private @Nullable UUID log;
+
+  @Option(
+      names = "--backup",
+      paramLabel = "NAME",
+      description = "One backup; its manifest may be damaged.")
+  private @Nullable String name;
+
+  private final GlobalOptions globals;
+  private final Console console;
+
+  public BackupDeleteCommand(GlobalOptions globals, Console console) {
+    this.globals = globals;
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() {
+    if ((log == null) == (name == null)) {
+      throw new UsageException("give either --log or --backup");
+    }
+    Output output = new Output(console, globals.json());
+    try (BackupTarget target = at.open(console)) {
+      Deletion.Deleted deleted =
+          Deletion.run(target, this::choose)
+              .orElseThrow(
+                  () -> CommandException.refused("a backup is being written; nothing was deleted"));
+      output.result(
+          out -> {
+            out.writeStringField("outcome", "deleted");
+            out.writeArrayFieldStart("deleted");
+            for (String one : deleted.backups()) {
+              out.writeString(one);
+            }
+            out.writeEndArray();
+            out.writeNumberField("freedBytes", deleted.bytes());
+          },
+          "deleted "
+              + String.join(", ", deleted.backups())
+              + "; "
+              + BackupText.size(deleted.bytes())
+              + " are free");
+    } catch (IOException e) {
+      throw at.failed(e);
+    }
+    output.flush();
+    return ExitCode.DONE.code();
+  }
+
+  private List<String> choose(Backups backups) throws IOException {
+    List<Backup> all = backups.list(broken -> {}).all();
+    List<String> chosen =
+        log == null
+            ? backups.names().stream().filter(one -> one.equals(name)).toList()
+            : all.stream().filter(one -> one.logIdentity().equals(log)).map(Backup::name).toList();
+    if (chosen.isEmpty()) {
+      throw log == null
+          ? CommandException.invalid("there is no backup named " + name, "--backup")
+          : CommandException.invalid("there is no backup of the log " + log, "--log");
+    }
+    if (!all.isEmpty() && all.stream().map(Backup::name).allMatch(chosen::contains)) {
+      throw CommandException.refused("no backup would be left; make another one first");
+    }
+    return chosen;
+  }
+}

@@ -1,0 +1,133 @@
+package io.varve.cli.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/**
+ * Plays a bucket named {@code backups} and whoever gives out a role's keys, on loopback. It shows
+ * what a real store cannot be made to do, and checks no signature.
+ */
+final class MockAws implements AutoCloseable {
+  static final String ROLE_KEY = "ROLEKEY";
+
+  private static final String KEYS =
+      "{\"AccessKeyId\":\"ROLEKEY\",\"SecretAccessKey\":\"s\",\"Token\":\"t\",\"Expiration\":\"2999-01-01T00:00:00Z\"}";
+  private static final String ASSUMED =
+      """
+      <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult>
+      <Credentials><AccessKeyId>ROLEKEY</AccessKeyId><SecretAccessKey>s</SecretAccessKey>
+      <SessionToken>t</SessionToken><Expiration>2999-01-01T00:00:00Z</Expiration></Credentials>
+      </AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>""";
+
+  final Map<String, byte[]> objects = new ConcurrentSkipListMap<>();
+  final Set<String> archived = ConcurrentHashMap.newKeySet();
+
+  /** How many of the next requests to the bucket are answered with 503. */
+  final AtomicInteger failures = new AtomicInteger();
+
+  /** Of each request to the bucket: its host, its path and who signed it. */
+  final Queue<String> requests = new ConcurrentLinkedQueue<>();
+
+  private final HttpServer server;
+
+  MockAws() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", this::handle);
+    server.start();
+  }
+
+  int port() {
+    return server.getAddress().getPort();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + port();
+  }
+
+  private void handle(HttpExchange call) throws IOException {
+    String path = call.getRequestURI().getPath();
+    byte[] body = call.getRequestBody().readAllBytes();
+    if (call.getRequestMethod().equals("POST")) {
+      boolean proven = new String(body, UTF_8).contains("WebIdentityToken=a-token");
+      answer(call, proven ? 200 : 403, ASSUMED);
+    } else if (path.equals("/latest/api/token") || path.endsWith("/security-credentials/")) {
+      answer(call, 200, "role");
+    } else if (path.endsWith("/role")) {
+      answer(call, 200, KEYS);
+    } else {
+      Headers headers = call.getRequestHeaders();
+      requests.add(headers.getFirst("Host") + path + " " + headers.getFirst("Authorization"));
+      bucket(call, path.replaceFirst("^/(backups/?)?", ""), body);
+    }
+  }
+
+  private void bucket(HttpExchange call, String key, byte[] body) throws IOException {
+    if (failures.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      error(call, 503, "SlowDown");
+    } else if (key.isEmpty()) {
+      answer(call, 200, list(call.getRequestURI().getQuery().replaceAll(".*prefix=|&.*", "")));
+    } else if (call.getRequestMethod().equals("PUT")) {
+      objects.put(key, body);
+      archived.remove(key);
+      answer(call, 200, "");
+    } else if (call.getRequestMethod().equals("DELETE")) {
+      // As when the answer to an earlier attempt was lost.
+      objects.remove(key);
+      error(call, 404, "NoSuchKey");
+    } else if (archived.contains(key)) {
+      error(call, 403, "InvalidObjectState");
+    } else if (objects.containsKey(key)) {
+      answer(call, 200, objects.get(key));
+    } else {
+      error(call, 404, "NoSuchKey");
+    }
+  }
+
+  private String list(String prefix) {
+    return objects.entrySet().stream()
+        .filter(object -> object.getKey().startsWith(prefix))
+        .map(
+            object ->
+                "<Contents><Key>%s</Key><Size>%d</Size><LastModified>%s</LastModified><StorageClass>%s</StorageClass></Contents>"
+                    .formatted(
+                        object.getKey(),
+                        object.getValue().length,
+                        Instant.now(),
+                        archived.contains(object.getKey()) ? "GLACIER" : "STANDARD"))
+        .collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
+  }
+
+  private static void error(HttpExchange call, int status, String code) throws IOException {
+    answer(call, status, "<Error><Code>" + code + "</Code><Message>mocked</Message></Error>");
+  }
+
+  private static void answer(HttpExchange call, int status, String body) throws IOException {
+    answer(call, status, body.getBytes(UTF_8));
+  }
+
+  private static void answer(HttpExchange call, int status, byte[] body) throws IOException {
+    call.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+    call.getResponseBody().write(body);
+    call.close();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

@@ -1,0 +1,126 @@
+package io.varve.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.cli.SharedCluster;
+import io.varve.cli.Varve;
+import io.varve.testing.Programs;
+import io.varve.testing.processes.QuickJava;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Stores that fail for a while, archive, or want a role's keys. Everybody asked is a {@link
+ * MockAws}.
+ */
+@ExtendWith(SharedCluster.class)
+class S3AsOperatedTest {
+  private static final String TARGET = "s3://backups/varve";
+
+  @TempDir Path directory;
+  private MockAws aws;
+  private Cli cli;
+
+  @BeforeEach
+  void start(Cli unconfigured) throws IOException {
+    aws = new MockAws();
+    cli =
+        unconfigured
+            .with("AWS_ACCESS_KEY_ID", "a-key")
+            .with("AWS_SECRET_ACCESS_KEY", "a-secret")
+            .with("AWS_ENDPOINT_URL", aws.url());
+  }
+
+  @AfterEach
+  void stop() {
+    aws.close();
+  }
+
+  @Test
+  void aStoreThatFailsIsTriedAgainUntilTheAttemptsAreUsedUp() {
+    aws.failures.set(4);
+    Cli.Result patient = cli.run("backup", TARGET, "--json");
+    assertThat(patient.done().get("outcome").asText()).isEqualTo("complete");
+    assertThat(patient.err()).contains("attempt 5 of 22 in 2.0 s");
+
+    aws.failures.set(2);
+    Cli.Result hasty = cli.with("AWS_MAX_ATTEMPTS", "2").run("backup", "list", TARGET);
+    assertThat(hasty.exit()).isOne();
+    assertThat(hasty.err()).contains("the store answers SlowDown");
+  }
+
+  @Test
+  void whatIsGoneAlreadyIsDeleted() {
+    JsonNode first = cli.run("backup", TARGET, "--json").done();
+
+    assertThat(cli.run("backup", TARGET, "--keep=1", "--json").done().get("deleted"))
+        .containsExactly(first.get("backup"));
+  }
+
+  @Test
+  void anArchivedPieceIsNamedAndNotBuiltOn() {
+    cli.run("backup", TARGET, "--json").done();
+    aws.objects.keySet().stream().filter(key -> key.contains("/files/")).forEach(aws.archived::add);
+    Cli.Result archived = cli.run("backup", "verify", TARGET);
+    assertThat(archived.exit()).isOne();
+    assertThat(archived.err()).contains(" is archived");
+
+    JsonNode next = cli.run("backup", TARGET, "--json").done();
+
+    assertThat(next.get("copiedBytes")).isEqualTo(next.get("bytes"));
+    cli.run("backup", "verify", TARGET, "--json").done();
+  }
+
+  @Test
+  void aWebIdentityIsExchangedForKeys() throws IOException {
+    Path token = Files.writeString(directory.resolve("token"), "a-token");
+    cli.with("AWS_ROLE_ARN", "arn:aws:iam::1:role/backups");
+    assertThat(cli.run("backup", "list", TARGET, "--s3-credentials=web-identity").err())
+        .contains("the environment has no AWS_WEB_IDENTITY_TOKEN_FILE");
+
+    Cli.Result result =
+        cli.with("AWS_WEB_IDENTITY_TOKEN_FILE", token.toString())
+            .run("backup", "list", TARGET, "--s3-credentials=web-identity");
+
+    assertThat(result.out()).as(result.toString()).isEqualTo("no backups\n");
+    assertThat(aws.requests).isNotEmpty().allMatch(request -> request.contains(MockAws.ROLE_KEY));
+  }
+
+  /** In a process, since the library reads these addresses from the real environment. */
+  @Tag("system")
+  @ParameterizedTest
+  @ValueSource(strings = {"container", "instance"})
+  void aRoleIsAskedForItsKeysAndTheBucketNamedInTheHost(String kind) throws IOException {
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 backups.store.test\n");
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "env",
+                "-i",
+                "AWS_ENDPOINT_URL=http://store.test:" + aws.port(),
+                "AWS_CONTAINER_CREDENTIALS_FULL_URI=" + aws.url() + "/role",
+                "AWS_EC2_METADATA_SERVICE_ENDPOINT=" + aws.url()));
+    command.addAll(QuickJava.command(List.of("-Djdk.net.hosts.file=" + hosts)));
+    command.addAll(List.of(Varve.class.getName(), "backup", "list", TARGET));
+    command.addAll(List.of("--s3-addressing=host", "--s3-credentials=" + kind));
+
+    assertThat(Programs.run(command)).contains("no backups");
+    assertThat(aws.requests)
+        .isNotEmpty()
+        .allMatch(request -> request.startsWith("backups.store.test:" + aws.port() + "/ "))
+        .allMatch(request -> request.contains(MockAws.ROLE_KEY));
+  }
+}

@@ -1,0 +1,58 @@
+package io.varve.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A refill at a limited speed, as {@code cluster describe} shows it. */
+@Timeout(180)
+class RefillProgressTest {
+  private static final int MIB = 1 << 20;
+
+  @TempDir Path directory;
+
+  @Test
+  void aSlowRefillShowsHowFarItIs() {
+    try (TestCluster cluster =
+        TestCluster.whole(
+            directory,
+            3,
+            config ->
+                config.withRaft(
+                    raft -> raft.withSnapshotLogBytes(MIB).withRefillBytesPerSecond(2 * MIB)))) {
+      cluster.start().awaitReady();
+      String leader = cluster.awaitLeader();
+      String wiped = cluster.othersThan(leader).get(0);
+      long head = cluster.appendBytes(10 * MIB, 4_096);
+      cluster.stop(wiped);
+      cluster.wipe(wiped);
+      Cli cli =
+          new Cli()
+              .with(
+                  "VARVE_TARGET",
+                  cluster.othersThan(leader).stream()
+                      .map(cluster::address)
+                      .findFirst()
+                      .orElseThrow());
+
+      cluster.start(wiped);
+
+      JsonNode underWay =
+          Eventually.value(
+              () -> cli.run("cluster", "describe", "--json").done(),
+              described -> described.findPath("refillSentBytes").asLong() > 0);
+      assertThat(underWay.findParent("refillBytes").get("id").asText()).isEqualTo(wiped);
+      assertThat(underWay.findPath("refillBytes").asLong()).isGreaterThan(MIB);
+      assertThat(underWay.findValues("silentSeconds")).hasSize(2);
+      cluster.awaitHead(wiped, head);
+      Eventually.holds(() -> !cli.run("cluster", "describe").out().contains("is being refilled"));
+    }
+  }
+}

@@ -1,0 +1,136 @@
+package io.varve.cli.doctor;
+
+import static io.varve.cli.doctor.Runbook.PAGE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
+import io.varve.cli.access.SecuredNodes;
+import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
+import io.varve.testing.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The sections of docs/runbook.md that need a cluster of their own, each followed as it is written.
+ */
+@Timeout(240)
+class RunbookRescuesTest {
+  private static final String MISSING = "Acknowledged events are missing";
+  private static final String MOVED = "All machines get new addresses";
+  private static final String TOKEN = "The administrator's token is lost";
+  static final List<String> SECTIONS = List.of(MISSING, MOVED, TOKEN);
+
+  @TempDir Path directory;
+
+  private static void append(Cli cli, String source) {
+    cli.run("append", "--source", source, "--type", "T", "--deadline", "60", "--json").done();
+  }
+
+  @Test
+  void eventsThatTheOthersHaveLostAreKeptAndGotOut() throws Exception {
+    try (CliNodes nodes = new CliNodes(directory)) {
+      loseAnEventThatOnlyTheFirstNodeHas(nodes);
+      nodes.start(0);
+
+      Cli cli = nodes.cli();
+      Cli.Result doctor =
+          Eventually.value(
+              () -> cli.run("doctor"),
+              result -> result.out().contains("runbook.md#acknowledged-events-are-missing"));
+      assertThat(doctor.exit()).isOne();
+      Cli.Result verify = cli.run("verify", "--json");
+      assertThat(verify.exit()).as(verify.toString()).isOne();
+      assertThat(verify.onlyJson().at("/nodes/0/diverged").asText()).contains("as committed");
+
+      nodes.stop(0);
+      nodes.start(0);
+      Eventually.holds(
+          "it to stay out after a restart",
+          () -> cli.run("cluster", "describe").out().contains("n1: it has stopped taking part"));
+
+      new Runbook(nodes, directory).run(0, Markdown.blocks(PAGE, MISSING, "sh").get(0), 0);
+    }
+    try (CliNodes rescued = new CliNodes(Files.createDirectory(directory.resolve("rescued")))) {
+      String backups = directory.resolve("rescue").toString();
+      rescued.cli().run("restore", backups, "--config=" + rescued.config(0), "--json").done();
+      rescued.start(0);
+      rescued.awaitReads(0);
+      assertThat(rescued.cli().run("export", "--target", rescued.address(0)).out())
+          .contains("\"source\":\"precious\"");
+    }
+  }
+
+  /** The first two acknowledge it; then the second goes back in time, and elects with the third. */
+  private void loseAnEventThatOnlyTheFirstNodeHas(CliNodes nodes) throws IOException {
+    nodes.startAll();
+    nodes.cli().run("cluster", "transfer-leader", "n1", "--deadline=60", "--json").done();
+    nodes.stop(2);
+    Path earlier = directory.resolve("earlier");
+    try (Stream<Path> files = Files.walk(nodes.data(1))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, earlier.resolve(nodes.data(1).relativize(file)));
+      }
+    }
+    append(nodes.cli(), "precious");
+    nodes.stop(1);
+    nodes.stop(0);
+    nodes.loseDisk(1);
+    Files.move(earlier, nodes.data(1));
+    nodes.start(1);
+    nodes.start(2);
+    append(nodes.cli(), "other");
+    assertThat(nodes.cli().run("source", "precious", "--json").done().get("version").asInt())
+        .isZero();
+  }
+
+  @Test
+  void aLogMovesToNewAddresses() throws Exception {
+    List<String> steps = Markdown.blocks(PAGE, MOVED, "sh");
+    try (CliNodes nodes = new CliNodes(directory)) {
+      nodes.startAll();
+      append(nodes.cli(), "before");
+      assertThat(new Runbook(nodes, directory).run(0, steps.get(0), 0)).contains(" is complete: ");
+    }
+    // The same directories, and other ports.
+    try (CliNodes moved = new CliNodes(directory)) {
+      Runbook runbook = new Runbook(moved, directory);
+      for (int machine = 0; machine < 3; machine++) {
+        runbook.run(machine, steps.get(1), 0);
+      }
+      runbook.run(0, steps.get(2), 0);
+      moved.startAll();
+
+      assertThat(moved.cli().run("source", "before", "--json").done().get("version").asInt())
+          .isOne();
+      append(moved.cli(), "after");
+    }
+  }
+
+  @Tag("system")
+  @Test
+  void aNewAdministratorsTokenReplacesALostOne() throws Exception {
+    String script = Markdown.blocks(PAGE, TOKEN, "sh").get(0) + "echo $VARVE_TOKEN";
+    List<String> printed = Programs.run(List.of("sh", "-ec", script)).lines().toList();
+    try (SecuredNodes cluster = new SecuredNodes(directory)) {
+      cluster.nodes.with(Map.of("VARVE_SECURITY_ADMINISTRATOR_HASHES", printed.get(0).strip()));
+      for (int machine = 0; machine < 3; machine++) {
+        cluster.nodes.stop(machine);
+        cluster.nodes.startAll();
+      }
+
+      assertThat(cluster.cli().run("access", "list").exit()).as("the lost one").isOne();
+      assertThat(cluster.cli().with("VARVE_TOKEN", printed.get(1)).run("access", "list").exit())
+          .isZero();
+    }
+  }
+}
