@@ -57,13 +57,16 @@ class Cluster:
         described = self.varve("cluster describe")
         return [n for n in self.NODES if f"leader n{n}" not in described]
 
+    def start(self, n):
+        self.processes[n] = self.spawn(f"node --config node.yaml --node-id n{n} --data n{n}", f"n{n}")
+
     def restart(self, nodes):
         """Seconds from starting these nodes until the first of them has answered an append."""
         self.settle()
         self.stop(nodes)
         began = time.monotonic()
         for n in nodes:
-            self.processes[n] = self.spawn(f"node --config node.yaml --node-id n{n} --data n{n}", f"n{n}")
+            self.start(n)
         while not self.appends(nodes[0]) and self.processes[nodes[0]].poll() is None:
             if time.monotonic() - began > START_LIMIT_SECONDS:
                 raise RuntimeError(f"n{nodes[0]} has answered no append within {START_LIMIT_SECONDS} s")
