@@ -9,6 +9,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,7 @@ final class AppendOrder {
     Follower guarded =
         request -> {
           guard.check(request);
+          ListenerTimer.doNotAwait(division(server, request));
           return server.appendEntriesAsync(request);
         };
     AppendOrder order = new AppendOrder(guarded, maxWaitingBytes);
@@ -83,6 +85,13 @@ final class AppendOrder {
                 method.getName().equals("appendEntriesAsync")
                     ? paced.append((AppendEntriesRequestProto) arguments[0])
                     : call(server, method, arguments));
+  }
+
+  /** The part of a server that a request is for. */
+  static RaftServer.Division division(RaftServer server, AppendEntriesRequestProto request)
+      throws IOException {
+    return server.getDivision(
+        RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
   }
 
   private static Object call(RaftServer server, Method method, Object[] arguments)

@@ -7,7 +7,6 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 
@@ -40,9 +39,7 @@ final class ApplyBacklog {
    * @throws IOException if there is none in time; the leader sends them again
    */
   void awaitRoom(AppendEntriesRequestProto request) throws IOException {
-    RaftServer.Division own =
-        server.getDivision(
-            RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
+    RaftServer.Division own = AppendOrder.division(server, request);
     Taken taken =
         new Taken(
             request.getEntries(request.getEntriesCount() - 1).getIndex(),

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -41,9 +40,7 @@ final class CommitGuard {
   }
 
   private Optional<String> contradiction(AppendEntriesRequestProto request) throws IOException {
-    RaftServer.Division own =
-        server.getDivision(
-            RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
+    RaftServer.Division own = AppendOrder.division(server, request);
     // The leader of an earlier term may lack what was committed later; Ratis turns it away.
     if (!own.getInfo().isAlive() || request.getLeaderTerm() < own.getInfo().getCurrentTerm()) {
       return Optional.empty();
