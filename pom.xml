@@ -99,6 +99,7 @@
     -->
     <varve.test.forks>1</varve.test.forks>
     <varve.test.threads>1</varve.test.threads>
+    <varve.test.parallel>true</varve.test.parallel>
     <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
     <varve.test.timeout>3 m</varve.test.timeout>
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. Their
@@ -606,7 +607,7 @@
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
               <configurationParameters>
-                junit.jupiter.execution.parallel.enabled = true
+                junit.jupiter.execution.parallel.enabled = ${varve.test.parallel}
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent
                 junit.jupiter.execution.parallel.config.strategy = fixed
                 junit.jupiter.execution.parallel.config.fixed.parallelism = ${varve.test.threads}

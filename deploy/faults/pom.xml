@@ -16,6 +16,8 @@
   <description>Tests only: clusters of processes under faults, and the checkers that judge them. Never published.</description>
 
   <properties>
+    <!-- With one thread JUnit would still run a second class while the first waits. -->
+    <varve.test.parallel>false</varve.test.parallel>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

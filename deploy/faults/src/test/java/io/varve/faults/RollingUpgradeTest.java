@@ -132,7 +132,13 @@ class RollingUpgradeTest {
               .begin(append)
               .answered(System.nanoTime(), cluster.connection(node).append(append, LIMIT));
       if (attempt instanceof Attempt.NotAppended refused) {
-        assertThat(refused.code()).isEqualTo(ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
+        // A log that takes times refuses this one for being before its newest event.
+        boolean takesTimes = cluster.describe(node).orElseThrow().getFormatLevel() > 1;
+        assertThat(refused.code())
+            .isEqualTo(
+                takesTimes
+                    ? ErrorCode.ERROR_CODE_INVALID_ARGUMENT
+                    : ErrorCode.ERROR_CODE_FAILED_PRECONDITION);
       }
     }
   }
