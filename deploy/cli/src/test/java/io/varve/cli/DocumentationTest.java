@@ -151,7 +151,7 @@ class DocumentationTest {
   }
 
   private static Set<String> options(String... help) {
-    return Pattern.compile("(?m)^ +(?:-h, )?(--[a-z-]+)")
+    return Pattern.compile("(?m)^ +(?:-h, )?(--[a-z0-9-]+)")
         .matcher(new Cli().run(help).out())
         .results()
         .map(option -> option.group(1))
