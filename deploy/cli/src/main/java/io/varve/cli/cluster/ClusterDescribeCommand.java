@@ -98,7 +98,7 @@ public final class ClusterDescribeCommand extends ClientCommand {
     return "cluster "
         + cluster.clusterId().map(UUID::toString).orElse("(not founded)")
         + ", log "
-        + cluster.logIdentity().map(UUID::toString).orElse("(not founded)")
+        + cluster.logIdentity().map(UUID::toString).orElse("(not known yet)")
         + "\n"
         + cluster.leaderId().map(leader -> "leader " + leader).orElse("no leader known")
         + ", term "
