@@ -3,6 +3,7 @@ package io.varve.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
+import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,8 +86,10 @@ class LauncherTest {
     assertThat(run("head").err).startsWith("varve: sources changed, building …");
   }
 
+  @Tag("system")
   @Test
   void twoAtOnceBuildOnce() throws Exception {
+    Programs.find("flock");
     CompletableFuture<Run> other = CompletableFuture.supplyAsync(() -> runQuietly("head"));
     Run one = run("head");
 
