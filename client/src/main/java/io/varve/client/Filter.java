@@ -59,6 +59,16 @@ public record Filter(List<FilterItem> anyOf, Optional<List<String>> exceptTypes)
             Stream.concat(exceptTypes.stream().flatMap(List::stream), Stream.of(types)).toList()));
   }
 
+  /** Whether this filter selects an event, as the log would decide it. */
+  public boolean matches(Event event) {
+    if (exceptTypes.isPresent() && exceptTypes.get().contains(event.type())) {
+      return false;
+    }
+    return anyOf.isEmpty()
+        ? exceptTypes.isPresent()
+        : anyOf.stream().anyMatch(item -> item.matches(event));
+  }
+
   /** Events that match any of the items. */
   public static Filter anyOf(FilterItem... items) {
     return new Filter(List.of(items));

@@ -33,6 +33,15 @@ public record FilterItem(
     tags = List.copyOf(tags);
   }
 
+  boolean matches(Event event) {
+    return (source.isEmpty() || source.equals(event.source()))
+        && (sourceType.isEmpty() || sourceType.equals(event.sourceType()))
+        && (streamType.isEmpty() || streamType.equals(event.streamType()))
+        && (streamId.isEmpty() || streamId.equals(event.streamId()))
+        && (types.isEmpty() || types.contains(event.type()))
+        && event.tags().containsAll(tags);
+  }
+
   /** Starts an item that names no label yet. */
   public static Builder builder() {
     return new Builder();

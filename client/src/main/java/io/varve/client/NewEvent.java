@@ -63,6 +63,30 @@ public record NewEvent(
     return new Builder(source, type);
   }
 
+  /** This event as a read gives it once a service has appended it at this position and version. */
+  public Event recordedAt(long position, long version, Instant recorded) {
+    return new Event(
+        position,
+        source,
+        version,
+        type,
+        sourceType,
+        streamType,
+        streamId,
+        tags,
+        key,
+        tombstone,
+        data,
+        contentType,
+        metadata,
+        occurred,
+        recorded,
+        id,
+        "",
+        "",
+        0);
+  }
+
   /** Builds a {@link NewEvent}. Not thread-safe; may be reused for further events. */
   public static final class Builder {
     private String source;

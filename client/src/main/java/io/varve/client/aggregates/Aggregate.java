@@ -25,10 +25,10 @@ public interface Aggregate<S> {
   /**
    * The state after an event that this program has no class for. The same, unless overridden.
    *
-   * <p>An event of a known type that a newer program has written, in a generation that this one
+   * <p>An event of a known type that cannot be read, such as one of a generation that this program
    * does not know, comes here only if this is overridden. Otherwise the state without it would be
-   * wrong, and {@link Aggregates} throws a {@link
-   * io.varve.client.serialization.NewerEventException}.
+   * wrong, and {@link Aggregates} throws an {@link
+   * io.varve.client.serialization.EventSerializationException}.
    */
   default S applyUnknown(S state, Event event) {
     return state;

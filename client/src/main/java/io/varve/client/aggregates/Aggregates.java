@@ -9,9 +9,10 @@ import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.retry.DecisionRetry;
-import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -100,11 +101,11 @@ public final class Aggregates<S> {
   }
 
   /**
-   * Reads, decides, appends; after a conflict, all of it again.
+   * Reads, decides, folds the new events, appends; after a conflict, all of it again.
    *
-   * @param decide the events to append, given the state; none = leave it. May be called several
-   *     times, so it must not have side effects. What it throws reaches the caller, and nothing is
-   *     appended
+   * @param decide the events to append, given the state, each an object or an {@link EventWith};
+   *     none = leave it. May be called several times, so it must not have side effects. What it or
+   *     the fold throws reaches the caller, and nothing is appended
    * @throws io.varve.client.VarveException as an append or a read
    * @throws io.varve.client.serialization.EventSerializationException as {@link #load}
    */
@@ -115,21 +116,24 @@ public final class Aggregates<S> {
     StateCache.Entry<S> entry = cached.orElseGet(() -> caughtUp(source));
     DecisionRetry retries = new DecisionRetry(retry);
     for (int attempt = 1; ; attempt++) {
-      Optional<List<Object>> decided = decide(entry, decide, asked);
-      if (decided.isEmpty()) {
+      Optional<Decided<S>> found = decide(entry.state(), decide, asked);
+      if (found.isEmpty()) {
         // On what the log has now, before anything is concluded from what may be old.
-        StateCache.Entry<S> current = caughtUp(source);
-        asked = true;
-        entry = current;
-        decided = decide(entry, decide, true);
+        entry = caughtUp(source);
+        found = decide(entry.state(), decide, true);
       }
-      List<Object> events = decided.orElseThrow();
-      if (events.isEmpty()) {
+      Decided<S> decided = found.orElseThrow();
+      if (decided.events().isEmpty()) {
         return new UpdateResult.Unchanged<>(entry.state());
       }
-      AppendResult result = append(entry.state(), events);
+      AppendResult result =
+          client.append(
+              AppendRequest.builder()
+                  .events(decided.events())
+                  .expectVersion(source, entry.state().version())
+                  .build());
       if (result instanceof AppendResult.Appended appended) {
-        return new UpdateResult.Updated<>(landed(entry, events, appended), appended, attempt);
+        return new UpdateResult.Updated<>(landed(entry, decided, appended), appended, attempt);
       }
       if (!retries.mayFollow(attempt)) {
         return new UpdateResult.Conflict<>(((AppendResult.Conflict) result).failed(), attempt);
@@ -143,21 +147,35 @@ public final class Aggregates<S> {
     }
   }
 
+  /** New events, and the state after them. */
+  private record Decided<S>(List<NewEvent> events, S after) {}
+
   /** Empty = this must be decided on a state asked for. */
-  private Optional<List<Object>> decide(
-      StateCache.Entry<S> entry, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
-    List<Object> events = new ArrayList<>();
+  private Optional<Decided<S>> decide(
+      AggregateState<S> before, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
+    List<NewEvent> events = new ArrayList<>();
+    S state = before.state();
     try {
-      for (Object event : decide.apply(entry.state().state())) {
+      for (Object event : decide.apply(before.state())) {
         if (events.size() == MAX_EVENTS) {
           throw new IllegalArgumentException(
               "an update of source '"
-                  + entry.state().source()
+                  + before.source()
                   + "' gave more than "
                   + MAX_EVENTS
                   + " events: split it");
         }
-        events.add(Objects.requireNonNull(event, "event"));
+        NewEvent encoded =
+            codec
+                .encode(before.source(), Objects.requireNonNull(event, "event"))
+                .sourceType(aggregate.sourceType())
+                .build();
+        events.add(encoded);
+        if (!appliesUnknown && !codec.types().knows(encoded.type())) {
+          requireIgnored(state, EventWith.of(event).event());
+        }
+        // As a later load will: an event that cannot be folded would make its source unloadable.
+        state = fold(state, encoded.recordedAt(0, before.version() + events.size(), Instant.now()));
       }
     } catch (RuntimeException refused) {
       if (asked) {
@@ -165,30 +183,46 @@ public final class Aggregates<S> {
       }
       return Optional.empty();
     }
-    return events.isEmpty() && !asked ? Optional.empty() : Optional.of(events);
+    return events.isEmpty() && !asked
+        ? Optional.empty()
+        : Optional.of(new Decided<>(events, state));
   }
 
-  private AppendResult append(AggregateState<S> state, List<Object> events) {
-    AppendRequest.Builder request = AppendRequest.builder();
-    for (Object event : events) {
-      NewEvent encoded =
-          codec.encode(state.source(), event).sourceType(aggregate.sourceType()).build();
-      request.event(encoded);
+  /** A load leaves out events of classes that are not registered, which must make no difference. */
+  private void requireIgnored(S state, Object event) {
+    if (!Objects.equals(aggregate.apply(state, event), state)) {
+      throw new IllegalArgumentException(
+          event.getClass().getName()
+              + " changes the aggregate's state, but is not registered, and would be left out when"
+              + " the source is loaded: add it to the EventTypes");
     }
-    return client.append(request.expectVersion(state.source(), state.version()).build());
   }
 
   /** The expected version held, so exactly these events follow the state. */
   private AggregateState<S> landed(
-      StateCache.Entry<S> before, List<Object> events, AppendResult.Appended appended) {
+      StateCache.Entry<S> before, Decided<S> decided, AppendResult.Appended appended) {
     String source = before.state().source();
-    S state = before.state().state();
-    for (Object event : events) {
-      state = aggregate.apply(state, event);
+    S state = decided.after();
+    if (appliesUnknown) {
+      // Raw events show their position and time, which were not known before.
+      state = before.state().state();
+      long position = appended.firstPosition();
+      long version = before.state().version();
+      for (NewEvent event : decided.events()) {
+        state = fold(state, event.recordedAt(position++, ++version, appended.recorded()));
+      }
     }
     AggregateState<S> after =
         new AggregateState<>(source, state, appended.version(source), appended.lastPosition());
     return keep(after, before.snapshotVersion()).state();
+  }
+
+  private S fold(S state, Event event) {
+    Optional<Object> value =
+        appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
+    return value.isPresent()
+        ? aggregate.apply(state, value.get())
+        : aggregate.applyUnknown(state, event);
   }
 
   // ---- reading ----
@@ -203,11 +237,7 @@ public final class Aggregates<S> {
     ReadOptions rest = ReadOptions.builder().source(source).fromVersion(version + 1).build();
     try (EventStream events = client.read(rest)) {
       for (Event event : events) {
-        DecodedEvent decoded = appliesUnknown ? codec.decode(event) : codec.decodeOrThrow(event);
-        state =
-            decoded instanceof DecodedEvent.Known known
-                ? aggregate.apply(state, known.value())
-                : aggregate.applyUnknown(state, event);
+        state = fold(state, event);
         version = event.version();
         position = event.position();
       }

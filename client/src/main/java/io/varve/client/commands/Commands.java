@@ -20,7 +20,8 @@ import java.util.function.Supplier;
  * <p><b>What {@code handle()} may return</b>: nothing ({@code void}); an event; an {@code
  * Optional}, {@code Iterable}, {@code Stream} or array of what it may return; {@link
  * EventForEventSourceId}, to name an event's source; {@link Handled}, to name the source of
- * several; a {@link Rejection}. All events of one command are one atomic append, in the order
+ * several; {@link io.varve.client.serialization.EventWith}, to give an event a key, tags or
+ * metadata; a {@link Rejection}. All events of one command are one atomic append, in the order
  * returned.
  *
  * <p><b>The event source</b> is the first of these that applies: the one returned with the event;
@@ -35,8 +36,9 @@ import java.util.function.Supplier;
  *
  * <p><b>Commands in commands.</b> A command that is executed by the {@code handle()} of another, on
  * the same thread, joins its append ({@link CommandResult.Joined}): its events come before the
- * outer one's, its checks are made too. If it is rejected or fails, its events are left out (what
- * it checks stays), and the outer one decides. At most 32 deep.
+ * outer one's, its checks are made too, and later reads through a {@link Decision} see its events.
+ * If it is rejected or fails, its events are left out (what it checks stays), and the outer one
+ * decides. At most 32 deep.
  *
  * <p><b>Threads.</b> {@link #execute} runs {@code handle()} on the caller's thread, {@link
  * #executeAsync} on the executor; where that is a worker of a {@link
@@ -57,19 +59,21 @@ public final class Commands {
   private final CommandExecution blocking;
   private final AsyncCommandExecution async;
 
-  /** What all that were derived from one another share. */
+  /** State shared by derived {@code Commands} instances. */
   private static final class Core {
     final VarveClient client;
     final EventCodec codec;
     final CommandThreads threads;
     final Supplier<? extends EventSourceId> newSource;
     final ClassValue<CommandModel> models;
+    final boolean committedOnly;
 
     Core(Builder builder) {
       this.client = builder.client;
       this.codec = builder.codec;
       this.threads = new CommandThreads(builder.executor);
       this.newSource = builder.newSource;
+      this.committedOnly = builder.committedOnly;
       EventTypes types = codec.types();
       this.models =
           new ClassValue<>() {
@@ -86,7 +90,8 @@ public final class Commands {
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(core.client, boundary, core.threads);
-    DecisionMaker decisions = new DecisionMaker(core.client, core.codec, core.newSource, position);
+    DecisionMaker decisions =
+        new DecisionMaker(core.client, core.codec, core.newSource, position, core.committedOnly);
     this.blocking = new CommandExecution(core.client, position, decisions, retry);
     this.async = new AsyncCommandExecution(core.client, position, decisions, core.threads, retry);
   }
@@ -180,6 +185,7 @@ public final class Commands {
     private RetryPolicy retry = RetryPolicy.none();
     private Optional<Executor> executor = Optional.empty();
     private Supplier<? extends EventSourceId> newSource = EventSourceId::random;
+    private boolean committedOnly;
 
     private Builder(VarveClient client) {
       this.client = Objects.requireNonNull(client, "client");
@@ -226,6 +232,15 @@ public final class Commands {
     /** Makes a new event source where a command names none. Default: random UUIDs. */
     public Builder newEventSourceIds(Supplier<? extends EventSourceId> supplier) {
       this.newSource = Objects.requireNonNull(supplier, "supplier");
+      return this;
+    }
+
+    /**
+     * Whether a {@link Decision} sees only what is in the log, and not what earlier commands of the
+     * same append have decided: for commands that keep account of that themselves. Default false.
+     */
+    public Builder readCommittedOnly(boolean committedOnly) {
+      this.committedOnly = committedOnly;
       return this;
     }
 

@@ -2,6 +2,7 @@ package io.varve.client.commands;
 
 import io.varve.client.NewEvent;
 import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventWith;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -60,7 +61,10 @@ record Contribution(
       builder = codec.encode(source, event);
     } catch (IllegalArgumentException noEvent) {
       throw model.failed(
-          "handle() returned a " + event.getClass().getName() + ": " + noEvent.getMessage(),
+          "handle() returned a "
+              + EventWith.of(event).event().getClass().getName()
+              + ": "
+              + noEvent.getMessage(),
           noEvent);
     }
     return builder

@@ -10,10 +10,13 @@ import java.util.function.BiFunction;
  * appended. If anything that was read has changed by then, the append is refused. The declared
  * scope is checked besides; reads never narrow it.
  *
- * <p>Reads are linearizable and see what was committed, not what this command (or one that joined
- * it) is about to append. To be used by the thread that runs {@code handle()}, until it returns:
- * later, its methods throw {@link IllegalStateException}. They throw {@link
- * io.varve.client.VarveException}s like the client's reads. Those that read events throw {@link
+ * <p>Reads are linearizable. After what was committed they see what commands that joined the same
+ * append have decided so far. Those events have the position 0, the present as their recorded time,
+ * and, if they are read by a filter, the version 0.
+ *
+ * <p>To be used by the thread that runs {@code handle()}, until it returns: later, its methods
+ * throw {@link IllegalStateException}. They throw {@link io.varve.client.VarveException}s like the
+ * client's reads. Those that read events throw {@link
  * io.varve.client.serialization.EventSerializationException} if one cannot be read, and so {@link
  * io.varve.client.serialization.NewerEventException} if a newer program has written it. All reads
  * of one command, those of commands that joined it included, may make at most 64 different checks;

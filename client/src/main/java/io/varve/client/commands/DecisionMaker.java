@@ -26,12 +26,15 @@ final class DecisionMaker {
   private final EventCodec codec;
   private final Supplier<? extends EventSourceId> newSource;
   private final BoundaryPosition boundary;
+  private final boolean committedOnly;
 
   DecisionMaker(
       VarveClient client,
       EventCodec codec,
       Supplier<? extends EventSourceId> newSource,
-      BoundaryPosition boundary) {
+      BoundaryPosition boundary,
+      boolean committedOnly) {
+    this.committedOnly = committedOnly;
     this.client = client;
     this.codec = codec;
     this.newSource = newSource;
@@ -123,7 +126,9 @@ final class DecisionMaker {
   }
 
   private Returned handle(UnitOfWork unit, CommandModel model, Object command, Checks checks) {
-    LogDecision decision = new LogDecision(model.type(), client, codec, checks);
+    LogDecision decision =
+        new LogDecision(
+            model.type(), client, codec, checks, committedOnly ? List.of() : unit.events());
     UnitOfWork before = unit.enter(model);
     try {
       Object value = model.handle(command, decision);

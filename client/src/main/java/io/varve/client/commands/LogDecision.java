@@ -4,26 +4,40 @@ import io.varve.client.ConcurrencyScope;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.Filter;
+import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
-/** Reads, and notes what was read. */
+/** Reads the log and what is decided but not appended yet, and notes what was read of the log. */
 final class LogDecision implements Decision {
 
   private final Class<?> command;
   private final VarveClient client;
   private final EventCodec codec;
   private final Checks checks;
+  private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
   private volatile boolean over;
 
-  LogDecision(Class<?> command, VarveClient client, EventCodec codec, Checks checks) {
+  /**
+   * Nothing is read yet.
+   *
+   * @param decided the events of the append in the making; grows as commands join it
+   */
+  LogDecision(
+      Class<?> command,
+      VarveClient client,
+      EventCodec codec,
+      Checks checks,
+      List<NewEvent> decided) {
+    this.decided = decided;
     this.command = command;
     this.client = client;
     this.codec = codec;
@@ -36,7 +50,7 @@ final class LogDecision implements Decision {
     String name = name(source);
     long version = client.version(name);
     checks.version(name, version);
-    return version;
+    return version + decidedOf(name).size();
   }
 
   @Override
@@ -45,7 +59,7 @@ final class LogDecision implements Decision {
     String name = name(source);
     boolean exists = client.version(name) > 0;
     checks.existence(name, exists);
-    return exists;
+    return exists || !decidedOf(name).isEmpty();
   }
 
   @Override
@@ -87,6 +101,9 @@ final class LogDecision implements Decision {
       }
     }
     checks.version(name, version);
+    for (NewEvent event : decidedOf(name)) {
+      state = step.apply(state, codec.decodeOrThrow(event.recordedAt(0, ++version, Instant.now())));
+    }
     return state;
   }
 
@@ -104,7 +121,18 @@ final class LogDecision implements Decision {
       head = events.head();
     }
     checks.scope(filter, head);
+    for (NewEvent next : List.copyOf(decided)) {
+      // The version stays unknown: to ask for it would make the whole source a condition.
+      Event event = next.recordedAt(0, 0, Instant.now());
+      if (filter.matches(event)) {
+        state = step.apply(state, codec.decodeOrThrow(event));
+      }
+    }
     return state;
+  }
+
+  private List<NewEvent> decidedOf(String source) {
+    return decided.stream().filter(event -> event.source().equals(source)).toList();
   }
 
   /** {@code handle()} has returned: what is read from now on could not be checked. */

@@ -1,6 +1,7 @@
 package io.varve.client.commands;
 
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
@@ -110,6 +111,7 @@ final class ReturnTypes {
 
   private static boolean isOwn(Class<?> type) {
     return type == Handled.class
+        || type == EventWith.class
         || type == EventForEventSourceId.class
         || Rejection.class.isAssignableFrom(type);
   }

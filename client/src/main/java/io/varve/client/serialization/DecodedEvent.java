@@ -10,8 +10,26 @@ public sealed interface DecodedEvent {
   /** The event as the log holds it. */
   Event event();
 
-  /** The object, if the event is known and of this class. */
+  /**
+   * The object, if the event is known and of this class.
+   *
+   * @throws EventSerializationException if the event has the class's event type, but came raw
+   *     because the class is not registered
+   */
   default <T> Optional<T> as(Class<T> type) {
+    if (this instanceof Unknown unknown
+        && unknown.reason() == Reason.TYPE_NOT_REGISTERED
+        && EventTypes.isNamed(type, event().type())) {
+      throw new EventSerializationException(
+          "the "
+              + event().type()
+              + " at position "
+              + event().position()
+              + " is asked for as "
+              + type.getName()
+              + ", which is not registered: add it to the EventTypes",
+          null);
+    }
     return this instanceof Known known && type.isInstance(known.value())
         ? Optional.of(type.cast(known.value()))
         : Optional.empty();
@@ -50,7 +68,7 @@ public sealed interface DecodedEvent {
     /**
      * Its event type is registered, its generation is not: it is newer than this program, or older
      * than every upcaster. {@link EventCodec#decodeOrThrow}, and with it decisions, typed handlers
-     * and aggregates, give one that is newer only if the program says so.
+     * and aggregates, give such an event only if the program says so.
      */
     GENERATION_NOT_REGISTERED,
     /** No serializer reads its content type. */

@@ -4,10 +4,12 @@ import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes events of objects and objects of events. Immutable and thread-safe.
@@ -17,15 +19,20 @@ import java.util.Optional;
  * eventGeneration}; where there is none the generation is 1, so events of other writers need not
  * know of it. The event type's name is the same for all generations: filters and scopes by event
  * type are not affected by a new one.
+ *
+ * <p>The log keeps an event for ever, so each is read back when it is written, and refused if that
+ * fails. With {@link JsonEventSerializer#standard()} it must also come back with the same values.
  */
 public final class EventCodec {
 
   private final EventTypes types;
   private final List<EventSerializer> serializers;
+  private final boolean lenient;
 
-  private EventCodec(EventTypes types, List<EventSerializer> serializers) {
+  private EventCodec(EventTypes types, List<EventSerializer> serializers, boolean lenient) {
     this.types = Objects.requireNonNull(types, "types");
     this.serializers = List.copyOf(serializers);
+    this.lenient = lenient;
   }
 
   /** Reads and writes these event types as JSON. */
@@ -52,7 +59,20 @@ public final class EventCodec {
       }
       all.add(reader);
     }
-    return new EventCodec(types, all);
+    return new EventCodec(types, all, false);
+  }
+
+  /**
+   * The same codec without its checks, for a program that relies on their absence: events are not
+   * read back, those of a registered type that nothing reads are left raw by {@link #decodeOrThrow}
+   * and left out by {@link #value}, and {@link JsonEventSerializer#lenient()} stands in for the
+   * standard one. A newer generation is still an error.
+   */
+  public EventCodec lenient() {
+    List<EventSerializer> tolerant = new ArrayList<>(serializers);
+    tolerant.replaceAll(
+        one -> one == JsonEventSerializer.standard() ? JsonEventSerializer.lenient() : one);
+    return new EventCodec(types, tolerant, true);
   }
 
   /** The event types it knows. */
@@ -63,8 +83,9 @@ public final class EventCodec {
   /**
    * An event with type, payload, content type and metadata set.
    *
+   * @param value an object of an event type, or an {@link EventWith}
    * @throws IllegalArgumentException if the object's class is no event type
-   * @throws EventSerializationException if the object cannot be written
+   * @throws EventSerializationException if the object cannot be written, or not be read back
    */
   public NewEvent.Builder encode(String source, Object value) {
     return encode(source, value, Map.of());
@@ -76,9 +97,17 @@ public final class EventCodec {
    * @param metadata the application's own metadata, such as a correlation id; becomes a JSON object
    * @throws IllegalArgumentException if the object's class is no event type, or the metadata has
    *     the entry {@code eventGeneration}
-   * @throws EventSerializationException if the object cannot be written
+   * @throws EventSerializationException if the object cannot be written, or not be read back
    */
   public NewEvent.Builder encode(String source, Object value, Map<String, String> metadata) {
+    if (value instanceof EventWith with) {
+      Map<String, String> all = new LinkedHashMap<>(with.metadata());
+      all.putAll(metadata);
+      return encode(source, with.event(), all)
+          .key(with.key())
+          .tombstone(with.tombstone())
+          .tags(with.tags());
+    }
     EventTypeId id = types.idOf(value.getClass());
     EventSerializer writer = serializers.get(0);
     Bytes data;
@@ -88,10 +117,39 @@ public final class EventCodec {
       throw new EventSerializationException(
           "a " + value.getClass().getName() + " cannot be written: " + e.getMessage(), e);
     }
+    if (!lenient) {
+      readBack(value, id, data);
+    }
     return NewEvent.builder(source, id.name())
         .contentType(writer.contentType())
         .data(data)
         .metadata(GenerationMetadata.write(id.generation(), metadata));
+  }
+
+  private void readBack(Object value, EventTypeId id, Bytes data) {
+    EventSerializer writer = serializers.get(0);
+    try {
+      if (types.knows(id.name()) && types.classOf(id).isEmpty()) {
+        throw new IllegalArgumentException(
+            id + " is not registered, as other generations are: add it to the EventTypes");
+      }
+      Object read =
+          Objects.requireNonNull(writer.deserialize(data, value.getClass()), "it is read as null");
+      if (writer == JsonEventSerializer.standard()) {
+        Optional<String> difference = ReadBack.difference(value, read);
+        if (difference.isPresent()) {
+          throw new IllegalArgumentException(value.getClass().getSimpleName() + difference.get());
+        }
+      }
+      types.upcast(id, read);
+    } catch (Exception e) {
+      throw new EventSerializationException(
+          "a "
+              + value.getClass().getName()
+              + " is not written, because it could not be read back: "
+              + e.getMessage(),
+          e);
+    }
   }
 
   /**
@@ -107,68 +165,124 @@ public final class EventCodec {
     if (!types.knows(event.type())) {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TYPE_NOT_REGISTERED);
     }
-    if (event.tombstone() && event.data().isEmpty()) {
-      return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TOMBSTONE);
-    }
     try {
-      EventTypeId id = new EventTypeId(event.type(), GenerationMetadata.read(event.metadata()));
-      return id.generation() > types.newest(id.name()) ? newer(event) : read(event, id);
+      DecodedEvent decoded = read(event);
+      if (decoded instanceof DecodedEvent.Known) {
+        return decoded;
+      }
+      Optional<EventTypes.NewerReader<Object>> own = ownReader(event);
+      Optional<Object> value = own.isPresent() ? own.get().read(event) : Optional.empty();
+      return value.isPresent() ? new DecodedEvent.Known(event, value.get()) : decoded;
     } catch (Exception e) {
-      throw new EventSerializationException(
-          "the "
-              + event.type()
-              + " at position "
-              + event.position()
-              + " (source '"
-              + event.source()
-              + "', version "
-              + event.version()
-              + ") cannot be read: "
-              + e.getMessage(),
-          e);
+      throw unreadable(event, e.getMessage(), e);
     }
   }
 
   /**
-   * Like {@link #decode}, for whoever decides or computes by the event: one that a newer program
-   * has written is an error, unless {@link EventTypes.Builder#readNewer} says what becomes of it.
-   * Event types that are not registered come raw.
+   * Like {@link #decode}, for whoever decides or computes by the event: one of a registered type
+   * that cannot be read is an error, unless {@link EventTypes.Builder#readNewer} or {@link
+   * EventTypes.Builder#readOthers} says what becomes of it. Event types that are not registered,
+   * and tombstones without a payload, come raw.
    *
    * @throws NewerEventException if the event's type is registered, and its generation is newer than
    *     every registered one
-   * @throws EventSerializationException as {@link #decode}
+   * @throws EventSerializationException if it is older than every registered one, or no serializer
+   *     reads its content type; else as {@link #decode}
    */
   public DecodedEvent decodeOrThrow(Event event) {
     DecodedEvent decoded = decode(event);
     if (decoded instanceof DecodedEvent.Unknown unknown
-        && unknown.reason() == DecodedEvent.Reason.GENERATION_NOT_REGISTERED
-        && !types.readsNewer(event.type())) {
-      int generation = GenerationMetadata.read(event.metadata());
-      int newest = types.newest(event.type());
-      if (generation > newest) {
-        throw new NewerEventException(event, generation, newest);
-      }
+        && unknown.reason() != DecodedEvent.Reason.TOMBSTONE) {
+      requireMayStayRaw(unknown);
     }
     return decoded;
   }
 
-  /** Before its content type is looked at: a newer program may have changed that too. */
-  private DecodedEvent newer(Event event) throws Exception {
-    return types
-        .readNewer(event)
-        .<DecodedEvent>map(value -> new DecodedEvent.Known(event, value))
-        .orElseGet(
-            () -> new DecodedEvent.Unknown(event, DecodedEvent.Reason.GENERATION_NOT_REGISTERED));
+  /**
+   * The event's object, for whoever has no use for raw events. Empty if its type is not registered,
+   * or the program's own reader says so.
+   *
+   * @throws EventSerializationException as {@link #decodeOrThrow}, and for a tombstone that lacks
+   *     the payload that its class needs
+   */
+  public Optional<Object> value(Event event) {
+    DecodedEvent decoded = decode(event);
+    if (decoded instanceof DecodedEvent.Unknown unknown) {
+      requireMayStayRaw(unknown);
+      return Optional.empty();
+    }
+    return Optional.of(((DecodedEvent.Known) decoded).value());
   }
 
-  private DecodedEvent read(Event event, EventTypeId id) throws Exception {
-    Optional<EventSerializer> reader = reader(event.contentType());
-    if (reader.isEmpty()) {
-      return new DecodedEvent.Unknown(event, DecodedEvent.Reason.CONTENT_TYPE_NOT_READ);
+  private void requireMayStayRaw(DecodedEvent.Unknown unknown) {
+    Event event = unknown.event();
+    if (!types.knows(event.type()) || ownReader(event).isPresent()) {
+      return;
     }
+    if (isNewer(event)) {
+      throw new NewerEventException(event, generation(event), types.newest(event.type()));
+    }
+    if (!lenient) {
+      String why =
+          switch (unknown.reason()) {
+            case TOMBSTONE -> "it is a tombstone without a payload: handle raw events";
+            case CONTENT_TYPE_NOT_READ ->
+                "no serializer reads '" + event.contentType() + "': give the codec one";
+            default ->
+                "its generation "
+                    + generation(event)
+                    + " is not registered: add its class and an upcaster";
+          };
+      throw unreadable(
+          event, why + ", or register a reader with EventTypes.Builder.readOthers", null);
+    }
+  }
+
+  private Optional<EventTypes.NewerReader<Object>> ownReader(Event event) {
+    return isNewer(event) ? types.readerOfNewer(event.type()) : types.readerOfOthers(event.type());
+  }
+
+  private boolean isNewer(Event event) {
+    return !isBareTombstone(event) && generation(event) > types.newest(event.type());
+  }
+
+  private static boolean isBareTombstone(Event event) {
+    return event.tombstone() && event.data().isEmpty();
+  }
+
+  private static int generation(Event event) {
+    return GenerationMetadata.read(event.metadata());
+  }
+
+  private static EventSerializationException unreadable(
+      Event event, @Nullable String why, @Nullable Exception cause) {
+    return new EventSerializationException(
+        "the "
+            + event.type()
+            + " at position "
+            + event.position()
+            + " (source '"
+            + event.source()
+            + "', version "
+            + event.version()
+            + ") cannot be read: "
+            + why,
+        cause);
+  }
+
+  private DecodedEvent read(Event event) throws Exception {
+    if (isBareTombstone(event)) {
+      return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TOMBSTONE);
+    }
+    EventTypeId id = new EventTypeId(event.type(), generation(event));
+    // Before the content type is looked at: another generation may have changed that too.
     Optional<Class<?>> type = types.classOf(id);
     if (type.isEmpty()) {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.GENERATION_NOT_REGISTERED);
+    }
+    Optional<EventSerializer> reader = reader(event.contentType());
+    if (reader.isEmpty()) {
+      return new DecodedEvent.Unknown(event, DecodedEvent.Reason.CONTENT_TYPE_NOT_READ);
     }
     Object value = reader.get().deserialize(event.data(), type.get());
     if (value == null) {
@@ -177,6 +291,7 @@ public final class EventCodec {
     return new DecodedEvent.Known(event, types.upcast(id, value));
   }
 
+  /** One for the content type itself, else for its syntax: {@code …+json} is JSON (RFC 6839). */
   private Optional<EventSerializer> reader(String contentType) {
     if (contentType.isEmpty()) {
       return Optional.of(serializers.get(0));
@@ -186,7 +301,9 @@ public final class EventCodec {
         return Optional.of(serializer);
       }
     }
-    return Optional.empty();
+    String media = mediaType(contentType);
+    int syntax = media.equalsIgnoreCase("text/json") ? media.indexOf('/') : media.lastIndexOf('+');
+    return syntax < 0 ? Optional.empty() : reader("application/" + media.substring(syntax + 1));
   }
 
   /** Media types are compared without parameters, whatever the case. */

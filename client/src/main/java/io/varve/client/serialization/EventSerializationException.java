@@ -3,8 +3,8 @@ package io.varve.client.serialization;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event object that cannot be written, or an event of a registered type that cannot be read as
- * its class. The message names the class or the event, and what is wrong with it.
+ * An event object that cannot be written and read back, or an event of a registered type that
+ * cannot be read as its class. The message names the class or the event, and what is wrong with it.
  */
 public sealed class EventSerializationException extends RuntimeException
     permits NewerEventException {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,8 @@ public final class EventTypes {
   private final Map<Class<?>, EventTypeId> ids;
   private final Map<EventTypeId, Upcaster> upcasters;
   private final Map<String, Integer> newest;
-  private final Map<String, Newer> newer;
+  private final Map<String, OwnReader> newer;
+  private final Map<String, OwnReader> others;
 
   /** What classes that were not registered say of themselves. */
   private final ClassValue<EventTypeId> annotated =
@@ -48,10 +50,11 @@ public final class EventTypes {
 
   private record Upcaster(Class<?> to, Function<Object, Object> function) {}
 
-  private record Newer(EventTypeId as, NewerReader<Object> reader) {}
+  private record OwnReader(EventTypeId as, NewerReader<Object> reader) {}
 
   /**
-   * Makes something of events that a newer program has written. Thread-safe.
+   * Makes something of events that no registered class reads, such as those that a newer program
+   * has written. Thread-safe.
    *
    * @param <E> the class of the newest generation that this program knows
    */
@@ -60,7 +63,7 @@ public final class EventTypes {
     /**
      * An event as an object.
      *
-     * @param event as the log holds it; its generation is newer than every registered one
+     * @param event as the log holds it
      * @return empty = leave it raw, as {@link DecodedEvent.Unknown}: it counts as nothing where
      *     only objects count
      * @throws Exception if it cannot be read; reaches the caller as the cause of an {@link
@@ -77,6 +80,7 @@ public final class EventTypes {
     classes.keySet().forEach(id -> newest.merge(id.name(), id.generation(), Math::max));
     this.newest = Map.copyOf(newest);
     this.newer = Map.copyOf(builder.newer);
+    this.others = Map.copyOf(builder.others);
   }
 
   /** No class is registered: enough to write events, not to read them. */
@@ -129,15 +133,25 @@ public final class EventTypes {
     return newest.getOrDefault(name, 0);
   }
 
-  /** Whether the program says what becomes of events newer than every registered generation. */
-  boolean readsNewer(String name) {
-    return newer.containsKey(name);
+  /** The program's reader of events that are newer than every registered generation. */
+  Optional<NewerReader<Object>> readerOfNewer(String name) {
+    return Optional.ofNullable(newer.get(name)).map(OwnReader::reader);
   }
 
-  /** What the program makes of an event newer than every registered generation; empty = nothing. */
-  Optional<Object> readNewer(Event event) throws Exception {
-    Newer at = newer.get(event.type());
-    return at == null ? Optional.empty() : at.reader().read(event);
+  /** The program's reader of the other events that no class reads. */
+  Optional<NewerReader<Object>> readerOfOthers(String name) {
+    return Optional.ofNullable(others.get(name)).map(OwnReader::reader);
+  }
+
+  /**
+   * Whether a class, or one that it permits, says by its {@link EventType} that it has this name.
+   */
+  static boolean isNamed(Class<?> type, String name) {
+    if (type.isSealed()) {
+      return Stream.of(type.getPermittedSubclasses())
+          .anyMatch(permitted -> isNamed(permitted, name));
+    }
+    return type.isAnnotationPresent(EventType.class) && declared(type).name().equals(name);
   }
 
   /** The newest registered generation of an event. */
@@ -201,7 +215,8 @@ public final class EventTypes {
     private final Map<EventTypeId, Class<?>> classes = new LinkedHashMap<>();
     private final Map<Class<?>, EventTypeId> ids = new HashMap<>();
     private final Map<EventTypeId, Upcaster> upcasters = new HashMap<>();
-    private final Map<String, Newer> newer = new HashMap<>();
+    private final Map<String, OwnReader> newer = new HashMap<>();
+    private final Map<String, OwnReader> others = new HashMap<>();
 
     private Builder() {}
 
@@ -295,15 +310,34 @@ public final class EventTypes {
      * @throws IllegalArgumentException if the event type has such a reader already
      */
     public <E> Builder readNewer(Class<E> type, NewerReader<E> reader) {
+      return addReader(newer, "newer", type, reader);
+    }
+
+    /**
+     * Adds how the other events of a type are read that no registered class reads: those older than
+     * every upcaster, those of a content type without a serializer, and tombstones without a
+     * payload. Without it, what needs such an event stops with an {@link
+     * EventSerializationException}.
+     *
+     * @param type the class of the newest registered generation of the event type
+     * @throws IllegalArgumentException if the event type has such a reader already
+     */
+    public <E> Builder readOthers(Class<E> type, NewerReader<E> reader) {
+      return addReader(others, "other", type, reader);
+    }
+
+    private <E> Builder addReader(
+        Map<String, OwnReader> readers, String which, Class<E> type, NewerReader<E> reader) {
       Objects.requireNonNull(reader, "reader");
       EventTypeId id = idOf(type);
       NewerReader<Object> checked =
           event ->
-              Objects.requireNonNull(reader.read(event), "the reader of newer events gave null")
+              Objects.requireNonNull(
+                      reader.read(event), () -> "the reader of " + which + " events gave null")
                   .map(type::cast);
-      if (newer.putIfAbsent(id.name(), new Newer(id, checked)) != null) {
+      if (readers.putIfAbsent(id.name(), new OwnReader(id, checked)) != null) {
         throw new IllegalArgumentException(
-            "event type '" + id.name() + "' has two readers of newer events: remove one");
+            "event type '" + id.name() + "' has two readers of " + which + " events: remove one");
       }
       return this;
     }
@@ -325,8 +359,8 @@ public final class EventTypes {
      * The event types.
      *
      * @throws IllegalArgumentException if events of a registered generation cannot become the
-     *     newest one, for want of an upcaster, or if newer events are read as another than the
-     *     newest one
+     *     newest one, for want of an upcaster, or if newer or other events are read as another than
+     *     the newest one
      */
     public EventTypes build() {
       EventTypes types = new EventTypes(this);
@@ -344,18 +378,25 @@ public final class EventTypes {
                   + (id.generation() + 1));
         }
       }
-      for (Newer reader : newer.values()) {
+      requireNewest(types, newer, "newer");
+      requireNewest(types, others, "other");
+      return types;
+    }
+
+    private static void requireNewest(
+        EventTypes types, Map<String, OwnReader> readers, String which) {
+      for (OwnReader reader : readers.values()) {
         EventTypeId as = reader.as();
         if (as.generation() < types.newest(as.name())) {
           throw new IllegalArgumentException(
-              "newer events cannot be read as "
+              which
+                  + " events cannot be read as "
                   + as
                   + ", for generation "
                   + types.newest(as.name())
                   + " is registered: read them as that");
         }
       }
-      return types;
     }
   }
 }

@@ -3,6 +3,7 @@ package io.varve.client.serialization;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
@@ -22,7 +23,11 @@ import java.util.Objects;
  * <ul>
  *   <li>A record is an object of its components. One that is missing is null, or an empty {@code
  *       Optional}; a missing primitive is an error. Properties the record does not have are
- *       ignored.
+ *       ignored, unless one is a component in another spelling ({@code customer_id} for {@code
+ *       customerId}), or no component has a value: those are errors.
+ *   <li>A value is never changed to fit: a fraction for a whole number, more digits than a {@code
+ *       double} or {@code float} holds, a number for a time or an enum, an empty text for a number,
+ *       and a property that stands twice are errors.
  *   <li>Java time is ISO 8601 text; an offset or a zone is kept as written.
  *   <li>A {@code BigDecimal} is a number, read back exactly, its scale included. (Readers in other
  *       languages may hold it as a double.)
@@ -39,6 +44,12 @@ public final class JsonEventSerializer implements EventSerializer {
 
   private final ObjectMapper mapper;
 
+  /** Made when it is first asked for: a mapper is slow to make. */
+  private static final class Lenient {
+    static final JsonEventSerializer INSTANCE =
+        new JsonEventSerializer(mapper(JsonMapper.builder()));
+  }
+
   private JsonEventSerializer(ObjectMapper mapper) {
     this.mapper = mapper;
   }
@@ -46,6 +57,14 @@ public final class JsonEventSerializer implements EventSerializer {
   /** The serializer described above. */
   public static JsonEventSerializer standard() {
     return STANDARD;
+  }
+
+  /**
+   * A serializer that writes as {@link #standard()} does, and reads with Jackson's own tolerance:
+   * it cuts off fractions, and leaves components null whose properties are spelled otherwise.
+   */
+  public static JsonEventSerializer lenient() {
+    return Lenient.INSTANCE;
   }
 
   /**
@@ -60,8 +79,21 @@ public final class JsonEventSerializer implements EventSerializer {
 
   /** A new mapper, configured as described above. */
   public static ObjectMapper standardMapper() {
-    JsonMapper mapper =
+    return mapper(
         JsonMapper.builder()
+            .addModule(
+                new SimpleModule("varve-exact-values").setDeserializerModifier(new ExactValues()))
+            .addHandler(new OtherSpellings())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            // Otherwise a LocalDate is cut out of a time, and a LocalDateTime loses its Z.
+            .defaultLeniency(false));
+  }
+
+  private static ObjectMapper mapper(JsonMapper.Builder builder) {
+    JsonMapper mapper =
+        builder
             .addModule(new JavaTimeModule())
             .addModule(new Jdk8Module())
             .addModule(eventSourceIds())

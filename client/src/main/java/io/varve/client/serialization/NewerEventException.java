@@ -11,10 +11,14 @@ import io.varve.client.Event;
 public final class NewerEventException extends EventSerializationException {
   private static final long serialVersionUID = 1L;
 
+  /** How the tag begins by which a gateway names the user who wrote an event. */
+  private static final String USER_TAG = "_varve/user:";
+
   private final String type;
   private final int generation;
   private final int newestKnown;
   private final long position;
+  private final boolean fromDevice;
 
   NewerEventException(Event event, int generation, int newestKnown) {
     super(
@@ -37,6 +41,9 @@ public final class NewerEventException extends EventSerializationException {
     this.generation = generation;
     this.newestKnown = newestKnown;
     this.position = event.position();
+    this.fromDevice =
+        !event.clientId().isEmpty()
+            || event.tags().stream().anyMatch(tag -> tag.startsWith(USER_TAG));
   }
 
   /** The event's type. */
@@ -57,5 +64,13 @@ public final class NewerEventException extends EventSerializationException {
   /** The event's position in the log. */
   public long position() {
     return position;
+  }
+
+  /**
+   * Whether the event came from a local buffer or a logged-in user of a gateway. Those can claim
+   * any generation, so there may be no newer program.
+   */
+  public boolean fromDevice() {
+    return fromDevice;
   }
 }

@@ -35,7 +35,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   @Override
   public @Nullable TypeResolverBuilder<?> findTypeResolver(
       MapperConfig<?> config, AnnotatedClass type, JavaType baseType) {
-    if (!type.getRawType().isSealed()) {
+    if (!hasSubtypes(type.getRawType())) {
       return null;
     }
     return new StdTypeResolverBuilder()
@@ -48,7 +48,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   @Override
   public @Nullable List<NamedType> findSubtypes(Annotated type) {
     Class<?> raw = type.getRawType();
-    if (!raw.isSealed()) {
+    if (!hasSubtypes(raw)) {
       return null;
     }
     Map<String, Class<?>> names = new HashMap<>();
@@ -62,10 +62,15 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     return nameOf(type.getRawType());
   }
 
+  /** An enum whose constants have bodies is sealed too, and is one type all the same. */
+  private static boolean hasSubtypes(Class<?> type) {
+    return type.isSealed() && !type.isEnum();
+  }
+
   private static void collect(
       Class<?> sealed, Class<?> type, Map<String, Class<?>> names, List<NamedType> found) {
     for (Class<?> permitted : type.getPermittedSubclasses()) {
-      if (permitted.isSealed()) {
+      if (hasSubtypes(permitted)) {
         collect(sealed, permitted, names, found);
         continue;
       }

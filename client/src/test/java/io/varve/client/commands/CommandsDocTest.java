@@ -9,6 +9,7 @@ import io.varve.client.aggregates.UpdateResult;
 import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
 import io.varve.client.serialization.JsonEventSerializer;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -129,9 +130,14 @@ class CommandsDocTest extends DocTest {
 
   // snippet: inner
   @Command
-  public record PayAll(List<ProcessPayment> payments, Commands commands) {
-    public void handle() {
-      payments.forEach(commands::execute); // all of them, or none
+  public record PayAll(List<?> payments, Commands commands) {
+    public Optional<Rejection> handle() {
+      for (Object payment : payments) {
+        if (commands.execute(payment) instanceof CommandResult.Rejected no) {
+          return Optional.of(no.rejection()); // all of them, or none
+        }
+      }
+      return Optional.empty();
     }
   }
 
@@ -148,6 +154,43 @@ class CommandsDocTest extends DocTest {
                 commands));
     assertThat(appended.versions()).hasSize(2);
     assertThat(appended.lastPosition()).isEqualTo(appended.firstPosition() + 1);
+  }
+
+  @Test
+  void paysNothingIfOnePaymentIsRejected() {
+    EventSourceId account = id("account");
+    Commands typed =
+        Commands.builder(client)
+            .eventTypes(EventTypes.of(MoneyDeposited.class, MoneyWithdrawn.class))
+            .build();
+    typed.execute(new PayBonus(account, id("host"), BigDecimal.TEN));
+    Withdraw seven = new Withdraw(account, new BigDecimal(7));
+    assertThat(typed.execute(new PayAll(List.of(seven, seven), typed)))
+        .isInstanceOf(CommandResult.Rejected.class);
+    assertThat(events(account)).hasSize(1);
+  }
+
+  // snippet: with
+  @EventType
+  public record SeatTaken(String guest) {}
+
+  @Command
+  public record TakeSeat(EventSourceId show, String seat, String guest, String requestId) {
+    public EventWith handle() {
+      return EventWith.of(new SeatTaken(guest))
+          .key(seat)
+          .tags("guest:" + guest)
+          .metadata("request", requestId);
+    }
+  }
+
+  // end
+
+  @Test
+  void setsKeyAndTags() {
+    Event event = at(appended(new TakeSeat(id("show"), "12A", "ann", "r1")).firstPosition());
+    assertThat(event.key()).isEqualTo("12A");
+    assertThat(event.tags()).containsExactly("guest:ann");
   }
 
   @EventType("Moved")

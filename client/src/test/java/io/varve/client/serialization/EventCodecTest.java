@@ -11,7 +11,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class EventCodecTest {
 
@@ -151,13 +155,56 @@ class EventCodecTest {
     for (NewEvent event :
         List.of(
             codec.encode("s", new Moved("x", "y")).build(),
-            codec.encode("s", new MovedV1("older than every upcaster")).build(),
             foreign("Other", "").metadata("{\"eventGeneration\":3}").build(),
-            foreign("Named", "x").contentType("application/cbor").build(),
             NewEvent.builder("s", "Moved").key("k").tombstone(true).build())) {
       Event recorded = Events.recorded(event);
       assertThat(second.decodeOrThrow(recorded)).isEqualTo(second.decode(recorded));
     }
+  }
+
+  private static Stream<Arguments> ofKnownTypeAndUnreadable() {
+    return Stream.of(
+        Arguments.of(foreign("Moved", "{}"), "its generation 1 is not registered"),
+        Arguments.of(
+            foreign("Moved", "x").metadata("{\"eventGeneration\":2}").contentType("a/b+cbor"),
+            "no serializer reads 'a/b+cbor'"),
+        Arguments.of(
+            foreign("Moved", "").key("k").tombstone(true), "a tombstone without a payload"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("ofKnownTypeAndUnreadable")
+  void anEventOfAKnownTypeIsNotLeftOutUnlessTheProgramSaysSo(NewEvent.Builder written, String why) {
+    Event event = Events.recorded(written.build());
+    EventCodec second = EventCodec.json(EventTypes.of(Moved.class));
+    assertThatThrownBy(() -> second.value(event))
+        .hasMessageContaining("Moved at position 7")
+        .hasMessageContaining(why);
+    if (!event.tombstone()) {
+      assertThatThrownBy(() -> second.decodeOrThrow(event)).hasMessageContaining(why);
+    }
+    assertThat(second.lenient().value(event)).isEmpty();
+    for (Optional<Moved> said :
+        List.of(Optional.of(new Moved("a", "b")), Optional.<Moved>empty())) {
+      EventTypes types = EventTypes.builder().readOthers(Moved.class, raw -> said).build();
+      assertThat(EventCodec.json(types).value(event)).isEqualTo(said);
+    }
+  }
+
+  @Test
+  void askingForAClassThatIsNotRegisteredIsAnErrorAndNotNothing() {
+    DecodedEvent raw =
+        EventCodec.json(EventTypes.none()).decode(Events.recorded(foreign("Named", "{}").build()));
+    assertThatThrownBy(() -> raw.as(Named.class))
+        .hasMessageContaining(Named.class.getName() + ", which is not registered");
+    assertThat(raw.as(Moved.class)).isEmpty();
+  }
+
+  @Test
+  void aGenerationThatTheProgramCouldNotReadIsNotWritten() {
+    assertThatThrownBy(
+            () -> EventCodec.json(EventTypes.of(Moved.class)).encode("s", new MovedV1("x")))
+        .hasMessageContaining("generation 1 is not registered");
   }
 
   private static EventCodec reading(EventTypes.NewerReader<Moved> newer) {
@@ -212,7 +259,14 @@ class EventCodecTest {
   void anotherContentTypeIsDeliveredRaw() {
     assertThat(reason(decode(foreign("Named", "x").contentType("application/cbor"))))
         .isEqualTo(DecodedEvent.Reason.CONTENT_TYPE_NOT_READ);
-    for (String same : new String[] {"", "application/json; charset=utf-8", "Application/JSON"}) {
+    for (String same :
+        new String[] {
+          "",
+          "application/json; charset=utf-8",
+          "Application/JSON",
+          "text/json",
+          "application/vnd.shop+JSON; v=2"
+        }) {
       assertThat(decode(foreign("Named", "{\"name\":\"a\"}").contentType(same)).as(Named.class))
           .as(same)
           .contains(new Named("a"));

@@ -11,25 +11,6 @@ final class Events {
 
   /** What reading gives once this was appended. */
   static Event recorded(NewEvent event) {
-    return new Event(
-        7,
-        event.source(),
-        3,
-        event.type(),
-        event.sourceType(),
-        event.streamType(),
-        event.streamId(),
-        event.tags(),
-        event.key(),
-        event.tombstone(),
-        event.data(),
-        event.contentType(),
-        event.metadata(),
-        event.occurred(),
-        Instant.EPOCH,
-        event.id(),
-        "",
-        "",
-        0);
+    return event.recordedAt(7, 3, Instant.EPOCH);
   }
 }

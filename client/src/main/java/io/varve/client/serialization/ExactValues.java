@@ -1,0 +1,197 @@
+package io.varve.client.serialization;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.type.ArrayType;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.io.IOException;
+import java.lang.reflect.Array;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Year;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Date;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/**
+ * Makes Jackson refuse a scalar that it would otherwise change to fit its field: a fraction for a
+ * whole number, more digits than a float holds, a number for a time, an empty text for null.
+ */
+final class ExactValues extends BeanDeserializerModifier {
+  private static final long serialVersionUID = 1L;
+
+  @Override
+  public JsonDeserializer<?> modifyDeserializer(
+      DeserializationConfig config, BeanDescription description, JsonDeserializer<?> standard) {
+    Class<?> type = description.getBeanClass();
+    Class<?> boxed = type.isPrimitive() ? ClassUtil.wrapperType(type) : type;
+    boolean scalar =
+        (boxed.getName().startsWith("java.") && Number.class.isAssignableFrom(boxed))
+            || boxed == Boolean.class
+            || boxed == Character.class
+            || boxed == UUID.class
+            || isTime(boxed);
+    return scalar ? new Scalar(standard, boxed) : standard;
+  }
+
+  /** Jackson reads the elements of primitive arrays without their deserializers. */
+  @Override
+  public JsonDeserializer<?> modifyArrayDeserializer(
+      DeserializationConfig config,
+      ArrayType type,
+      BeanDescription description,
+      JsonDeserializer<?> standard) {
+    Class<?> element = type.getContentType().getRawClass();
+    return element.isPrimitive() && element != char.class
+        ? new Primitives(standard, element)
+        : standard;
+  }
+
+  private static boolean isTime(Class<?> type) {
+    return (type.getPackageName().equals("java.time")
+            && type != Year.class
+            && !ZoneId.class.isAssignableFrom(type))
+        || Date.class.isAssignableFrom(type)
+        || Calendar.class.isAssignableFrom(type);
+  }
+
+  private static final class Scalar extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    private static final Set<Class<?>> WHOLE =
+        Set.of(Byte.class, Short.class, Integer.class, Long.class, BigInteger.class);
+
+    private static final Pattern DIGITS = Pattern.compile("\\s*-?[\\d.]+\\s*");
+
+    private final Class<?> type;
+
+    Scalar(JsonDeserializer<?> standard, Class<?> type) {
+      super(standard);
+      this.type = type;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+      return new Scalar(standard, type);
+    }
+
+    @Override
+    public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+      if (!json.currentToken().isScalarValue()) {
+        return super.deserialize(json, context);
+      }
+      String text = json.getText();
+      boolean number = json.currentToken().isNumeric();
+      if (isTime(type) && (number || DIGITS.matcher(text).matches())) {
+        throw refuse(json, text, "it could be seconds or milliseconds; write ISO 8601 text");
+      }
+      if (number && (type == Character.class || (type == Boolean.class && !text.matches("[01]")))) {
+        throw refuse(json, text, "it is a number");
+      }
+      if (number && WHOLE.contains(type)) {
+        return whole(json, text);
+      }
+      Object value = super.deserialize(json, context);
+      if (value == null) {
+        throw refuse(json, text, "it is no such value; write null if there is none");
+      }
+      if ((type == Double.class || type == Float.class || type == Byte.class)
+          && !hasEveryDigit((Number) value, text)) {
+        throw refuse(json, text, "it would become " + value + "; use a BigDecimal");
+      }
+      return value;
+    }
+
+    /** Takes 12.0 and 1e3 too: many languages write whole numbers so. */
+    private Number whole(JsonParser json, String text) throws IOException {
+      BigDecimal exact = new BigDecimal(text);
+      try {
+        if (type == Long.class) {
+          return exact.longValueExact();
+        }
+        if (type == Integer.class) {
+          return exact.intValueExact();
+        }
+        if (type == Short.class) {
+          return exact.shortValueExact();
+        }
+        if (type == Byte.class) {
+          return exact.byteValueExact();
+        }
+        json.streamReadConstraints().validateBigIntegerScale(exact.scale());
+        return exact.toBigIntegerExact();
+      } catch (ArithmeticException changed) {
+        throw refuse(json, text, "it has a fraction, or is out of range");
+      }
+    }
+
+    /** Whether the value is off by less than one unit of the last digit that was written. */
+    private static boolean hasEveryDigit(Number value, String text) {
+      BigDecimal written;
+      try {
+        written = new BigDecimal(text.strip()).stripTrailingZeros();
+      } catch (NumberFormatException named) {
+        return true; // NaN, Infinity
+      }
+      double read = value.doubleValue();
+      if (read == 0 || Double.isInfinite(read)) {
+        return written.signum() == 0;
+      }
+      return new BigDecimal(read).subtract(written).abs().compareTo(written.ulp()) < 0;
+    }
+
+    private MismatchedInputException refuse(JsonParser json, String text, String why) {
+      return MismatchedInputException.from(
+          json, type, "'" + text + "' cannot be read as " + type.getSimpleName() + ": " + why);
+    }
+  }
+
+  private static final class Primitives extends DelegatingDeserializer {
+    private static final long serialVersionUID = 1L;
+
+    private final Class<?> element;
+
+    Primitives(JsonDeserializer<?> standard, Class<?> element) {
+      super(standard);
+      this.element = element;
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> standard) {
+      return new Primitives(standard, element);
+    }
+
+    @Override
+    public Object deserialize(JsonParser json, DeserializationContext context) throws IOException {
+      if (!json.isExpectedStartArrayToken()) {
+        return super.deserialize(json, context);
+      }
+      JsonDeserializer<Object> reader =
+          context.findRootValueDeserializer(context.constructType(element));
+      List<Object> values = new ArrayList<>();
+      while (json.nextToken() != JsonToken.END_ARRAY) {
+        values.add(
+            json.hasToken(JsonToken.VALUE_NULL)
+                ? reader.getNullValue(context)
+                : reader.deserialize(json, context));
+      }
+      Object array = Array.newInstance(element, values.size());
+      for (int i = 0; i < values.size(); i++) {
+        Array.set(array, i, values.get(i));
+      }
+      return array;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.varve.client.aggregates;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.NewEvent;
+import io.varve.client.RealNode;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** An aggregate appends only what it can fold, and then has the state that a load would give. */
+class FoldBeforeAppendTest {
+
+  @RegisterExtension static final RealNode NODE = new RealNode();
+
+  @EventType("Deposited")
+  record DepositedEuros(long euros) {}
+
+  @EventType(value = "Deposited", generation = 2)
+  record Deposited(@Nullable Long cents) {}
+
+  @EventType
+  record Bonus(long cents) {}
+
+  @EventType
+  record Noted() {}
+
+  private static final EventTypes TYPES =
+      EventTypes.builder()
+          .upcast(DepositedEuros.class, Deposited.class, old -> new Deposited(old.euros() * 100))
+          .build();
+
+  private final VarveClient client = NODE.client();
+  private final String account = RealNode.unique("account");
+
+  private Aggregates<Long> accounts() {
+    return Aggregates.of(
+        client,
+        TYPES,
+        Aggregate.<Long>of(
+            0L,
+            (sum, event) ->
+                event instanceof Deposited in
+                    ? sum + in.cents()
+                    : event instanceof Bonus bonus ? sum + bonus.cents() : sum));
+  }
+
+  @Test
+  void anEventThatTheFoldThrowsOnDoesNotLand() {
+    assertThatThrownBy(
+            () ->
+                accounts().update(account, sum -> List.of(new Deposited(1L), new Deposited(null))))
+        .isInstanceOf(NullPointerException.class);
+    assertThat(client.version(account)).isZero();
+  }
+
+  @Test
+  void anEventThatCountsNowAndWouldNotAfterALoadDoesNotLand() {
+    assertThatThrownBy(() -> accounts().update(account, sum -> List.of(new Bonus(5))))
+        .hasMessageContaining("Bonus changes the aggregate's state");
+    assertThat(client.version(account)).isZero();
+  }
+
+  @Test
+  void theCachedStateIsTheLoadedOne() {
+    Aggregates<Long> cached = accounts();
+    cached.update(
+        account,
+        sum ->
+            List.of(new DepositedEuros(2), new Noted(), EventWith.of(new Deposited(5L)).key("k")));
+    assertThat(cached.load(account)).isEqualTo(accounts().load(account));
+    assertThat(cached.load(account).state()).isEqualTo(205);
+  }
+
+  @Test
+  void anEventOfAKnownTypeThatCannotBeReadStopsTheLoad() {
+    client
+        .append(
+            NewEvent.builder(account, "Deposited")
+                .data("x")
+                .contentType("application/cbor")
+                .build())
+        .orThrow();
+    assertThatThrownBy(() -> accounts().load(account))
+        .hasMessageContaining("no serializer reads 'application/cbor'");
+  }
+}
