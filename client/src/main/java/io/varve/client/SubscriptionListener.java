@@ -1,5 +1,7 @@
 package io.varve.client;
 
+import org.slf4j.LoggerFactory;
+
 /**
  * Receives what a subscription delivers, one call at a time, in order. It may block: then the
  * server waits.
@@ -21,9 +23,12 @@ public interface SubscriptionListener {
 
   /**
    * The subscription has failed for good; nothing more comes. Node loss is not that: it resumes by
-   * itself.
+   * itself. Unless overridden, it logs the error.
    *
    * @param error a {@link VarveException}, or what {@link #onEvent} threw
    */
-  default void onError(Throwable error) {}
+  default void onError(Throwable error) {
+    LoggerFactory.getLogger(SubscriptionListener.class)
+        .error("a subscription has ended, and delivers no more events", error);
+  }
 }

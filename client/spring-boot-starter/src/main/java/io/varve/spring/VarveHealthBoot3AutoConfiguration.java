@@ -1,6 +1,5 @@
 package io.varve.spring;
 
-import io.varve.client.Head;
 import io.varve.client.VarveClient;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
@@ -22,25 +21,22 @@ public class VarveHealthBoot3AutoConfiguration {
   @Bean
   @ConditionalOnMissingBean(name = "varveHealthIndicator")
   HealthIndicator varveHealthIndicator(VarveClient client, VarveProperties properties) {
-    return new Indicator(new ClusterCheck(client, properties.health().timeout()));
+    return new Indicator(new HealthCheck(client, properties.health()));
   }
 
   private static final class Indicator extends AbstractHealthIndicator {
 
-    private final ClusterCheck cluster;
+    private final HealthCheck check;
 
-    Indicator(ClusterCheck cluster) {
+    Indicator(HealthCheck check) {
       super("the Varve cluster does not answer");
-      this.cluster = cluster;
+      this.check = check;
     }
 
     @Override
     protected void doHealthCheck(Health.Builder builder) throws Exception {
-      Head head = cluster.ask();
-      builder
-          .up()
-          .withDetail("head", head.position())
-          .withDetail("logIdentity", head.logIdentity().toString());
+      HealthCheck.Result result = check.ask();
+      (result.up() ? builder.up() : builder.down()).withDetails(result.details());
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -79,8 +80,18 @@ public record VarveProperties(
    * The health indicator.
    *
    * @param timeout How long the cluster may take to answer before it counts as down.
+   * @param projections Whether it is down while a projection of the client has ended by a failure.
    */
-  public record Health(@DefaultValue("2s") Duration timeout) {}
+  public record Health(
+      @DefaultValue("2s") Duration timeout, @DefaultValue("true") boolean projections) {
+    @ConstructorBinding
+    public Health {}
+
+    /** One that looks at projections. */
+    public Health(Duration timeout) {
+      this(timeout, true);
+    }
+  }
 
   VarveClient.Builder clientBuilder() {
     VarveClient.Builder builder =

@@ -2,13 +2,18 @@ package io.varve.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.projections.MemoryCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -97,6 +102,28 @@ class VarveStarterTest {
     application
         .withPropertyValues("management.health.varve.enabled=false")
         .run(context -> assertThat(context).doesNotHaveBean("varveHealthIndicator"));
+  }
+
+  @Test
+  void itsHealthKnowsOfProjectionsThatHaveEnded() {
+    for (boolean counted : List.of(true, false)) {
+      (counted ? application : application.withPropertyValues("varve.health.projections=false"))
+          .run(
+              context -> {
+                VarveClient client = context.getBean(VarveClient.class);
+                Projection<?> projection =
+                    Projection.builder("broken", new MemoryCheckpointStore())
+                        .filter(Filter.types(""))
+                        .handler(event -> {})
+                        .build();
+                try (ProjectionRunner<?> runner = ProjectionRunner.start(client, projection)) {
+                  assertThat(runner.done()).failsWithin(Duration.ofMinutes(1));
+                }
+                assertThat(health(context))
+                    .startsWith(counted ? "DOWN" : "UP")
+                    .contains("endedProjections={broken=io.varve.client.InvalidArgumentException");
+              });
+    }
   }
 
   @Test

@@ -47,11 +47,14 @@ final class ListenerSubscription implements Subscription {
         }
       }
       done.complete(null);
-    } catch (RuntimeException | Error failure) {
+    } catch (Throwable failure) {
       try {
         listener.onError(failure);
-      } catch (RuntimeException fromListener) {
-        LOG.warn("a subscription's listener failed in onError", fromListener);
+      } catch (Throwable fromListener) {
+        LOG.warn(
+            "a subscription has ended with {}, and its listener failed in onError",
+            failure,
+            fromListener);
       }
       done.completeExceptionally(failure);
     }

@@ -23,24 +23,39 @@ enum AfterFailure {
   /** Nothing mends this: the projection ends. */
   STOP;
 
-  /**
-   * After a handler has failed to apply an event.
-   *
-   * @param failure the newest failure
-   * @param attempts how many failures of this event lay with the event and not with the connection,
-   *     this one included
-   * @param maxAttempts how many of those there may be before the source is parked
-   * @param room whether another source may be parked
-   */
-  static AfterFailure ofHandler(
-      HandlerFailure failure, int attempts, int maxAttempts, boolean room) {
-    if (failure.newerEvent().isPresent()) {
-      return STOP;
+  /** Counts the failures of one event, and decides after each. Not thread-safe. */
+  static final class Attempts {
+    private static final int MAX = 1_000;
+
+    private final Projection<?> projection;
+    private long ofEvent;
+    private long ofConnection;
+
+    Attempts(Projection<?> projection) {
+      this.projection = projection;
     }
-    if (failure.isTransient() || attempts < maxAttempts) {
-      return RETRY;
+
+    /**
+     * After a handler has failed to apply the event once more.
+     *
+     * @param room whether another source may be parked
+     */
+    AfterFailure after(HandlerFailure failure, boolean room) {
+      if (failure.newerEvent().isPresent()) {
+        return STOP;
+      }
+      boolean again =
+          failure.isTransient()
+              ? ++ofConnection < projection.storeAttempts()
+              : ++ofEvent < Math.min(projection.retry().maxAttempts(), MAX);
+      if (again) {
+        return RETRY;
+      }
+      if (room) {
+        return PARK;
+      }
+      return projection.waitsForRoom() ? WAIT : STOP;
     }
-    return room ? PARK : WAIT;
   }
 
   /**

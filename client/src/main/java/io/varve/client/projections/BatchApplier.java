@@ -26,11 +26,10 @@ final class BatchApplier<T> {
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchApplier.class);
 
-  private static final int MAX_ATTEMPTS = 1_000;
-
   private final Projection<T> projection;
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
+  private final HandlerCalls<T> handler;
   private final Counters counters;
   private final StopSignal stop;
 
@@ -38,11 +37,13 @@ final class BatchApplier<T> {
       Projection<T> projection,
       OwnedPartition<T> partition,
       ParkedActions<T> parkedActions,
+      HandlerCalls<T> handler,
       Counters counters,
       StopSignal stop) {
     this.projection = projection;
     this.partition = partition;
     this.parkedActions = parkedActions;
+    this.handler = handler;
     this.counters = counters;
     this.stop = stop;
   }
@@ -56,8 +57,9 @@ final class BatchApplier<T> {
   void apply(PartitionFeed.Batch batch) throws Exception {
     List<Event> events = batch.events();
     int from = 0;
+    boolean singly = false;
     while (from < events.size()) {
-      int end = fitting(events, from);
+      int end = fitting(singly ? events.subList(0, from + 1) : events, from);
       if (stop.isGiven()) {
         return;
       }
@@ -81,10 +83,13 @@ final class BatchApplier<T> {
           failed = earlier.index();
         }
       }
-      if (!retryOrPark(events, failed, failure)) {
+      if (failed == HandlerFailure.ANY_EVENT) {
+        singly = true;
+      } else if (retryOrPark(events, failed, failure)) {
+        from = failed + 1;
+      } else {
         return;
       }
-      from = failed + 1;
     }
     partition.reached(Math.max(partition.position(), batch.upTo()));
   }
@@ -143,16 +148,7 @@ final class BatchApplier<T> {
             source ->
                 changes.add(new Extend(source.source(), source.lastPosition(), source.events())));
     try {
-      partition.commit(
-          to,
-          changes,
-          transaction -> {
-            if (handle) {
-              for (int i : toApply) {
-                HandlerFailure.handle(projection.handler(), i, events.get(i), transaction);
-              }
-            }
-          });
+      handler.commit(to, changes, events, handle ? toApply : List.of());
     } catch (HandlerFailure failure) {
       return failure;
     }
@@ -168,12 +164,14 @@ final class BatchApplier<T> {
       throws Exception {
     Event event = events.get(index);
     HandlerFailure failure = first;
-    int attempts = failure.isTransient() ? 0 : 1;
-    int maxAttempts = Math.min(projection.retry().maxAttempts(), MAX_ATTEMPTS);
+    AfterFailure.Attempts attempts = new AfterFailure.Attempts(projection);
     for (int tries = 1; !stop.isGiven(); tries++) {
       boolean room = partition.parkedSources() < projection.maxParkedSources();
-      switch (AfterFailure.ofHandler(failure, attempts, maxAttempts, room)) {
-        case STOP -> throw failure.newerEvent().orElseThrow();
+      switch (attempts.after(failure, room)) {
+        case STOP ->
+            throw failure.newerEvent().isPresent()
+                ? failure.newerEvent().get()
+                : full(event, failure);
         case PARK -> {
           partition.blocked(false);
           park(event, failure.getCause());
@@ -203,11 +201,19 @@ final class BatchApplier<T> {
         return true;
       }
       failure = next;
-      if (!failure.isTransient()) {
-        attempts++;
-      }
     }
     return false;
+  }
+
+  private ProjectionException full(Event event, HandlerFailure failure) {
+    return new ProjectionException(
+        partition
+            + " cannot apply position "
+            + event.position()
+            + ", and has parked "
+            + partition.parkedSources()
+            + " sources already (maxParkedSources): mend the handler, start again, and resume them",
+        failure.getCause());
   }
 
   private void park(Event event, @Nullable Throwable cause) throws Exception {

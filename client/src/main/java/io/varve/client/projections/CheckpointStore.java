@@ -59,6 +59,8 @@ public interface CheckpointStore<T> {
    * the end.
    *
    * @throws FencedException if token or position are others; the work did not run
+   * @throws CheckpointStoreException if the store failed. If that is after the work, and caused by
+   *     an {@link java.sql.SQLException} that is not passing, it counts as a failure of the events
    * @throws Exception what the work threw, unchanged; nothing was stored
    */
   void commit(CheckpointCommit commit, TransactionalWork<? super T> work) throws Exception;

@@ -4,8 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A checkpoint store could not be read or written: the database is away, the disk is full. Says
- * nothing of whether a commit that was under way happened. A runner tries again for as long as it
- * runs.
+ * nothing of whether a commit that was under way happened. A runner tries again; see {@link
+ * Projection.Builder#storeAttempts}.
  */
 public final class CheckpointStoreException extends ProjectionException {
   private static final long serialVersionUID = 1L;

@@ -19,6 +19,7 @@ final class GuardedConnection implements InvocationHandler {
 
   private final Connection connection;
   private volatile boolean over;
+  private volatile boolean used;
 
   private GuardedConnection(Connection connection) {
     this.connection = connection;
@@ -30,8 +31,8 @@ final class GuardedConnection implements InvocationHandler {
     void with(Connection guarded) throws Exception;
   }
 
-  /** Lends the connection, for as long as the use lasts. */
-  static void lend(Connection connection, Use use) throws Exception {
+  /** Lends the connection, for as long as the use lasts; returns whether it was used. */
+  static boolean lend(Connection connection, Use use) throws Exception {
     GuardedConnection guard = new GuardedConnection(connection);
     try {
       use.with(
@@ -40,6 +41,7 @@ final class GuardedConnection implements InvocationHandler {
                   GuardedConnection.class.getClassLoader(),
                   new Class<?>[] {Connection.class},
                   guard));
+      return guard.used;
     } finally {
       guard.over = true;
     }
@@ -59,6 +61,7 @@ final class GuardedConnection implements InvocationHandler {
       throw new SQLException(
           "this connection was lent to a projection's handler, which has returned");
     }
+    used = true;
     try {
       return method.invoke(connection, arguments);
     } catch (InvocationTargetException e) {

@@ -2,6 +2,7 @@ package io.varve.client.projections;
 
 import io.varve.client.projections.CheckpointCommit.Change;
 import java.sql.Connection;
+import java.sql.Savepoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -86,19 +87,61 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   @Override
   public void commit(CheckpointCommit commit, TransactionalWork<? super Connection> work)
       throws Exception {
-    transactions.runWithWork(
-        connection -> {
-          if (fencing) {
-            JdbcCheckpoints.move(connection, commit);
-          } else {
-            JdbcCheckpoints.moveUnfenced(connection, commit);
-          }
-          JdbcTransactions.lend(connection, work);
-          for (Change change : commit.changes()) {
-            JdbcParkedSources.store(connection, commit.partition(), change);
-          }
-          return true;
-        });
+    try {
+      transactions.runWithWork(
+          connection -> {
+            if (fencing) {
+              JdbcCheckpoints.move(connection, commit);
+            } else {
+              JdbcCheckpoints.moveUnfenced(connection, commit);
+            }
+            lendWhole(connection, commit, work);
+            for (Change change : commit.changes()) {
+              JdbcParkedSources.store(connection, commit.partition(), change);
+            }
+            return true;
+          });
+    } catch (HandlerFailure failure) {
+      refuseIfCommittedInPart(commit, failure);
+      throw failure;
+    }
+  }
+
+  /**
+   * Runs the work, and checks that the transaction is still the one that moved the checkpoint.
+   * After an error that the work has swallowed, PostgreSQL answers a commit with a rollback, and no
+   * error.
+   */
+  private static void lendWhole(
+      Connection connection, CheckpointCommit commit, TransactionalWork<? super Connection> work)
+      throws Exception {
+    // A checkpoint that does not move cannot show a rollback.
+    Savepoint before =
+        commit.toPosition() == commit.fromPosition() ? connection.setSavepoint() : null;
+    if (JdbcTransactions.lend(connection, work)) {
+      JdbcTransactions.requireWhole(JdbcCheckpoints.isMoved(connection, commit));
+      if (before != null) {
+        connection.releaseSavepoint(before);
+      }
+    }
+  }
+
+  /**
+   * A handler that has committed behind the guard's back, as DDL does in many databases, has moved
+   * the checkpoint past events that then failed. It is moved back: no event is left out.
+   */
+  private void refuseIfCommittedInPart(CheckpointCommit commit, HandlerFailure failure) {
+    if (commit.toPosition() > commit.fromPosition()
+        && !failure.isTransient()
+        && transactions.run(connection -> JdbcCheckpoints.moveBack(connection, commit))) {
+      throw new ProjectionException(
+          "the handler of "
+              + commit.partition()
+              + " has committed the checkpoint's transaction itself, and then failed: events after position "
+              + commit.fromPosition()
+              + " may be applied in part. Remove the COMMIT or DDL from the handler, and rebuild",
+          failure.getCause());
+    }
   }
 
   @Override
@@ -131,7 +174,10 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
     transactions.runWithWork(
         connection -> {
           JdbcGenerations.switchOver(connection, projection, from, to, deadline, endNanos);
-          JdbcTransactions.lend(connection, work);
+          if (JdbcTransactions.lend(connection, work)) {
+            JdbcTransactions.requireWhole(
+                JdbcGenerations.live(connection, projection).orElse(0) == to);
+          }
           return true;
         });
   }

@@ -65,20 +65,46 @@ final class JdbcCheckpoints {
    * first in a transaction: the row's lock keeps others from taking over until that ends.
    */
   static void move(Connection connection, CheckpointCommit commit) throws SQLException {
+    requireMoved(
+        connection,
+        commit,
+        moveIfAt(connection, commit, commit.fromPosition(), commit.toPosition()));
+  }
+
+  /** Whether a checkpoint stands where a commit has moved it. */
+  static boolean isMoved(Connection connection, CheckpointCommit commit) throws SQLException {
     ProjectionPartition partition = commit.partition();
-    int moved =
-        update(
-            connection,
-            "UPDATE varve_checkpoint SET log_position = ?"
-                + OF_PARTITION
-                + " AND owner_token = ? AND log_position = ?",
-            commit.toPosition(),
-            partition.projection(),
-            partition.generation(),
-            partition.number(),
-            commit.token(),
-            commit.fromPosition());
-    requireMoved(connection, commit, moved);
+    try (PreparedStatement select =
+            prepare(
+                connection,
+                "SELECT log_position FROM varve_checkpoint" + OF_PARTITION,
+                partition.projection(),
+                partition.generation(),
+                partition.number());
+        ResultSet row = select.executeQuery()) {
+      return row.next() && row.getLong(1) == commit.toPosition();
+    }
+  }
+
+  /** Takes back a commit that ought not to have happened; false if it has not. */
+  static boolean moveBack(Connection connection, CheckpointCommit commit) throws SQLException {
+    return moveIfAt(connection, commit, commit.toPosition(), commit.fromPosition()) == 1;
+  }
+
+  private static int moveIfAt(Connection connection, CheckpointCommit commit, long from, long to)
+      throws SQLException {
+    ProjectionPartition partition = commit.partition();
+    return update(
+        connection,
+        "UPDATE varve_checkpoint SET log_position = ?"
+            + OF_PARTITION
+            + " AND owner_token = ? AND log_position = ?",
+        to,
+        partition.projection(),
+        partition.generation(),
+        partition.number(),
+        commit.token(),
+        from);
   }
 
   /** Moves a checkpoint forward whoever owns it. */
@@ -137,9 +163,6 @@ final class JdbcCheckpoints {
   /** All checkpoints of a generation, by the number of the partition. */
   static List<Checkpoint> readAll(Connection connection, String projection, int generation)
       throws SQLException {
-    Map<Integer, List<ParkedSource>> parked =
-        JdbcParkedSources.read(
-            connection, projection, generation, JdbcParkedSources.ALL_PARTITIONS);
     List<Checkpoint> found = new ArrayList<>();
     try (PreparedStatement select =
             prepare(
@@ -151,15 +174,25 @@ final class JdbcCheckpoints {
                 generation);
         ResultSet rows = select.executeQuery()) {
       while (rows.next()) {
-        int number = rows.getInt(1);
         found.add(
             new Checkpoint(
-                new ProjectionPartition(projection, generation, number),
+                new ProjectionPartition(projection, generation, rows.getInt(1)),
                 rows.getLong(2),
                 rows.getLong(3),
-                parked.getOrDefault(number, List.of())));
+                List.of()));
       }
     }
+    // Read last: otherwise an event that is parked between the two reads would pass for applied.
+    Map<Integer, List<ParkedSource>> parked =
+        JdbcParkedSources.read(
+            connection, projection, generation, JdbcParkedSources.ALL_PARTITIONS);
+    found.replaceAll(
+        at ->
+            new Checkpoint(
+                at.partition(),
+                at.token(),
+                at.position(),
+                parked.getOrDefault(at.partition().number(), List.of())));
     return found;
   }
 

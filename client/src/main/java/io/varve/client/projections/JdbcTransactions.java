@@ -52,13 +52,26 @@ final class JdbcTransactions {
     }
   }
 
-  /** Lends the transaction's connection to an application's work, which cannot end it. */
-  static void lend(Connection connection, TransactionalWork<? super Connection> work)
+  /**
+   * Lends the transaction's connection to an application's work, which cannot end it.
+   *
+   * @return whether the work has used it
+   */
+  static boolean lend(Connection connection, TransactionalWork<? super Connection> work)
       throws Exception {
     try {
-      GuardedConnection.lend(connection, work::run);
+      return GuardedConnection.lend(connection, work::run);
     } catch (Exception e) {
       throw new WorkFailed(e);
+    }
+  }
+
+  /** Fails unless what the transaction did before the application's work is still there. */
+  static void requireWhole(boolean stillThere) throws SQLException {
+    if (!stillThere) {
+      throw new SQLException(
+          "the transaction was rolled back while the application's code had it: by a ROLLBACK, or by an error that it did not pass on",
+          "25000");
     }
   }
 

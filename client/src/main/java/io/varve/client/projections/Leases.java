@@ -65,6 +65,7 @@ final class Leases {
   private final Map<Integer, Held> held = new HashMap<>();
   private final Map<Integer, Seen> seen = new HashMap<>();
   private final Map<String, Life> lives = new HashMap<>();
+  private final Set<String> failing = new HashSet<>();
   private long saidLiveNanos;
   private boolean saidLive;
 
@@ -96,7 +97,7 @@ final class Leases {
     take(share);
   }
 
-  /** Gives everything back that nothing runs under any more; never throws. */
+  /** Gives everything back that nothing runs under any more. */
   void close() throws InterruptedException {
     List<CompletableFuture<?>> last = new ArrayList<>();
     held.forEach(
@@ -294,14 +295,25 @@ final class Leases {
     }
   }
 
-  /** The value, or empty if there is none: every failure here mends itself at a later tick. */
+  /**
+   * The value, or empty after a failure that may mend itself at a later tick.
+   *
+   * @throws RuntimeException a failure that does not, such as a lack of rights
+   */
   private <V> Optional<V> value(String what, CompletableFuture<V> future)
       throws InterruptedException {
     try {
       @Nullable V value = future.get(leaseNanos, TimeUnit.NANOSECONDS);
+      failing.remove(what);
       return Optional.ofNullable(value);
     } catch (ExecutionException | CompletionException | TimeoutException e) {
-      LOG.debug("{} failed", what, e);
+      if (e.getCause() instanceof RuntimeException cause
+          && AfterFailure.ofLogOrStore(cause) == AfterFailure.STOP) {
+        throw cause;
+      }
+      if (failing.add(what)) {
+        LOG.warn("{} failed, and is tried again: {}", what, e.toString());
+      }
       return Optional.empty();
     }
   }

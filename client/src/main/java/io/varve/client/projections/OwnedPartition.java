@@ -34,6 +34,7 @@ final class OwnedPartition<T> {
   private long stored;
   private long position;
   private long storedNanos;
+  private long commits;
   private boolean blocked;
 
   /**
@@ -97,8 +98,14 @@ final class OwnedPartition<T> {
    */
   void commit(long to, List<Change> changes, TransactionalWork<? super T> work) throws Exception {
     store.commit(new CheckpointCommit(partition, token, stored, to, changes), work);
+    commits++;
     stored = to;
     storedNanos = System.nanoTime();
+  }
+
+  /** How many commits have succeeded. */
+  long commits() {
+    return commits;
   }
 
   /** Stores a change of a parked source. */

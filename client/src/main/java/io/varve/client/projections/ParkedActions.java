@@ -27,6 +27,7 @@ final class ParkedActions<T> {
   private final VarveClient client;
   private final Projection<T> projection;
   private final OwnedPartition<T> partition;
+  private final HandlerCalls<T> handler;
   private final Counters counters;
   private final StopSignal stop;
   private volatile boolean asked;
@@ -36,11 +37,13 @@ final class ParkedActions<T> {
       VarveClient client,
       Projection<T> projection,
       OwnedPartition<T> partition,
+      HandlerCalls<T> handler,
       Counters counters,
       StopSignal stop) {
     this.client = client;
     this.projection = projection;
     this.partition = partition;
+    this.handler = handler;
     this.counters = counters;
     this.stop = stop;
   }
@@ -141,21 +144,20 @@ final class ParkedActions<T> {
   private Optional<Throwable> replay(Event event, ParkedSource from) throws Exception {
     ParkedSource after =
         from.from(event.position() + 1, from.events() - 1, from.error(), ParkedAction.RESUME);
-    int attempts = 0;
+    AfterFailure.Attempts attempts = new AfterFailure.Attempts(projection);
     for (int tries = 1; ; tries++) {
       try {
-        partition.commit(
+        handler.commit(
             partition.position(),
             List.of(new Park(after, ParkedAction.RESUME)),
-            transaction -> HandlerFailure.handle(projection.handler(), 0, event, transaction));
+            List.of(event),
+            List.of(0));
         partition.park(after);
         counters.applied.increment();
         return Optional.empty();
       } catch (HandlerFailure failure) {
-        attempts += failure.isTransient() ? 0 : 1;
         // It has its place already, and keeps it whatever else would become of it.
-        if (AfterFailure.ofHandler(failure, attempts, projection.retry().maxAttempts(), true)
-            != AfterFailure.RETRY) {
+        if (attempts.after(failure, true) != AfterFailure.RETRY) {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);
         }

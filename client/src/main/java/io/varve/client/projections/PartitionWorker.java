@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The thread of one partition, for as long as this runner owns it: claims it, follows the log from
- * its checkpoint on, and has what comes applied. All but {@link #stop}, {@link #wake} and {@link
- * #interrupt} happens on its own thread.
+ * its checkpoint on, and has what comes applied. All but {@link #stop}, {@link #wake}, {@link
+ * #watch} and {@link #interrupt} happens on its own thread.
  *
  * <p>What fails outside a handler is mended in one way: everything in memory is dropped, the
  * partition is claimed again under the same token, and what its checkpoint then says is the truth,
@@ -48,11 +48,19 @@ final class PartitionWorker<T> implements Runnable {
   private final StopSignal stop = new StopSignal();
   private final OwnedPartition<T> partition;
   private final ParkedActions<T> parkedActions;
+  private final HandlerCalls<T> handler;
   private final BatchApplier<T> applier;
   private final Thread thread;
 
-  /** How often it has started again since something last went well. The worker's thread only. */
-  private int failures;
+  // The worker's thread only.
+  /** How often it has started again since it last got further, or had nothing to do. */
+  private int restarts;
+
+  /** How many of those restarts were for something else than a log or a store that is away. */
+  private int fruitless;
+
+  private long commitsAtRestart;
+  private boolean claimed;
 
   /**
    * A worker that waits to be started.
@@ -78,8 +86,11 @@ final class PartitionWorker<T> implements Runnable {
             token,
             projection.store(),
             progress);
-    this.parkedActions = new ParkedActions<>(client, projection, partition, counters, stop);
-    this.applier = new BatchApplier<>(projection, partition, parkedActions, counters, stop);
+    this.handler = new HandlerCalls<>(projection, partition, stop);
+    this.parkedActions =
+        new ParkedActions<>(client, projection, partition, handler, counters, stop);
+    this.applier =
+        new BatchApplier<>(projection, partition, parkedActions, handler, counters, stop);
     this.thread = new Thread(this, "varve-projection-" + partition);
     this.thread.setDaemon(true);
   }
@@ -100,6 +111,15 @@ final class PartitionWorker<T> implements Runnable {
   /** Interrupts a handler that does not come back. */
   void interrupt() {
     thread.interrupt();
+  }
+
+  /** See {@link HandlerCalls#watch}. */
+  void watch() {
+    handler.watch();
+  }
+
+  boolean isCurrentThread() {
+    return Thread.currentThread() == thread;
   }
 
   /** Tells it that something was asked for a parked source. */
@@ -136,7 +156,6 @@ final class PartitionWorker<T> implements Runnable {
       why = Optional.of(e);
     } catch (Throwable e) {
       if (!stop.isGiven()) {
-        LOG.error("projection {} cannot go on", partition, e);
         why = Optional.of(e);
       }
     } finally {
@@ -154,16 +173,36 @@ final class PartitionWorker<T> implements Runnable {
       return;
     }
     counters.storeFailures.increment();
-    long millis = Backoff.spacedMillis(RESTARTS, failures);
-    failures++;
+    if (partition.commits() > commitsAtRestart) {
+      commitsAtRestart = partition.commits();
+      wentWell();
+    }
+    boolean away = e instanceof VarveException || (!claimed && Causes.isPassing(e));
+    if (!away && ++fruitless >= projection.storeAttempts()) {
+      throw new ProjectionException(
+          partition
+              + " has started again from its checkpoint "
+              + fruitless
+              + " times without getting further (storeAttempts): "
+              + e.getMessage(),
+          e);
+    }
+    long millis = Backoff.spacedMillis(RESTARTS, restarts++);
     LOG.warn("{} starts again from its checkpoint in {} ms: {}", partition, millis, e.toString());
     LOG.debug("why {} starts again", partition, e);
     stop.pause(millis);
   }
 
+  private void wentWell() {
+    restarts = 0;
+    fruitless = 0;
+  }
+
   /** One claim and one subscription. */
   private void session() throws Exception {
+    claimed = false;
     partition.claim();
+    claimed = true;
     parkedActions.wake();
     try (PartitionFeed feed =
         new PartitionFeed(client, projection, number(), partition.position(), progress, stop)) {
@@ -175,7 +214,6 @@ final class PartitionWorker<T> implements Runnable {
         } else {
           idle(feed);
         }
-        failures = 0;
       }
     }
     partition.storePosition();
@@ -190,5 +228,8 @@ final class PartitionWorker<T> implements Runnable {
       position = feed.skipWhatDoesNotMatch(position);
     }
     partition.reached(position);
+    if (position >= progress.head()) {
+      wentWell();
+    }
   }
 }

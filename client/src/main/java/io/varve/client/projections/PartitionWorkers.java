@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -90,6 +91,17 @@ final class PartitionWorkers<T> implements Leases.Holder {
   /** Tells all that something was asked for a parked source. */
   synchronized void wake() {
     workers.values().forEach(PartitionWorker::wake);
+  }
+
+  /** Interrupts handlers that take too long; see {@link HandlerCalls#watch}. */
+  synchronized void watch() {
+    workers.values().forEach(PartitionWorker::watch);
+  }
+
+  /** Whether a handler is what calls this. */
+  synchronized boolean isCurrentThread() {
+    return Stream.concat(workers.values().stream(), ending.stream())
+        .anyMatch(PartitionWorker::isCurrentThread);
   }
 
   /** The partitions that turned out to belong to somebody else since this was last asked. */

@@ -40,6 +40,9 @@ public final class Projection<T> {
   private final RetryPolicy retry;
   private final int maxParkedSources;
   private final long maxParkedEvents;
+  private final boolean waitsForRoom;
+  private final int storeAttempts;
+  private final Duration handlerTimeout;
   private final Optional<MetricRegistry> metrics;
 
   private Projection(Builder<T> builder, TransactionalHandler<? super T> handler) {
@@ -55,6 +58,9 @@ public final class Projection<T> {
     this.retry = builder.retry;
     this.maxParkedSources = builder.maxParkedSources;
     this.maxParkedEvents = builder.maxParkedEvents;
+    this.waitsForRoom = builder.waitsForRoom;
+    this.storeAttempts = builder.storeAttempts;
+    this.handlerTimeout = builder.handlerTimeout;
     this.metrics = builder.metrics;
   }
 
@@ -81,6 +87,9 @@ public final class Projection<T> {
     builder.retry = retry;
     builder.maxParkedSources = maxParkedSources;
     builder.maxParkedEvents = maxParkedEvents;
+    builder.waitsForRoom = waitsForRoom;
+    builder.storeAttempts = storeAttempts;
+    builder.handlerTimeout = handlerTimeout;
     builder.metrics = metrics;
     return builder;
   }
@@ -139,6 +148,18 @@ public final class Projection<T> {
     return maxParkedEvents;
   }
 
+  boolean waitsForRoom() {
+    return waitsForRoom;
+  }
+
+  int storeAttempts() {
+    return storeAttempts;
+  }
+
+  Duration handlerTimeout() {
+    return handlerTimeout;
+  }
+
   Optional<MetricRegistry> metrics() {
     return metrics;
   }
@@ -171,7 +192,10 @@ public final class Projection<T> {
     private RetryPolicy retry =
         new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 5);
     private int maxParkedSources = 1_000;
-    private long maxParkedEvents = 100_000;
+    private long maxParkedEvents = Long.MAX_VALUE;
+    private boolean waitsForRoom;
+    private int storeAttempts = 30;
+    private Duration handlerTimeout = Duration.ofMinutes(10);
     private Optional<MetricRegistry> metrics = Optional.empty();
 
     private Builder(String name, CheckpointStore<T> store) {
@@ -254,7 +278,7 @@ public final class Projection<T> {
      * How often an event that fails is tried, and how long is waited in between, before its source
      * is parked; its partition waits meanwhile. Default: 5 attempts, 100 ms doubling to 10 s. At
      * most 1,000 attempts count. Failures that lie with the connection, not with the event (SQL
-     * states 08, 40, 53 and 57) are tried again without end.
+     * states 08, 40, 53 and 57) are counted by {@link #storeAttempts} instead.
      */
     public Builder<T> retry(RetryPolicy retry) {
       this.retry = Objects.requireNonNull(retry, "retry");
@@ -262,9 +286,9 @@ public final class Projection<T> {
     }
 
     /**
-     * How many sources of one partition may be parked; 0 to 100,000, default 1,000. Past it nothing
-     * more is parked: the partition tries the failing event again and again, at the longest
-     * backoff, and goes on when it succeeds or when a source is no longer parked.
+     * Lets a partition wait when so many of its sources are parked, 0 to 100,000: it tries the
+     * failing event again and again, at the longest backoff, and goes on when it succeeds or when a
+     * source is no longer parked. Default: it parks 1,000, and then the runner ends.
      */
     public Builder<T> maxParkedSources(int maxParkedSources) {
       if (maxParkedSources < 0 || maxParkedSources > 100_000) {
@@ -272,12 +296,13 @@ public final class Projection<T> {
             "maxParkedSources must be 0 to 100,000: " + maxParkedSources);
       }
       this.maxParkedSources = maxParkedSources;
+      this.waitsForRoom = true;
       return this;
     }
 
     /**
-     * How many events of one parked source may be parked; at least 1, default 100,000. Past it the
-     * partition waits until something is done about the source.
+     * Lets a partition wait when so many events of one source are parked, at least 1, until
+     * something is done about the source. Default: no limit; parked events take no room.
      */
     public Builder<T> maxParkedEvents(long maxParkedEvents) {
       if (maxParkedEvents < 1) {
@@ -285,6 +310,33 @@ public final class Projection<T> {
             "maxParkedEvents must be at least 1: " + maxParkedEvents);
       }
       this.maxParkedEvents = maxParkedEvents;
+      return this;
+    }
+
+    /**
+     * How many failures in a row are borne that seem to lie with the store; at least 1, default 30.
+     * Then an event whose handler keeps losing its connection is parked, and a runner whose store
+     * keeps refusing it ends. A log or a database that cannot be reached at all is not counted, but
+     * waited for. {@link Integer#MAX_VALUE} never gives up.
+     */
+    public Builder<T> storeAttempts(int storeAttempts) {
+      if (storeAttempts < 1) {
+        throw new IllegalArgumentException("storeAttempts must be at least 1: " + storeAttempts);
+      }
+      this.storeAttempts = storeAttempts;
+      return this;
+    }
+
+    /**
+     * How long the handler may take for one event; positive, default 10 minutes, checked once a
+     * second. Then its thread is interrupted, and what it throws is a failure of the event. If it
+     * goes on for as long again, the runner ends.
+     */
+    public Builder<T> handlerTimeout(Duration handlerTimeout) {
+      if (handlerTimeout.isNegative() || handlerTimeout.isZero()) {
+        throw new IllegalArgumentException("handlerTimeout must be positive: " + handlerTimeout);
+      }
+      this.handlerTimeout = handlerTimeout;
       return this;
     }
 

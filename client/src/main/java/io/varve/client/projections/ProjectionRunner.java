@@ -4,10 +4,10 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import io.varve.client.serialization.NewerEventException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
  * the rest, which completes the futures of {@link #await(long)}: what depends on them must be
  * short, or go elsewhere.
  *
- * <p><b>Errors.</b> What cannot mend itself (the log was replaced, a newer generation is live, a
- * newer program has written an event that this one cannot read, the client was closed) ends the
- * runner: {@link #done()} tells. Everything else is tried again, and counted in {@link #metrics()}.
+ * <p><b>Errors.</b> A runner goes on, parks a source, or ends. What cannot mend itself (the log was
+ * replaced, a newer generation is live, a newer program has written an event that this one cannot
+ * read, the store keeps refusing, the client was closed) ends it: the cause is logged, and {@link
+ * #done()} tells it. A log or a database that is away is waited for.
  *
  * @param <T> the transaction of the projection's store
  */
@@ -62,7 +63,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   // Guarded by this.
   private boolean signalled;
   private boolean closing;
-  private Optional<Throwable> failure = Optional.empty();
+  private Optional<RuntimeException> failure = Optional.empty();
 
   private ProjectionRunner(VarveClient client, Projection<T> projection) {
     this.client = client;
@@ -102,8 +103,18 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection);
     runner.progress.head(head.position());
     runner.metrics.show();
+    EndedProjections.started(client, projection);
     runner.thread.start();
     return runner;
+  }
+
+  /**
+   * The projections whose runner with this client has ended by a failure, by name, each with the
+   * cause: for health checks. One is listed until it is started again with this client, in any
+   * generation. A runner that was closed, or whose generation was replaced, has not failed.
+   */
+  public static Map<String, Throwable> failures(VarveClient client) {
+    return EndedProjections.of(client);
   }
 
   /** What is run. */
@@ -233,21 +244,51 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * @param deadline how long to wait for this generation; the old one stands still meanwhile, so
    *     await the head first
    * @throws TimeoutException if it did not come as far; nothing has changed
-   * @throws NewerEventException if this runner has ended with it; nothing has changed
+   * @throws ProjectionException if this generation has parked sources, whose events readers would
+   *     miss; nothing has changed
+   * @throws RuntimeException what this runner has ended with, if it has; nothing has changed
    * @throws Exception what the work threw, unchanged; nothing has changed
    */
   public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
+    switchOverDespiteParked(
+        deadline,
+        transaction -> {
+          // Only now: sources may have been parked while it was waited for.
+          refuseIfParked();
+          work.run(transaction);
+        });
+  }
+
+  /** Like {@link #switchOver}, also if this generation has parked sources. */
+  public void switchOverDespiteParked(Duration deadline, TransactionalWork<? super T> work)
+      throws Exception {
     int live = store.liveGeneration(projection.name()).orElse(0);
     if (live != projection.generation()) {
-      refuseIfBehindNewerEvent();
+      refuseIfFailed();
       store.switchOver(projection.name(), live, projection.generation(), deadline, work);
     }
   }
 
+  private void refuseIfParked() {
+    List<ParkedSource> parked = parked();
+    if (!parked.isEmpty()) {
+      throw new ProjectionException(
+          "projection "
+              + projection
+              + " is not made live: it has parked sources ("
+              + parked.size()
+              + "), such as '"
+              + parked.get(0).source()
+              + "' for "
+              + parked.get(0).error()
+              + ". Resume or skip them, or call switchOverDespiteParked");
+    }
+  }
+
   /** It will not come as far, and what is live would stand still while it is waited for. */
-  private synchronized void refuseIfBehindNewerEvent() {
-    if (failure.isPresent() && failure.get() instanceof NewerEventException newer) {
-      throw newer;
+  private synchronized void refuseIfFailed() {
+    if (failure.isPresent()) {
+      throw failure.get();
     }
   }
 
@@ -258,7 +299,8 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   /**
    * Ends: what is being committed is brought to its end, leases are given back. Waits at most 30 s
-   * for handlers, then interrupts them, and waits another 5 s. Idempotent.
+   * for handlers, then interrupts them, and waits another 5 s; called by a handler, it returns at
+   * once. Idempotent.
    */
   @Override
   public void close() {
@@ -266,7 +308,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       closing = true;
       notifyAll();
     }
-    if (Thread.currentThread() == thread) {
+    if (Thread.currentThread() == thread || workers.isCurrentThread()) {
       return;
     }
     try {
@@ -287,10 +329,16 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   private void fail(Throwable why) {
-    Throwable told =
-        why instanceof RuntimeException
-            ? why
+    RuntimeException told =
+        why instanceof RuntimeException unchecked
+            ? unchecked
             : new ProjectionException("projection " + projection + " cannot go on: " + why, why);
+    if (why instanceof FencedException && isRetired()) {
+      LOG.info("projection {} ends: a newer generation is live", projection);
+    } else {
+      LOG.error("projection {} cannot go on", projection, why);
+      EndedProjections.failed(client, projection, told);
+    }
     synchronized (this) {
       if (failure.isEmpty()) {
         failure = Optional.of(told);
@@ -323,14 +371,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
           headNanos = now;
           askForHead();
         }
+        workers.watch();
         complete();
         sleep();
       }
-    } catch (InterruptedException e) {
-      LOG.warn("projection {} was interrupted and ends", projection);
-    } catch (RuntimeException | Error e) {
-      LOG.error("projection {} cannot go on", projection, e);
-      fail(e);
+    } catch (Throwable e) {
+      if (!isClosing()) {
+        fail(e);
+      }
     } finally {
       end();
     }
@@ -353,7 +401,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   private boolean isRetired() {
     try {
       return store.liveGeneration(projection.name()).orElse(0) > projection.generation();
-    } catch (CheckpointStoreException e) {
+    } catch (RuntimeException unknown) {
       return false;
     }
   }
@@ -403,7 +451,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       LOG.debug("leases could not be given back; they expire", e);
     }
     metrics.hide();
-    Optional<Throwable> why;
+    Optional<RuntimeException> why;
     synchronized (this) {
       why = failure;
     }

@@ -17,12 +17,15 @@ final class StopSignal {
     return given.getCount() == 0;
   }
 
-  /** Waits for so long, or until the signal is given. An interrupt gives it. */
+  /**
+   * Waits for so long, or until the signal is given. An interrupt only ends the pause: a handler
+   * may have left it behind.
+   */
   void pause(long millis) {
     try {
       boolean unused = given.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      give();
+      // Whoever wants the thread to end gives the signal first.
     }
   }
 }

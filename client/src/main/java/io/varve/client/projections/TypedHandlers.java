@@ -3,7 +3,6 @@ package io.varve.client.projections;
 import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
-import io.varve.client.serialization.DecodedEvent;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypeId;
 import io.varve.client.serialization.NewerEventException;
@@ -21,13 +20,14 @@ import java.util.TreeSet;
  * generation, and given to the handler of its class. Immutable; thread-safe if those are.
  *
  * <p>Events of other classes, and those that the codec does not know, are left out unless {@link
- * Builder#otherwise} says what to do with them. An event that is known and cannot be decoded fails
- * like one that a handler refuses: it is tried again, and then parked.
+ * Builder#otherwise} says what to do with them. An event whose type has a handler, and that cannot
+ * be decoded, fails like one that a handler refuses: it is tried again, and then parked.
  *
  * <p>An event that has a handler for its type, but was written by a newer program in a generation
  * that the codec does not know, ends the projection with a {@link NewerEventException} and its
  * checkpoint before the event, unless {@link Builder#otherwise} or {@link
- * io.varve.client.serialization.EventTypes.Builder#readNewer} says what to do with it.
+ * io.varve.client.serialization.EventTypes.Builder#readNewer} says what to do with it. If a device
+ * has written it, its source is parked instead.
  *
  * @param <T> the transaction of the projection's store
  */
@@ -109,19 +109,29 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
 
   @Override
   public void handle(Event event, T transaction) throws Exception {
-    // What would be left out in any generation need not be readable.
-    boolean needed = otherwise.isEmpty() && types.contains(event.type());
-    DecodedEvent decoded = needed ? codec.decodeOrThrow(event) : codec.decode(event);
-    if (decoded instanceof DecodedEvent.Known known) {
-      InTransaction<Object, T> handler = handlers.get(known.value().getClass());
-      if (handler != null) {
-        handler.handle(known.value(), event, transaction);
+    // What has no handler in any generation need not be readable.
+    if (types.contains(event.type())) {
+      Optional<Object> value =
+          otherwise.isEmpty() ? codec.value(event) : codec.decode(event).as(Object.class);
+      if (value.isPresent()) {
+        handlerOf(value.get()).handle(value.get(), event, transaction);
         return;
       }
     }
     if (otherwise.isPresent()) {
       otherwise.get().handle(event, transaction);
     }
+  }
+
+  /** A serializer or an upcaster may give a subclass of the class that was registered. */
+  private InTransaction<Object, T> handlerOf(Object value) {
+    Class<?> type = value.getClass();
+    while (!handlers.containsKey(type)) {
+      type =
+          Objects.requireNonNull(
+              type.getSuperclass(), () -> value.getClass().getName() + " has no handler");
+    }
+    return handlers.get(type);
   }
 
   /**

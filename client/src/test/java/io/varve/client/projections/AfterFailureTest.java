@@ -11,6 +11,7 @@ import io.varve.client.LogNotFoundException;
 import io.varve.client.OutOfRangeException;
 import io.varve.client.OverloadedException;
 import io.varve.client.PermissionDeniedException;
+import io.varve.client.RetryPolicy;
 import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.UnimplementedException;
@@ -42,6 +43,7 @@ class AfterFailureTest {
     CONNECTION,
     DEADLOCK,
     NO_CONNECTION,
+    CIRCLE,
     NEWER
   }
 
@@ -54,6 +56,10 @@ class AfterFailureTest {
       case CONNECTION -> new SQLException("connection lost", "08006");
       case DEADLOCK -> new IllegalStateException(new SQLException("deadlock", "40P01"));
       case NO_CONNECTION -> new SQLTransientConnectionException("the pool is empty");
+      case CIRCLE -> {
+        Throwable first = new IllegalStateException();
+        yield first.initCause(new IllegalStateException(first));
+      }
       case NEWER -> new IllegalStateException(newerEvent());
     };
   }
@@ -80,7 +86,9 @@ class AfterFailureTest {
     "CONSTRAINT,    3, 3, true,  PARK",
     "TIMEOUT,       3, 3, true,  PARK",
     "CANCELLED,     3, 3, true,  PARK",
-    "CONNECTION,    0, 3, true,  RETRY",
+    "CONNECTION,    1, 3, true,  RETRY",
+    "CONNECTION,    5, 3, true,  PARK",
+    "CIRCLE,        3, 3, true,  PARK",
     "CONNECTION,    3, 3, true,  RETRY",
     "CONNECTION,    3, 3, false, RETRY",
     "DEADLOCK,      3, 3, true,  RETRY",
@@ -91,8 +99,19 @@ class AfterFailureTest {
   })
   void decidesAfterAHandlerHasFailed(
       Why why, int attempts, int maxAttempts, boolean room, AfterFailure expected) {
+    Projection<NoTransaction> projection =
+        Projection.builder("p", new MemoryCheckpointStore())
+            .handler(event -> {})
+            .retry(RetryPolicy.defaults().withMaxAttempts(maxAttempts))
+            .storeAttempts(5)
+            .maxParkedSources(1)
+            .build();
+    AfterFailure.Attempts counted = new AfterFailure.Attempts(projection);
     HandlerFailure failure = new HandlerFailure(0, cause(why));
-    assertThat(AfterFailure.ofHandler(failure, attempts, maxAttempts, room)).isEqualTo(expected);
+    for (int i = 1; i < attempts; i++) {
+      counted.after(failure, room);
+    }
+    assertThat(counted.after(failure, room)).isEqualTo(expected);
   }
 
   private static Stream<Arguments> failuresOfLogOrStore() {

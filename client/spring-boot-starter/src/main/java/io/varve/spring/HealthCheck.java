@@ -1,0 +1,60 @@
+package io.varve.spring;
+
+import io.varve.client.Head;
+import io.varve.client.ReadConsistency;
+import io.varve.client.VarveClient;
+import io.varve.client.projections.ProjectionRunner;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * What the health indicators of both Spring Boots tell: whether a majority of the cluster answers,
+ * and whether projections have ended.
+ */
+final class HealthCheck {
+
+  /** The answer, if the cluster has given one. */
+  record Result(boolean up, Map<String, Object> details) {}
+
+  private final VarveClient client;
+  private final VarveProperties.Health options;
+
+  HealthCheck(VarveClient client, VarveProperties.Health options) {
+    this.client = client;
+    this.options = options;
+  }
+
+  /**
+   * Asks the cluster.
+   *
+   * @throws Exception if there is no answer in time, saying why
+   */
+  Result ask() throws Exception {
+    Head head = head();
+    Map<String, Object> details = new LinkedHashMap<>();
+    details.put("head", head.position());
+    details.put("logIdentity", head.logIdentity().toString());
+    Map<String, String> ended = new TreeMap<>();
+    ProjectionRunner.failures(client).forEach((name, cause) -> ended.put(name, cause.toString()));
+    if (!ended.isEmpty()) {
+      details.put("endedProjections", ended);
+    }
+    return new Result(ended.isEmpty() || !options.projections(), details);
+  }
+
+  private Head head() throws Exception {
+    CompletableFuture<Head> head = client.headAsync(ReadConsistency.linearizable());
+    try {
+      return head.get(options.timeout().toNanos(), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException late) {
+      throw new TimeoutException("no answer within varve.health.timeout, " + options.timeout());
+    } catch (ExecutionException failed) {
+      throw failed.getCause() instanceof Exception cause ? cause : failed;
+    }
+  }
+}

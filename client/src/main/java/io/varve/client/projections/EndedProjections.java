@@ -1,0 +1,28 @@
+package io.varve.client.projections;
+
+import io.varve.client.VarveClient;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.WeakHashMap;
+
+/** The projections whose runners have ended by a failure, for each client. Thread-safe. */
+final class EndedProjections {
+
+  // Guarded by the class.
+  private static final Map<VarveClient, Map<String, Throwable>> FAILURES = new WeakHashMap<>();
+
+  private EndedProjections() {}
+
+  static synchronized void failed(VarveClient client, Projection<?> projection, Throwable why) {
+    FAILURES.computeIfAbsent(client, any -> new TreeMap<>()).put(projection.name(), why);
+  }
+
+  static synchronized void started(VarveClient client, Projection<?> projection) {
+    FAILURES.getOrDefault(client, new TreeMap<>()).remove(projection.name());
+  }
+
+  static synchronized Map<String, Throwable> of(VarveClient client) {
+    return Collections.unmodifiableMap(new TreeMap<>(FAILURES.getOrDefault(client, Map.of())));
+  }
+}

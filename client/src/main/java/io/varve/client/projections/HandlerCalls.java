@@ -1,0 +1,130 @@
+package io.varve.client.projections;
+
+import io.varve.client.Event;
+import io.varve.client.projections.CheckpointCommit.Change;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the handler of one partition, and commits what it did. All but {@link #watch} is for the
+ * partition's own thread only.
+ *
+ * @param <T> the transaction of the store
+ */
+final class HandlerCalls<T> {
+
+  private final Projection<T> projection;
+  private final OwnedPartition<T> partition;
+  private final StopSignal stop;
+
+  /** Whether the handler has returned for every event of the commit that is under way. */
+  private boolean handled;
+
+  // The call that is under way. Guarded by this.
+  private @Nullable Thread caller;
+  private long position;
+  private long sinceNanos;
+  private boolean overdue;
+
+  HandlerCalls(Projection<T> projection, OwnedPartition<T> partition, StopSignal stop) {
+    this.projection = projection;
+    this.partition = partition;
+    this.stop = stop;
+  }
+
+  /**
+   * Applies events and stores a position and changes of parked sources, in one transaction.
+   *
+   * @param indexes which of the events are applied
+   * @throws HandlerFailure if the events are why nothing was committed
+   */
+  void commit(long to, List<Change> changes, List<Event> events, List<Integer> indexes)
+      throws Exception {
+    handled = false;
+    try {
+      partition.commit(
+          to,
+          changes,
+          transaction -> {
+            for (int index : indexes) {
+              call(index, events.get(index), transaction);
+            }
+            handled = !indexes.isEmpty();
+          });
+    } catch (CheckpointStoreException e) {
+      // A deferred constraint, or an error that the handler has swallowed.
+      if (handled && Causes.isRefusal(e)) {
+        throw new HandlerFailure(
+            indexes.size() == 1 ? indexes.get(0) : HandlerFailure.ANY_EVENT, e);
+      }
+      throw e;
+    }
+  }
+
+  private void call(int index, Event event, T transaction) throws HandlerFailure {
+    begin(event);
+    Throwable failure = null;
+    try {
+      projection.handler().handle(event, transaction);
+    } catch (Throwable thrown) {
+      // Also a lack of stack or heap: one event can ask for too much of either.
+      failure = thrown;
+    }
+    boolean interrupted = end();
+    if (failure != null) {
+      throw new HandlerFailure(index, interrupted ? overdue("was interrupted", failure) : failure);
+    }
+  }
+
+  private synchronized void begin(Event event) {
+    caller = Thread.currentThread();
+    position = event.position();
+    sinceNanos = System.nanoTime();
+    overdue = false;
+  }
+
+  /** Whether {@link #watch} has interrupted the call. */
+  private synchronized boolean end() {
+    caller = null;
+    if (!stop.isGiven()) {
+      // An interrupt that the handler leaves behind would fail the commit.
+      boolean unused = Thread.interrupted();
+    }
+    return overdue;
+  }
+
+  /**
+   * Interrupts a call that takes too long. Any thread.
+   *
+   * @throws ProjectionException if it has gone on for as long again since
+   */
+  synchronized void watch() {
+    long now = System.nanoTime();
+    if (caller == null
+        || Duration.ofNanos(now - sinceNanos).compareTo(projection.handlerTimeout()) < 0) {
+      return;
+    }
+    if (overdue) {
+      Throwable where = new Throwable("the handler's thread");
+      where.setStackTrace(caller.getStackTrace());
+      throw overdue("ignores an interrupt", where);
+    }
+    overdue = true;
+    sinceNanos = now;
+    caller.interrupt();
+  }
+
+  private synchronized ProjectionException overdue(String consequence, Throwable cause) {
+    return new ProjectionException(
+        "the handler of "
+            + partition
+            + " took longer than "
+            + projection.handlerTimeout()
+            + " (handlerTimeout) for position "
+            + position
+            + ", and "
+            + consequence,
+        cause);
+  }
+}

@@ -1,0 +1,327 @@
+package io.varve.client.projections;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.ClientClosedException;
+import io.varve.client.NewEvent;
+import io.varve.client.Origin;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.EventType;
+import io.varve.client.serialization.EventCodec;
+import io.varve.client.serialization.EventTypes;
+import io.varve.testing.Eventually;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whatever a handler, a thread or the store does, a projection goes on, parks, or ends with a
+ * cause.
+ */
+class ThreeStatesTest extends ProjectionTestBase {
+
+  @EventType
+  record Happened() {}
+
+  private Database database;
+
+  @BeforeEach
+  void openDatabase() {
+    database = closeLater(Database.h2());
+  }
+
+  /** Notes every event, and then does something if it is of the source "bad". */
+  private Projection.Builder<Connection> projection(TransactionalHandler<Connection> forBad) {
+    return Projection.builder(name, database.store())
+        .filter(filter())
+        .retry(QUICK)
+        .storeAttempts(4)
+        .handler(
+            (event, connection) -> {
+              Database.note(name, event, connection);
+              if (event.source().endsWith("/bad")) {
+                forBad.handle(event, connection);
+              }
+            });
+  }
+
+  private void assertParksOnlyTheBadSource(
+      Projection.Builder<Connection> projection, String error) {
+    long last = append("a", "bad", "b");
+    ProjectionRunner<Connection> runner = start(projection.build());
+    assertThat(runner.await(last, PATIENCE).parked()).containsExactly(name + "/bad");
+    assertThat(database.positions(name)).containsExactly(last - 2, last);
+    assertThat(runner.parked().get(0).error()).contains(error);
+  }
+
+  private void assertEnds(ProjectionRunner<?> runner, String message) {
+    assertThat(runner.done())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining(message);
+    assertThat(ProjectionRunner.failures(client).get(name)).hasMessageContaining(message);
+  }
+
+  @Test
+  void aHandlerThatInterruptsItsThreadAndThrowsParksItsSource() {
+    assertParksOnlyTheBadSource(
+        projection(
+            (event, connection) -> {
+              Thread.currentThread().interrupt();
+              throw new InterruptedException("of the handler's");
+            }),
+        "of the handler's");
+  }
+
+  @Test
+  void anInterruptThatIsLeftBehindOrComesLaterStopsNothing() {
+    AtomicReference<Thread> worker = new AtomicReference<>();
+    ProjectionRunner<Connection> runner =
+        start(
+            projection(
+                    (event, connection) -> {
+                      worker.set(Thread.currentThread());
+                      Thread.currentThread().interrupt();
+                    })
+                .build());
+    runner.await(append("bad"), PATIENCE);
+    worker.get().interrupt();
+    assertThat(runner.await(append("a"), PATIENCE).parked()).isEmpty();
+    assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
+  }
+
+  @Test
+  void anEventThatAsksForTooMuchMemoryParksItsSource() {
+    assertParksOnlyTheBadSource(
+        projection((event, connection) -> Arrays.fill(new long[Integer.MAX_VALUE], 1)),
+        "OutOfMemoryError");
+  }
+
+  @Test
+  void anEventWhoseHandlerAlwaysLosesAConnectionParksItsSource() {
+    assertParksOnlyTheBadSource(
+        projection(
+            (event, connection) -> {
+              throw new SQLException("no route", "08006");
+            }),
+        "no route");
+  }
+
+  @Test
+  void whatAHandlerHasRolledBackIsNotApplied() {
+    assertParksOnlyTheBadSource(
+        projection((event, connection) -> connection.createStatement().execute("ROLLBACK")),
+        "was rolled back");
+  }
+
+  @Test
+  void aHandlerThatHangsIsInterruptedAndItsSourceParked() {
+    assertParksOnlyTheBadSource(
+        projection((event, connection) -> new CountDownLatch(1).await())
+            .retry(QUICK.withMaxAttempts(1))
+            .handlerTimeout(Duration.ofSeconds(2)),
+        "(handlerTimeout)");
+  }
+
+  @Test
+  void aHandlerThatIgnoresTheInterruptEndsTheRunner() {
+    Semaphore released = new Semaphore(0);
+    ProjectionRunner<Connection> runner =
+        start(
+            projection((event, connection) -> released.acquireUninterruptibly())
+                .handlerTimeout(Duration.ofMillis(100))
+                .build());
+    CompletableFuture<Applied> waiting = runner.await(append("bad"));
+    assertThat(waiting).failsWithin(PATIENCE);
+    released.release();
+    assertEnds(runner, "ignores an interrupt");
+  }
+
+  @Test
+  void aHandlerThatCommitsAndThenFailsEndsTheRunnerBeforeTheEvent() {
+    long last = append("bad", "a");
+    assertEnds(
+        start(
+            projection(
+                    (event, connection) -> {
+                      connection.createStatement().getConnection().commit();
+                      throw new IllegalStateException("after the commit");
+                    })
+                .build()),
+        "has committed the checkpoint's transaction itself");
+    assertThat(database.store().checkpoints(name, 1).get(0).position()).isLessThan(last - 1);
+  }
+
+  @Test
+  void aStoreThatKeepsRefusingEndsTheRunnerAndANewStartClearsThat() {
+    ProjectionRunner<Connection> runner = start(projection((event, connection) -> {}).build());
+    runner.await(append("a"), PATIENCE);
+    database.execute("ALTER TABLE varve_checkpoint RENAME TO gone");
+    long last = append("a");
+    assertEnds(runner, "4 times without getting further");
+
+    database.execute("ALTER TABLE gone RENAME TO varve_checkpoint");
+    start(runner.projection()).await(last, PATIENCE);
+    assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
+  }
+
+  @Test
+  void aDatabaseThatIsAwayIsWaitedFor() {
+    AtomicBoolean away = new AtomicBoolean();
+    FaultyDataSource faulty =
+        new FaultyDataSource(
+            database.dataSource(),
+            (step, which) ->
+                away.get() ? FaultyDataSource.Fault.BEFORE : FaultyDataSource.Fault.NONE);
+    ProjectionRunner<Connection> runner =
+        start(
+            Projection.builder(name, JdbcCheckpointStore.of(faulty.dataSource()))
+                .filter(filter())
+                .storeAttempts(2)
+                .handler(Database.noting(name))
+                .build());
+    away.set(true);
+    long last = append("a");
+    Eventually.holds(
+        "more failures than storeAttempts", () -> runner.metrics().storeFailures() > 3);
+    away.set(false);
+    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+  }
+
+  @Test
+  void aRunnerThatCanParkNoMoreEnds() {
+    append(IntStream.range(0, 600).mapToObj(i -> "a" + i).toArray(String[]::new));
+    append(IntStream.range(0, 401).mapToObj(i -> "b" + i).toArray(String[]::new));
+    assertEnds(
+        start(
+            Projection.builder(name, new MemoryCheckpointStore())
+                .filter(filter())
+                .retry(QUICK.withMaxAttempts(1))
+                .handler(
+                    event -> {
+                      throw new IllegalStateException();
+                    })
+                .build()),
+        "has parked 1000 sources already");
+  }
+
+  @Test
+  void anInterruptOfTheRunnersOwnThreadIsNoNormalEnd() {
+    ProjectionRunner<Connection> runner = start(projection((event, connection) -> {}).build());
+    Thread.getAllStackTraces().keySet().stream()
+        .filter(thread -> thread.getName().equals("varve-projection-" + runner.projection()))
+        .forEach(Thread::interrupt);
+    assertEnds(runner, "InterruptedException");
+  }
+
+  @Test
+  void aHandlerCanCloseItsRunner() {
+    CompletableFuture<ProjectionRunner<Connection>> own = new CompletableFuture<>();
+    AtomicBoolean interrupted = new AtomicBoolean();
+    own.complete(
+        start(
+            projection(
+                    (event, connection) -> {
+                      own.get().close();
+                      interrupted.set(Thread.currentThread().isInterrupted());
+                    })
+                .build()));
+    append("bad");
+    assertThat(own.join().done()).succeedsWithin(PATIENCE);
+    assertThat(interrupted).isFalse();
+  }
+
+  @Test
+  void aSharedProjectionEndsWithItsClientAlsoIfItHasNoPartition() {
+    Projection<Connection> shared = projection((event, connection) -> {}).partitions(1).build();
+    start(shared).await(append("a"), PATIENCE);
+    VarveClient own = VarveClient.builder().target(node.address()).build();
+    ProjectionRunner<Connection> standby = closeLater(ProjectionRunner.start(own, shared));
+    own.close();
+    assertThat(standby.done())
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withCauseInstanceOf(ClientClosedException.class);
+  }
+
+  @Test
+  void aNewerGenerationThatADeviceClaimsParksOnlyItsSource() {
+    NewEvent.Builder claimed =
+        NewEvent.builder(name + "/device", "Happened")
+            .sourceType(name)
+            .data("{}")
+            .metadata("{\"eventGeneration\":2}");
+    client
+        .append(
+            AppendRequest.builder()
+                .event(claimed.build())
+                .origin(Origin.of(name, "buffer", 1))
+                .build())
+        .orThrow();
+    client.append(claimed.source(name + "/user").tag("_varve/user:ann").build()).orThrow();
+    EventCodec codec = EventCodec.json(EventTypes.of(Happened.class));
+    long last =
+        client
+            .append(codec.encode(name + "/a", new Happened()).sourceType(name).build())
+            .orThrow()
+            .lastPosition();
+    ProjectionRunner<Connection> runner =
+        start(
+            projection((event, connection) -> {})
+                .handler(
+                    TypedHandlers.<Connection>builder(codec)
+                        .on(
+                            Happened.class,
+                            (happened, event, connection) -> Database.note(name, event, connection))
+                        .build())
+                .build());
+    assertThat(runner.await(last, PATIENCE).parked())
+        .containsOnly(name + "/device", name + "/user");
+    assertThat(database.positions(name)).containsExactly(last);
+  }
+
+  @Test
+  void aRebuildWithParkedSourcesGoesLiveOnlyWhenAskedTo() throws Exception {
+    long last = append("a", "bad");
+    ProjectionRunner<Connection> old = start(projection((event, connection) -> {}).build());
+    old.await(last, PATIENCE);
+    ProjectionRunner<Connection> rebuilt =
+        start(
+            projection(
+                    (event, connection) -> {
+                      throw new IllegalStateException("no such column");
+                    })
+                .generation(2)
+                .build());
+
+    assertThatThrownBy(() -> rebuilt.switchOver(PATIENCE, connection -> {}))
+        .hasMessageContaining("'" + name + "/bad'")
+        .hasMessageContaining("no such column");
+    assertThat(old.await(append("a"), PATIENCE).parked()).isEmpty();
+    assertThatThrownBy(
+            () ->
+                rebuilt.switchOverDespiteParked(
+                    PATIENCE, connection -> connection.createStatement().execute("ROLLBACK")))
+        .hasMessageContaining("was rolled back");
+    assertThat(rebuilt.isLive()).isFalse();
+
+    rebuilt.switchOverDespiteParked(PATIENCE, connection -> {});
+    assertThat(rebuilt.isLive()).isTrue();
+    append("a");
+    assertThat(old.done()).failsWithin(PATIENCE);
+    assertThat(ProjectionRunner.failures(client))
+        .as("a replaced generation has not failed")
+        .doesNotContainKey(name);
+  }
+}
