@@ -18,6 +18,10 @@ public record ConcurrencyScope(Filter filter, long after) implements Condition {
     if (after < 0) {
       throw new IllegalArgumentException("a position is never negative: " + after);
     }
+    if (!filter.sourcePrefixes().isEmpty()) {
+      throw new IllegalArgumentException(
+          "the filter of a scope cannot name prefixes of sources: only those of reads and subscriptions can");
+    }
     if (filter.exceptTypes().isPresent()) {
       throw new IllegalArgumentException(
           "the filter of a scope cannot match any event or leave out types (exceptTypes): only"

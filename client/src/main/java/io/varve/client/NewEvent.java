@@ -63,6 +63,24 @@ public record NewEvent(
     return new Builder(source, type);
   }
 
+  /** The same event, to be built with something changed. */
+  public Builder toBuilder() {
+    Builder builder =
+        builder(source, type)
+            .sourceType(sourceType)
+            .streamType(streamType)
+            .streamId(streamId)
+            .tags(tags)
+            .key(key)
+            .tombstone(tombstone)
+            .data(data)
+            .contentType(contentType)
+            .metadata(metadata)
+            .id(id);
+    builder.occurred = occurred;
+    return builder;
+  }
+
   /** This event as a read gives it once a service has appended it at this position and version. */
   public Event recordedAt(long position, long version, Instant recorded) {
     return new Event(

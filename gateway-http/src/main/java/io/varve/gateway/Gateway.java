@@ -158,6 +158,7 @@ public final class Gateway implements AutoCloseable {
 
   private static Server server(
       GatewayConfig config, Router router, Routes routes, GatewayParts parts) {
+    NamesInQueries.allow();
     ServerBuilder server = Server.builder();
     InetSocketAddress listen = config.listen();
     if (config.tls().isPresent()) {

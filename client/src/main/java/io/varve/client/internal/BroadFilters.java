@@ -5,7 +5,9 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.UnimplementedException;
 import java.util.Optional;
 
-/** Filters that leave out types or match any event, and nodes that do not know them. */
+/**
+ * Filters that leave out types, match any event or name prefixes, and nodes that do not know them.
+ */
 final class BroadFilters {
 
   private BroadFilters() {}
@@ -20,8 +22,11 @@ final class BroadFilters {
             && error instanceof InvalidArgumentException refused
             && refused.field().equals("filter.any_of")
         ? new UnimplementedException(
-            "the node is of an older release, which knows no filter that leaves out types or"
-                + " matches any event: upgrade all nodes first")
+            "the node is of an older release, which knows no filter that "
+                + (filter.get().sourcePrefixes().isEmpty()
+                    ? "leaves out types or matches any event"
+                    : "names prefixes of sources")
+                + ": upgrade all nodes first")
         : error;
   }
 }

@@ -17,6 +17,7 @@ import io.varve.client.NodeReport;
 import io.varve.client.Origin;
 import io.varve.client.ReadConsistency;
 import io.varve.proto.v1.Appended;
+import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Conflict;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Existence;
@@ -34,13 +35,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Between the public values and what goes over the wire. */
-final class Convert {
+public final class Convert {
 
   private Convert() {}
 
   // ---- to the wire ----
 
-  static io.varve.proto.v1.NewEvent event(NewEvent event) {
+  /** An event as it is sent. */
+  public static io.varve.proto.v1.NewEvent event(NewEvent event) {
     io.varve.proto.v1.NewEvent.Builder to =
         io.varve.proto.v1.NewEvent.newBuilder()
             .setSource(event.source())
@@ -82,11 +84,14 @@ final class Convert {
   static io.varve.proto.v1.Filter filter(Filter filter) {
     List<io.varve.proto.v1.FilterItem> items = filter.anyOf().stream().map(Convert::item).toList();
     io.varve.proto.v1.Filter.Builder to = io.varve.proto.v1.Filter.newBuilder();
-    filter
-        .exceptTypes()
-        .ifPresentOrElse(
-            types -> to.getBroadBuilder().addAllAnyOf(items).addAllExceptTypes(types),
-            () -> to.addAllAnyOf(items));
+    if (filter.exceptTypes().isEmpty()) {
+      return to.addAllAnyOf(items).build();
+    }
+    BroadFilter.Builder broad =
+        filter.sourcePrefixes().isEmpty()
+            ? to.getBroadBuilder()
+            : to.getPrefixedBuilder().addAllSourcePrefixes(filter.sourcePrefixes()).getOfBuilder();
+    broad.addAllAnyOf(items).addAllExceptTypes(filter.exceptTypes().get());
     return to.build();
   }
 

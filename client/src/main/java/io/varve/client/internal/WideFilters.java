@@ -21,7 +21,8 @@ final class WideFilters {
   static final int MAX_PARTS = 64;
 
   private static final String ITEMS = "filter.any_of";
-  private static final Pattern ITEM = Pattern.compile("filter\\.(?:broad\\.)?any_of\\[(\\d+)]");
+  private static final Pattern ITEM =
+      Pattern.compile("filter\\.(?:broad\\.|prefixed\\.of\\.)?any_of\\[(\\d+)]");
 
   private WideFilters() {}
 
@@ -70,7 +71,9 @@ final class WideFilters {
     for (int from = 0; from < items.size(); from += MAX_ITEMS) {
       parts.add(
           new Filter(
-              items.subList(from, Math.min(items.size(), from + MAX_ITEMS)), filter.exceptTypes()));
+              items.subList(from, Math.min(items.size(), from + MAX_ITEMS)),
+              filter.exceptTypes(),
+              filter.sourcePrefixes()));
     }
     return parts;
   }

@@ -32,6 +32,12 @@ public final class EventJson {
   private static final Set<String> THE_LOGS_OWN =
       Set.of("position", "version", "recorded", "clientId", "bufferId", "clientSeq");
 
+  /** Jackson reads 1,000 levels; the event, and an array around it, take some of them. */
+  private static final int MAX_EXPORTED_DEPTH = 990;
+
+  /** More than any log takes; bounds the memory of a line. */
+  private static final int MAX_TAGS = 65_536;
+
   private EventJson() {}
 
   /** One recorded event on one line; blanks within JSON payloads are lost. */
@@ -185,7 +191,7 @@ public final class EventJson {
       return;
     }
     Optional<String> json =
-        json(bytes, contentType).filter(text -> !exactly || Bytes.utf8(text).equals(bytes));
+        json(bytes, contentType).filter(text -> !exactly || isReadBack(name, text, bytes));
     if (json.isPresent()) {
       out.writeFieldName(name);
       out.writeRawValue(json.get());
@@ -193,6 +199,13 @@ public final class EventJson {
       out.writeStringField(
           name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
     }
+  }
+
+  /** Metadata of {@code null} would be taken for none, and parsers refuse deep nesting. */
+  private static boolean isReadBack(String name, String json, Bytes bytes) {
+    return Bytes.utf8(json).equals(bytes)
+        && !(name.equals("metadata") && json.equals("null"))
+        && !Json.isDeeperThan(json, MAX_EXPORTED_DEPTH);
   }
 
   /** Reads one event's fields. */
@@ -249,7 +262,8 @@ public final class EventJson {
           throw new JsonSyntaxException("field '" + field + "' stands twice");
         }
         in.nextToken();
-        if (in.currentToken() == JsonToken.VALUE_NULL && !field.equals("data")) {
+        boolean mayBeNull = field.equals("data") || (ofTheLog && field.equals("metadata"));
+        if (in.currentToken() == JsonToken.VALUE_NULL && !mayBeNull) {
           throw new JsonSyntaxException("field '" + field + "' is null: leave it out instead");
         }
         field(field);
@@ -334,7 +348,12 @@ public final class EventJson {
       if (in.currentToken() != JsonToken.VALUE_STRING) {
         throw new JsonSyntaxException("field '" + field + "' must be a string");
       }
-      return in.getText();
+      String text = in.getText();
+      if (Json.halfSurrogate(text, 0) >= 0) {
+        throw new JsonSyntaxException(
+            "field '" + field + "' holds half of a surrogate pair: it is not Unicode text");
+      }
+      return text;
     }
 
     private List<String> texts(String field) throws IOException {
@@ -343,6 +362,10 @@ public final class EventJson {
       }
       List<String> texts = new ArrayList<>();
       while (in.nextToken() != JsonToken.END_ARRAY) {
+        if (texts.size() == MAX_TAGS) {
+          throw new JsonSyntaxException(
+              "field '" + field + "' has more than " + MAX_TAGS + " entries");
+        }
         texts.add(text(field));
       }
       return texts;

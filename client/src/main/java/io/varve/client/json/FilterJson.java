@@ -6,12 +6,12 @@ import io.varve.client.ConcurrencyScope;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Filters and scopes in JSON. A field that is not known is an error, never read over: a mistyped
@@ -19,12 +19,14 @@ import java.util.Optional;
  */
 public final class FilterJson {
   private static final String EXCEPT_TYPES = "exceptTypes";
+  private static final String SOURCE_PREFIXES = "sourcePrefixes";
 
   private FilterJson() {}
 
   /**
    * A filter: {@code {"anyOf":[{"types":["OrderPlaced"]}]}}. With {@code "exceptTypes"} it leaves
-   * out events of these types, and matches any other if there is no {@code "anyOf"}.
+   * out events of these types, and matches any other if there is no {@code "anyOf"}. With {@code
+   * "sourcePrefixes"} it keeps to the sources that begin with one of these, likewise.
    *
    * @throws JsonSyntaxException if the text is anything else
    */
@@ -80,16 +82,26 @@ public final class FilterJson {
             "a scope cannot have \"exceptTypes\": only filters of reads and subscriptions leave out"
                 + " types");
       }
-      if (!field.equals("anyOf") && !field.equals(scope ? "after" : EXCEPT_TYPES)) {
+      if (!(scope ? Set.of("anyOf", "after") : Set.of("anyOf", EXCEPT_TYPES, SOURCE_PREFIXES))
+          .contains(field)) {
         throw new JsonSyntaxException(
             "a " + (scope ? "scope" : "filter") + " has no field '" + field + "'");
       }
     }
     Optional<List<String>> exceptTypes =
         Optional.ofNullable(node.get(EXCEPT_TYPES)).map(types -> texts(EXCEPT_TYPES, types));
+    List<String> prefixes = List.of();
+    if (node.has(SOURCE_PREFIXES)) {
+      prefixes = texts(SOURCE_PREFIXES, node.get(SOURCE_PREFIXES));
+      if (prefixes.isEmpty()) {
+        throw new JsonSyntaxException(
+            "\"sourcePrefixes\" is empty, and so matches nothing: leave it out for any source");
+      }
+      exceptTypes = exceptTypes.or(() -> Optional.of(List.of()));
+    }
     JsonNode anyOf = node.get("anyOf");
     if (anyOf == null && exceptTypes.isPresent()) {
-      return new Filter(List.of(), exceptTypes);
+      return new Filter(List.of(), exceptTypes, prefixes);
     }
     if (anyOf == null || !anyOf.isArray()) {
       throw new JsonSyntaxException("\"anyOf\" must be an array of items");
@@ -103,7 +115,7 @@ public final class FilterJson {
       requireObject(item, "an item of \"anyOf\"");
       items.add(item(item));
     }
-    return new Filter(items, exceptTypes);
+    return new Filter(items, exceptTypes, prefixes);
   }
 
   private static FilterItem item(JsonNode node) {
@@ -135,7 +147,7 @@ public final class FilterJson {
       throw new JsonSyntaxException("\"" + name + "\" must be a string");
     }
     String text = value.textValue();
-    if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+    if (Json.halfSurrogate(text, 0) >= 0) {
       // Written on, it would become another text, with a question mark in it.
       throw new JsonSyntaxException(
           "\"" + name + "\" holds half of a surrogate pair: it is not Unicode text");

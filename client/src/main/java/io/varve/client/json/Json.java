@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -96,7 +97,7 @@ public final class Json {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return text.toString();
+    return encodable(text.toString());
   }
 
   /** Copies the value the parser stands at, and leaves it at its end; numbers keep their digits. */
@@ -172,7 +173,55 @@ public final class Json {
       // A StringWriter does not fail.
       throw new UncheckedIOException(e);
     }
-    return text.toString();
+    return encodable(text.toString());
+  }
+
+  /** Half of a surrogate pair can stand in JSON as an escape, and would become '?' in UTF-8. */
+  private static String encodable(String json) {
+    int half = halfSurrogate(json, 0);
+    if (half < 0) {
+      return json;
+    }
+    StringBuilder escaped = new StringBuilder();
+    int copied = 0;
+    for (; half >= 0; half = halfSurrogate(json, copied)) {
+      escaped
+          .append(json, copied, half)
+          .append("\\u")
+          .append(HexFormat.of().toHexDigits(json.charAt(half)));
+      copied = half + 1;
+    }
+    return escaped.append(json, copied, json.length()).toString();
+  }
+
+  /** Where the next surrogate stands that is not part of a pair; -1 = nowhere. */
+  public static int halfSurrogate(String text, int from) {
+    for (int i = from; i < text.length(); i++) {
+      if (Character.isSurrogate(text.charAt(i))) {
+        if (Character.isBmpCodePoint(text.codePointAt(i))) {
+          return i;
+        }
+        i++;
+      }
+    }
+    return -1;
+  }
+
+  /** Whether valid JSON is nested more than so many levels deep. */
+  static boolean isDeeperThan(String json, int levels) {
+    if (json.length() <= 2 * levels) {
+      return false;
+    }
+    try (JsonParser in = FACTORY.createParser(json)) {
+      while (in.nextToken() != null) {
+        if (in.getParsingContext().getNestingDepth() > levels) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   static void label(JsonGenerator out, String name, String value) throws IOException {

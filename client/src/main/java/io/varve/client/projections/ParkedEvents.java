@@ -39,7 +39,7 @@ final class ParkedEvents {
         // The filter was changed since: nothing of this source matches any more.
         return List.of();
       }
-      options.filter(new Filter(items, filter.get().exceptTypes()));
+      options.filter(new Filter(items, filter.get().exceptTypes(), filter.get().sourcePrefixes()));
     }
     try (EventStream events = client.read(options.build())) {
       List<Event> read = new ArrayList<>();

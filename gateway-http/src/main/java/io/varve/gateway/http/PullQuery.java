@@ -37,6 +37,7 @@ record PullQuery(
   static final String[] PARAMETERS = {
     "source",
     "filter",
+    "prefix",
     "after",
     "afterVersion",
     "before",
@@ -73,7 +74,7 @@ record PullQuery(
     if (query.has("afterVersion") && source.isEmpty()) {
       throw ProblemException.invalid("afterVersion", "'afterVersion' needs a 'source'");
     }
-    Optional<Filter> filter = query.filter("filter");
+    Optional<Filter> filter = query.filterAndPrefix();
     if (query.has("wait") && filter.isPresent() && filter.get().anyOf().size() > MAX_WAIT_ITEMS) {
       throw ProblemException.invalid(
           "wait",

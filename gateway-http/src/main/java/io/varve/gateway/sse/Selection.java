@@ -122,7 +122,8 @@ sealed interface Selection {
                   .distinct()
                   .sorted(Comparator.comparing(FilterItem::toString))
                   .toList(),
-              filter.exceptTypes().map(types -> types.stream().distinct().sorted().toList()));
+              filter.exceptTypes().map(types -> types.stream().distinct().sorted().toList()),
+              filter.sourcePrefixes().stream().distinct().sorted().toList());
     }
 
     private static FilterItem canonical(FilterItem item) {
@@ -137,28 +138,7 @@ sealed interface Selection {
 
     @Override
     public boolean includes(Event event) {
-      if (filter.exceptTypes().isPresent() && filter.exceptTypes().get().contains(event.type())) {
-        return false;
-      }
-      for (FilterItem item : filter.anyOf()) {
-        if (includes(item, event)) {
-          return true;
-        }
-      }
-      return Access.matchesAnySource(filter);
-    }
-
-    private static boolean includes(FilterItem item, Event event) {
-      return isUnsetOr(item.source(), event.source())
-          && isUnsetOr(item.sourceType(), event.sourceType())
-          && isUnsetOr(item.streamType(), event.streamType())
-          && isUnsetOr(item.streamId(), event.streamId())
-          && (item.types().isEmpty() || item.types().contains(event.type()))
-          && event.tags().containsAll(item.tags());
-    }
-
-    private static boolean isUnsetOr(String wanted, String label) {
-      return wanted.isEmpty() || wanted.equals(label);
+      return filter.matches(event);
     }
 
     @Override

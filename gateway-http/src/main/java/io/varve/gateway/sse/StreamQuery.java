@@ -44,7 +44,7 @@ record StreamQuery(
 
   /** The operation that takes such queries. */
   static Operation operation(Endpoint endpoint) {
-    return Operation.of("stream", endpoint, "filter", "after")
+    return Operation.of("stream", endpoint, "filter", "prefix", "after")
         // Some polyfills add each lastEventId behind the last one.
         .repeating("source", LAST_EVENT_ID_PARAMETER)
         .streaming();
@@ -61,7 +61,7 @@ record StreamQuery(
     if (!sources.isEmpty() && query.has("filter")) {
       throw ProblemException.invalid("filter", "name sources or a filter, not both");
     }
-    Optional<Filter> filter = query.filter("filter");
+    Optional<Filter> filter = query.filterAndPrefix();
     if (headers.getAll(LAST_EVENT_ID).size() > 1) {
       throw ProblemException.invalid(
           "Last-Event-ID", "the header Last-Event-ID stands more than once");

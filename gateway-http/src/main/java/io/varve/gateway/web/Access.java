@@ -29,6 +29,10 @@ public final class Access {
     if (caller.grants().mayReadEverything()) {
       return;
     }
+    if (!filter.sourcePrefixes().isEmpty()) {
+      filter.sourcePrefixes().forEach(prefix -> requireReadPrefix(caller, prefix, field));
+      return;
+    }
     if (matchesAnySource(filter)) {
       throw sourcesMissing(field);
     }
@@ -47,7 +51,7 @@ public final class Access {
 
   private static ProblemException sourcesMissing(String field) {
     return denied(
-        "without the grant to read every source ('*') each item of a filter must name a source",
+        "without the grant to read every source ('*') each item of a filter must name a source, or the filter a prefix",
         field);
   }
 

@@ -152,6 +152,23 @@ public final class Query {
     return text(name).map(json -> filter(name, json));
   }
 
+  /** What {@code filter} and {@code prefix} select together; neither goes with {@code source}. */
+  public Optional<Filter> filterAndPrefix() {
+    Optional<Filter> filter = filter("filter");
+    Optional<String> prefix = name("prefix");
+    if (prefix.isEmpty()) {
+      return filter;
+    }
+    if (has("source")) {
+      throw ProblemException.invalid("prefix", "'source' and 'prefix' exclude each other");
+    }
+    try {
+      return Optional.of(filter.orElseGet(Filter::anyEvent).under(prefix.get()));
+    } catch (IllegalArgumentException e) {
+      throw ProblemException.invalid("prefix", String.valueOf(e.getMessage()));
+    }
+  }
+
   private static Filter filter(String name, String json) {
     try {
       return FilterJson.readFilter(json);

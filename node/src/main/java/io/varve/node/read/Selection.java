@@ -6,6 +6,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterMatcher;
+import java.util.List;
 import java.util.Set;
 
 /** Which events a stream is about. */
@@ -92,6 +93,24 @@ sealed interface Selection {
     @Override
     public boolean leavesOut(StoredEvent event) {
       return types.contains(event.type());
+    }
+  }
+
+  /** Those of another selection whose source begins with one of some prefixes. */
+  record Under(Selection of, List<String> prefixes) implements Selection {
+    @Override
+    public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
+      return of.open(reader, fromPosition, direction);
+    }
+
+    @Override
+    public boolean includes(StoredEvent event) {
+      return !leavesOut(event) && of.includes(event);
+    }
+
+    @Override
+    public boolean leavesOut(StoredEvent event) {
+      return of.leavesOut(event) || prefixes.stream().noneMatch(event.source()::startsWith);
     }
   }
 }

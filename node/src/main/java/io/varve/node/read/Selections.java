@@ -50,10 +50,14 @@ final class Selections {
 
   private Selection matching(Filter filter) {
     throwIfPresent(validator.check(filter, "filter"));
-    if (!filter.hasBroad()) {
-      return new Selection.Matching(filter);
+    if (filter.hasPrefixed()) {
+      return new Selection.Under(
+          broad(filter.getPrefixed().getOf()), filter.getPrefixed().getSourcePrefixesList());
     }
-    BroadFilter broad = filter.getBroad();
+    return filter.hasBroad() ? broad(filter.getBroad()) : new Selection.Matching(filter);
+  }
+
+  private static Selection broad(BroadFilter broad) {
     return new Selection.AllBut(
         broad.getAnyOfCount() == 0
             ? new Selection.WholeLog()

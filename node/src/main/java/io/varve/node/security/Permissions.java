@@ -126,6 +126,11 @@ public final class Permissions {
     if (grant.covers("")) {
       return Optional.empty();
     }
+    if (filter.hasPrefixed()) {
+      return filter.getPrefixed().getSourcePrefixesList().stream()
+          .flatMap(prefix -> source(grant, prefix, field).stream())
+          .findFirst();
+    }
     if (filter.hasBroad() && filter.getBroad().getAnyOfCount() == 0) {
       return source(grant, "", field);
     }

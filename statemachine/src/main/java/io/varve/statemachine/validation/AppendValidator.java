@@ -8,6 +8,7 @@ import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.PrefixFilter;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import java.util.HashSet;
@@ -90,6 +91,11 @@ public final class AppendValidator {
    *     filter.any_of[0].types[2]}
    */
   public Optional<Refused> check(Filter filter, String path) {
+    if (filter.hasPrefixed()) {
+      return filter.getAnyOfCount() > 0 || filter.hasBroad()
+          ? refused(path + ".prefixed", "a filter has any_of, broad or prefixed, not two of them")
+          : check(filter.getPrefixed(), path + ".prefixed");
+    }
     if (filter.hasBroad()) {
       return filter.getAnyOfCount() > 0
           ? refused(path + ".broad", "a filter has any_of or broad, not both")
@@ -97,6 +103,20 @@ public final class AppendValidator {
     }
     Optional<Refused> refused = AppendStructure.check(filter, path);
     return refused.isPresent() ? refused : checkLimits(filter, path);
+  }
+
+  private Optional<Refused> check(PrefixFilter filter, String path) {
+    List<String> prefixes = filter.getSourcePrefixesList();
+    if (prefixes.isEmpty()) {
+      return refused(path + ".source_prefixes", "at least one prefix is needed");
+    }
+    int empty = prefixes.indexOf("");
+    if (empty >= 0) {
+      return refused(path + ".source_prefixes[" + empty + "]", "a prefix must not be empty");
+    }
+    return first(
+        names(path, ".source_prefixes", prefixes, limits.filterItems()),
+        check(filter.getOf(), path + ".of"));
   }
 
   private Optional<Refused> check(BroadFilter filter, String path) {
@@ -113,7 +133,13 @@ public final class AppendValidator {
 
   private static Optional<Refused> checkNarrow(List<Condition> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
-      if (conditions.get(i).getConcurrencyScope().getFilter().hasBroad()) {
+      Filter filter = conditions.get(i).getConcurrencyScope().getFilter();
+      if (filter.hasPrefixed()) {
+        return refused(
+            "append.conditions[" + i + "].concurrency_scope.filter.prefixed",
+            "a condition cannot name prefixes of sources: only reads and subscriptions can");
+      }
+      if (filter.hasBroad()) {
         return refused(
             "append.conditions[" + i + "].concurrency_scope.filter.broad",
             "a condition cannot match any event or leave out types: only reads and subscriptions"

@@ -1,0 +1,28 @@
+package io.varve.gateway;
+
+import java.lang.reflect.Field;
+import java.util.BitSet;
+
+/**
+ * Lets a query hold every name that the log takes. Armeria refuses most control characters there,
+ * even percent-encoded, before any handler sees the request, and has no setting for it. Names are
+ * only compared here, and escaped where they are shown.
+ */
+final class NamesInQueries {
+
+  private static final String TABLE = "com.linecorp.armeria.internal.common.DefaultRequestTarget";
+
+  private NamesInQueries() {}
+
+  /** Allows all of ASCII but NUL, percent-encoded, for the whole process. */
+  static synchronized void allow() {
+    try {
+      Field allowed = Class.forName(TABLE).getDeclaredField("QUERY_ALLOWED_IF_ENCODED");
+      allowed.setAccessible(true);
+      ((BitSet) allowed.get(null)).set(1, 128);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(
+          "this version of Armeria keeps the characters of queries elsewhere", e);
+    }
+  }
+}
