@@ -12,6 +12,7 @@ import io.varve.client.retry.DecisionRetry;
 import io.varve.client.serialization.EventCodec;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
+import io.varve.client.text.Printable;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -270,7 +271,10 @@ public final class Aggregates<S> {
     } catch (io.varve.client.VarveException notTheStore) {
       throw notTheStore;
     } catch (Exception e) {
-      LOG.warn("No snapshot of source '{}' could be loaded; folding all of its events", source, e);
+      LOG.warn(
+          "No snapshot of source '{}' could be loaded; folding all of its events",
+          Printable.line(source),
+          e);
       return nothing;
     }
   }
@@ -294,7 +298,7 @@ public final class Aggregates<S> {
                     aggregate.foldVersion()));
         snapshot = state.version();
       } catch (Exception e) {
-        LOG.warn("A snapshot of source '{}' could not be saved", state.source(), e);
+        LOG.warn("A snapshot of source '{}' could not be saved", Printable.line(state.source()), e);
       }
     }
     StateCache.Entry<S> entry = new StateCache.Entry<>(state, identity, snapshot);

@@ -5,6 +5,7 @@ import io.varve.client.projections.CheckpointCommit.Change;
 import io.varve.client.projections.CheckpointCommit.Extend;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.retry.Backoff;
+import io.varve.client.text.Printable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -186,9 +187,9 @@ final class BatchApplier<T> {
                 "{} could not apply position {} of '{}', attempt {}: {}",
                 partition,
                 event.position(),
-                event.source(),
+                Printable.line(event.source()),
                 tries,
-                String.valueOf(failure.getCause()));
+                Printable.line(String.valueOf(failure.getCause())));
       }
       stop.pause(Backoff.spacedMillis(projection.retry(), tries - 1));
       if (stop.isGiven()) {
@@ -225,7 +226,11 @@ final class BatchApplier<T> {
     partition.park(source);
     counters.parked.increment();
     LOG.warn(
-        "{} parked source '{}' at position {}", partition, event.source(), event.position(), cause);
+        "{} parked source '{}' at position {}",
+        partition,
+        Printable.line(event.source()),
+        event.position(),
+        cause);
     partition.reached(event.position());
   }
 }

@@ -5,6 +5,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.projections.CheckpointCommit.Park;
 import io.varve.client.projections.CheckpointCommit.Release;
 import io.varve.client.retry.Backoff;
+import io.varve.client.text.Printable;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -100,7 +101,7 @@ final class ParkedActions<T> {
   private void release(ParkedSource source) throws Exception {
     partition.commit(new Release(source.source()));
     partition.release(source.source());
-    LOG.info("{} has taken up source '{}' again", partition, source.source());
+    LOG.info("{} has taken up source '{}' again", partition, Printable.line(source.source()));
   }
 
   /** One slice; what is left is replayed in the next round, so that other sources go on. */
@@ -126,7 +127,7 @@ final class ParkedActions<T> {
             "{} could not replay position {} of '{}'",
             partition,
             event.position(),
-            event.source(),
+            Printable.line(event.source()),
             failure.get());
         return;
       }

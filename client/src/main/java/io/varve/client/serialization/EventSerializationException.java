@@ -1,5 +1,6 @@
 package io.varve.client.serialization;
 
+import io.varve.client.text.Printable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ public sealed class EventSerializationException extends RuntimeException
   private static final long serialVersionUID = 1L;
 
   EventSerializationException(String message, @Nullable Throwable cause) {
-    super(message, cause);
+    // It quotes names and payloads, and ends up in logs.
+    super(Printable.lines(message), cause);
   }
 }

@@ -11,9 +11,11 @@ import io.varve.cli.logging.LogFormat;
 import io.varve.client.VarveException;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.client.json.ResultJson;
+import io.varve.client.text.Printable;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -84,7 +86,15 @@ public final class Varve implements Callable<Integer> {
     Varve varve = new Varve();
     CommandLine line = varve.commandLine(console, args);
     int code = line.execute(args);
-    console.out().flush();
+    Optional<String> unwritten = console.out().failure();
+    if (unwritten.isPresent() && code == ExitCode.DONE.code() && !console.out().readerHasLeft()) {
+      // Not "refused": what the command was to do may be done.
+      console
+          .err()
+          .println(
+              "varve: the command has run, but its output cannot be written: " + unwritten.get());
+      code = ExitCode.UNKNOWN.code();
+    }
     console.err().flush();
     return code;
   }
@@ -162,9 +172,11 @@ public final class Varve implements Callable<Integer> {
   /** Errors stand on standard error; for programs also, as JSON, among the results. */
   private int report(Console console, ExitCode exit, String code, String message, String field) {
     boolean named = field.isEmpty() || message.contains(field);
-    console.err().println("varve: " + message + (named ? "" : " [" + field + "]"));
+    String text = Printable.lines(message + (named ? "" : " [" + field + "]"));
+    // Only a usage error has lines of its own at the margin.
+    console.err().println("varve: " + (exit == ExitCode.USAGE ? text : text.replace("\n", "\n  ")));
     if (globals.json()) {
-      console.out().println(ResultJson.error(code, message, field));
+      console.out().println(Printable.line(ResultJson.error(code, message, field)));
     }
     return exit.code();
   }

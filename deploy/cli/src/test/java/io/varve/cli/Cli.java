@@ -11,11 +11,13 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,10 +30,22 @@ public final class Cli {
   private final Map<String, String> environment = new HashMap<>();
   private byte[] input = new byte[0];
   private boolean terminal;
+  private String outputFailure = "";
 
   /** Sets an environment variable. */
   public Cli with(String name, String value) {
     environment.put(name, value);
+    return this;
+  }
+
+  /** An environment variable that was set. */
+  public String variable(String name) {
+    return Objects.requireNonNull(environment.get(name), name);
+  }
+
+  /** Standard output cannot be written, for this reason. */
+  public Cli unwritable(String why) {
+    outputFailure = why;
     return this;
   }
 
@@ -141,9 +155,24 @@ public final class Cli {
 
     private Result run(String... arguments) {
       Console console =
-          Console.of(new ByteArrayInputStream(input), out, err, environment, terminal, this);
+          Console.of(
+              new ByteArrayInputStream(input),
+              outputFailure.isEmpty() ? out : failing(),
+              err,
+              environment,
+              terminal,
+              this);
       int exit = Varve.run(console, arguments);
       return new Result(exit, out(), err());
+    }
+
+    private OutputStream failing() {
+      return new OutputStream() {
+        @Override
+        public void write(int any) throws IOException {
+          throw new IOException(outputFailure);
+        }
+      };
     }
 
     public String out() {

@@ -5,10 +5,10 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.text.EventText;
 import io.varve.cli.text.TextTable;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
+import io.varve.client.text.Printable;
 import io.varve.node.security.AccessToken;
 import java.time.Instant;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class AccessListCommand extends ClientCommand {
           AccessRecords.status(token),
           String.join(",", AccessRecords.rights(token)),
           token.expires().map(Instant::toString).orElse("never"),
-          prefixes.isEmpty() ? "all" : EventText.printable(String.join(", ", prefixes)));
+          prefixes.isEmpty() ? "all" : Printable.line(String.join(", ", prefixes)));
     }
     output.line(table.toString().stripTrailing());
     return ExitCode.DONE;

@@ -9,6 +9,7 @@ import io.varve.backup.S3Options.Credentials;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.UsageException;
+import io.varve.client.text.Printable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
@@ -56,7 +57,7 @@ final class BackupTargetOptions {
             Optional.ofNullable(addressing)
                 .map(word -> choice("--s3-addressing", word, Addressing.values())),
             choice("--s3-credentials", credentials, Credentials.values()),
-            words -> console.err().println("varve: " + words));
+            words -> console.err().println("varve: " + Printable.lines(words)));
     try {
       return BackupTargets.open(name, console.environment(), s3);
     } catch (IllegalArgumentException e) {

@@ -21,7 +21,7 @@ import java.util.Map;
  */
 public record Console(
     InputStream in,
-    PrintStream out,
+    Results out,
     PrintStream err,
     Map<String, String> environment,
     boolean terminal,
@@ -51,7 +51,7 @@ public record Console(
       Lifetime lifetime) {
     return new Console(
         in,
-        new PrintStream(out, false, StandardCharsets.UTF_8),
+        new Results(out),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         Map.copyOf(environment),
         terminal,

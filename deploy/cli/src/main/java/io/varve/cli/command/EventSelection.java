@@ -1,8 +1,8 @@
-package io.varve.cli.events;
+package io.varve.cli.command;
 
-import io.varve.cli.command.UsageException;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.ReadOptions;
 import io.varve.client.json.FilterJson;
 import io.varve.client.json.JsonSyntaxException;
 import java.util.ArrayList;
@@ -11,11 +11,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say which events: one source's, a filter's, or all. */
-final class Selection {
+/** The options that say which events: one source's, a prefix's, a filter's, or all. */
+public final class EventSelection {
 
   @Option(names = "--source", paramLabel = "S", description = "Only events of this source.")
   private @Nullable String source;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "Only events of sources that begin with this.")
+  private @Nullable String prefix;
 
   @Option(
       names = "--filter",
@@ -36,20 +42,27 @@ final class Selection {
    *
    * @throws UsageException if it does
    */
-  void check() {
+  public void check() {
     if (source != null && filter != null) {
       throw new UsageException("--source and --filter exclude each other");
+    }
+    if (source != null && prefix != null) {
+      throw new UsageException("--source and --prefix exclude each other");
+    }
+    if ("".equals(prefix)) {
+      throw new UsageException("--prefix is empty: leave it out for all sources");
     }
     filter();
   }
 
   /** The source, unless the filter names it. */
-  Optional<String> source() {
+  public Optional<String> source() {
     return exceptTypes.isEmpty() ? Optional.ofNullable(source) : Optional.empty();
   }
 
-  Optional<Filter> filter() {
-    if (exceptTypes.isEmpty()) {
+  /** The filter, unless a source alone says it all. */
+  public Optional<Filter> filter() {
+    if (exceptTypes.isEmpty() && prefix == null) {
       return given();
     }
     Filter all =
@@ -57,10 +70,19 @@ final class Selection {
             ? given().orElseGet(Filter::anyEvent)
             : Filter.anyOf(FilterItem.builder().source(source).build());
     try {
-      return Optional.of(all.except(exceptTypes.toArray(String[]::new)));
+      return Optional.of(
+          (prefix == null ? all : all.under(prefix)).except(exceptTypes.toArray(String[]::new)));
     } catch (IllegalArgumentException e) {
       throw new UsageException("--filter: " + e.getMessage());
     }
+  }
+
+  /** A read of these events. */
+  public ReadOptions.Builder read() {
+    ReadOptions.Builder options = ReadOptions.builder();
+    source().ifPresent(options::source);
+    filter().ifPresent(options::filter);
+    return options;
   }
 
   private Optional<Filter> given() {

@@ -1,7 +1,7 @@
 package io.varve.cli.command;
 
 import io.varve.cli.entries.FileFormatException;
-import io.varve.cli.text.EventText;
+import io.varve.client.text.Printable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -25,7 +25,7 @@ public record FileProblems(String file, String field) {
 
   /** Something in it is not as it must be. What it says must not steer the reader's terminal. */
   public CommandException invalid(String message) {
-    return CommandException.invalid(EventText.printable(message), field);
+    return CommandException.invalid(Printable.line(message), field);
   }
 
   private static String reason(IOException e) {

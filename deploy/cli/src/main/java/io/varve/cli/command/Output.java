@@ -4,6 +4,7 @@ import io.varve.cli.text.EventText;
 import io.varve.client.Event;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
+import io.varve.client.text.Printable;
 
 /**
  * Where a command's results go: for people, or one JSON object a line. Not thread-safe; flushed
@@ -27,9 +28,9 @@ public final class Output {
     return console;
   }
 
-  /** One line, as it is. */
+  /** A line or several, with what would steer a terminal escaped. */
   public void line(String line) {
-    console.out().println(line);
+    console.out().println(Printable.lines(line));
   }
 
   /** One event. */
@@ -44,14 +45,14 @@ public final class Output {
 
   /** Something for the person who watches, never part of the results. */
   public void remark(String line) {
-    console.err().println(line);
+    console.err().println(Printable.lines(line));
   }
 
   public void flush() {
     console.out().flush();
   }
 
-  /** Whether whoever read the results has gone, so that printing more is in vain. */
+  /** Whether the results cannot be written any more, so that printing more is in vain. */
   public boolean abandoned() {
     return console.out().checkError();
   }

@@ -1,7 +1,7 @@
 package io.varve.cli.doctor;
 
-import io.varve.cli.text.EventText;
 import io.varve.client.json.Json;
+import io.varve.client.text.Printable;
 import java.util.Locale;
 
 /**
@@ -74,7 +74,7 @@ public record Finding(Severity severity, String check, String node, String seen,
     String first =
         String.format(Locale.ROOT, "%-8s %s: ", severity.name().toLowerCase(Locale.ROOT), what);
     return first
-        + EventText.printable(seen)
-        + (todo.isEmpty() ? "" : "\n         → " + EventText.printable(todo));
+        + Printable.line(seen)
+        + (todo.isEmpty() ? "" : "\n         → " + Printable.line(todo));
   }
 }

@@ -36,9 +36,14 @@ final class Decoded {
    * @throws EntryException if some of it is not UTF-8
    */
   static String require(String text) {
-    if (text.indexOf(NO_CHARACTER) >= 0) {
+    if (!isText(text)) {
       throw new EntryException(NOT_UTF_8);
     }
     return text;
+  }
+
+  /** Whether all of a text that was read so was UTF-8. */
+  static boolean isText(String text) {
+    return text.indexOf(NO_CHARACTER) < 0;
   }
 }

@@ -16,12 +16,17 @@ import java.util.regex.Pattern;
  *
  * @param format how the file holds its entries; empty = as it seems to
  * @param encoding the encoding of text without a byte-order mark
+ * @param layout what a table does not say of itself
  * @param columns which columns of a table make which part of an event
  * @param recordedAsOccurred whether an event that says when it was recorded, and not when it
  *     occurred, occurred then
  */
 public record EventFile(
-    Optional<Format> format, Charset encoding, Columns columns, boolean recordedAsOccurred) {
+    Optional<Format> format,
+    Charset encoding,
+    Layout layout,
+    Columns columns,
+    boolean recordedAsOccurred) {
 
   /** A file's format shows within so many bytes. */
   private static final int BEGINNING_BYTES = 64 << 10;
@@ -50,36 +55,51 @@ public record EventFile(
     BufferedInputStream text =
         new BufferedInputStream(SavedText.utf8(unpack(file), encoding), BEGINNING_BYTES);
     String beginning = beginning(text);
+    JsonEvents events =
+        new JsonEvents(
+            columns, recordedAsOccurred, format.isPresent() && format.get() != Format.TEXT);
     if (beginning.isBlank()) {
-      return new JsonLines(text, new JsonEvents(false));
+      return new JsonLines(text, events, false);
     }
-    Format found = format.orElseGet(() -> Format.of(name, beginning));
-    boolean table = found == Format.CSV || found == Format.TSV;
-    if (!table && !columns.isDefault()) {
+    Format found = format.isPresent() ? format.get() : Format.of(name, beginning);
+    boolean table =
+        found == Format.CSV
+            || found == Format.TSV
+            || (found == Format.TEXT
+                && !(layout.names().isEmpty() && Cell.of(beginning).isBracketed()));
+    if (table) {
+      return rows(text, beginning, found);
+    }
+    if (!layout.equals(Layout.NONE)) {
       throw new FileFormatException(
-          "columns are named, and this is JSON: say --format csv if it is a table");
+          "--columns and --null are for tables, and this is JSON: say --format csv if it is a table");
     }
-    if (table && recordedAsOccurred) {
-      throw new FileFormatException(
-          "this is a table: --time names the column that says when events occurred");
-    }
-    JsonEvents events = new JsonEvents(recordedAsOccurred);
     return switch (found) {
-      case JSONL -> new JsonLines(text, events);
-      case JSON -> new JsonValues(text, events);
-      case CSV, TSV -> rows(text, beginning, found);
+      case JSONL -> new JsonLines(text, events, format.isEmpty());
+      case TEXT -> new JsonValues(EscapedRows.unescaping(Decoded.reader(text)), events);
+      default -> new JsonValues(Decoded.reader(text), events);
     };
   }
 
   private Rows rows(InputStream text, String beginning, Format found) throws IOException {
+    if (recordedAsOccurred) {
+      throw new FileFormatException(
+          "this is a table: --time names the column that says when events occurred");
+    }
+    if (found == Format.TEXT) {
+      boolean windows = beginning.indexOf("\r\n") + 1 == beginning.indexOf('\n');
+      return new Rows(new EscapedRows(text, windows), layout, columns, false);
+    }
     Matcher separatorLine = SEPARATOR_LINE.matcher(beginning);
     if (separatorLine.lookingAt()) {
       text.skipNBytes(separatorLine.group().getBytes(StandardCharsets.UTF_8).length);
-      return new Rows(text, separatorLine.group(1).charAt(0), 1, columns);
+      return new Rows(
+          new QuotedRows(text, separatorLine.group(1).charAt(0), 1), layout, columns, false);
     }
     String header = beginning.stripLeading().lines().findFirst().orElse("");
     char separator = found == Format.TSV ? '\t' : Separator.in(header).orElse(',');
-    return new Rows(text, separator, 0, columns);
+    return new Rows(
+        new QuotedRows(text, separator, 0), layout, columns, format.isEmpty() && separator == '\t');
   }
 
   /** The first lines, which are read again. Does not wait for more than that takes. */

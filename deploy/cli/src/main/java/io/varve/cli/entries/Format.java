@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** How a file holds its entries. */
 public enum Format {
@@ -17,7 +18,13 @@ public enum Format {
   /** Cells between commas, semicolons, bars or tabs. */
   CSV,
   /** Cells between tabs. */
-  TSV;
+  TSV,
+  /** Cells between tabs, or JSON, with the backslashes of PostgreSQL's COPY and of MySQL. */
+  TEXT;
+
+  private static final Pattern SQL =
+      Pattern.compile(
+          "--\\s*\\n|-- (MySQL|MariaDB) dump|/\\*M?!\\d|PGDMP|(?i:INSERT INTO|CREATE TABLE) ");
 
   private static final JsonFactory PARSER = new JsonFactory();
 
@@ -41,9 +48,18 @@ public enum Format {
    *
    * @param fileName the name of its file; empty = it has none
    * @param beginning its first lines
+   * @throws FileFormatException if it is something that holds events in another way
    */
-  static Format of(String fileName, String beginning) {
+  static Format of(String fileName, String beginning) throws FileFormatException {
     String text = beginning.stripLeading();
+    if (SQL.matcher(text).lookingAt()) {
+      throw new FileFormatException(
+          "this is a dump of a database: restore it, and export the table's rows with psql --csv or mysql --batch");
+    }
+    if (text.startsWith("+--")) {
+      throw new FileFormatException(
+          "this is a table as MySQL shows it to people: write it with mysql --batch");
+    }
     if (text.startsWith("[")) {
       return JSON;
     }

@@ -1,8 +1,11 @@
 package io.varve.cli.entries;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -10,20 +13,26 @@ import java.util.stream.Collectors;
  * called after its place, such as {@code column 3}.
  */
 final class Header {
+  /** As many as a spreadsheet can have. */
+  static final int MAX_COLUMNS = 16_384;
+
   private static final int MAX_NAMED = 30;
 
   private final List<String> names;
+  private final Map<String, Integer> places = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   /**
    * @throws FileFormatException if two columns have one name
    */
-  Header(String[] names) throws FileFormatException {
+  Header(Collection<String> names) throws FileFormatException {
     this.names = new ArrayList<>();
     for (String name : names) {
       if (!name.isEmpty() && find(name).isPresent()) {
         throw new FileFormatException("two columns have the name '" + name + "': rename one");
       }
-      this.names.add(name.isEmpty() ? "column " + (this.names.size() + 1) : name);
+      String called = name.isEmpty() ? "column " + (this.names.size() + 1) : name;
+      places.putIfAbsent(called, this.names.size());
+      this.names.add(called);
     }
   }
 
@@ -37,12 +46,8 @@ final class Header {
 
   /** A column by its name. */
   OptionalInt find(String name) {
-    for (int i = 0; i < names.size(); i++) {
-      if (names.get(i).equalsIgnoreCase(name)) {
-        return OptionalInt.of(i);
-      }
-    }
-    return OptionalInt.empty();
+    Integer place = places.get(name);
+    return place == null ? OptionalInt.empty() : OptionalInt.of(place);
   }
 
   /**
@@ -64,7 +69,7 @@ final class Header {
     String all =
         names.stream()
             .limit(MAX_NAMED)
-            .map(name -> "'" + name + "'")
+            .map(EntryException::quote)
             .collect(Collectors.joining(", "));
     return (names.size() == 1 ? "is " : "are ") + all + (names.size() > MAX_NAMED ? ", …" : "");
   }

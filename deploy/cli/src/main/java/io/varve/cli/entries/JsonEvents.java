@@ -1,34 +1,59 @@
 package io.varve.cli.entries;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.JsonSyntaxException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** Makes events of the JSON of one entry. */
+/**
+ * Makes events of the JSON of one entry: an event of Varve, one of another store, or a row whose
+ * fields the flags name. Not thread-safe.
+ */
 final class JsonEvents {
-  private static final JsonFactory JSON = new JsonFactory();
+  private static final Set<String> NAMES =
+      Set.of("source", "type", "sourceType", "streamType", "streamId", "key", "id");
+  private static final Pattern WHOLE_NUMBER = Pattern.compile("-?\\d+");
 
+  private final Columns columns;
   private final boolean recordedAsOccurred;
+  private final boolean literally;
+  private final List<OtherStore> stores =
+      List.of(new CloudEvents(), new KafkaRecords(), new KurrentEvents());
+  private @Nullable Supplier<String> first;
+  private @Nullable JsonRows rows;
 
   /**
    * @param recordedAsOccurred whether an event that says when it was recorded, and not when it
    *     occurred, occurred then
+   * @param literally whether a payload that is a string is meant so, whatever it holds
    */
-  JsonEvents(boolean recordedAsOccurred) {
+  JsonEvents(Columns columns, boolean recordedAsOccurred, boolean literally) {
+    this.columns = columns;
     this.recordedAsOccurred = recordedAsOccurred;
+    this.literally = literally;
   }
 
-  /** What an entry says. */
+  /** Whether an object is an event as {@code varve export} writes it. */
+  static boolean isExported(String json) {
+    return json.startsWith("{\"position\":") && json.contains("\"recorded\":");
+  }
+
+  /** What an entry says. To be called for every entry, in order. */
   Entry.Content content(Supplier<String> json) {
+    if (first == null) {
+      first = json;
+    }
     return new Entry.Content() {
       @Override
       public Optional<NewEvent> event() {
@@ -43,52 +68,108 @@ final class JsonEvents {
   }
 
   private Optional<NewEvent> read(String json) {
-    try {
-      NewEvent event = EventJson.read(json);
-      if (!recordedAsOccurred || event.occurred().isPresent()) {
-        return Optional.of(event);
+    if (!columns.namesAny()) {
+      try {
+        return Optional.of(own(EventJson.read(json), json));
+      } catch (JsonSyntaxException another) {
+        // It is looked at more closely.
       }
-      return Optional.of(occurred(event, recorded(json)));
+    }
+    Map<String, Cell> fields = JsonFields.of(json);
+    for (OtherStore store : stores) {
+      if (store.recognises(fields)) {
+        if (!columns.payload().equals(Columns.Payload.NONE)) {
+          throw EntryException.ambiguous(
+              store.name()
+                  + " have their payload and metadata: leave out the flags that name them");
+        }
+        return store.read(fields, rows(), columns);
+      }
+    }
+    if (columns.namesAny()) {
+      rows().requireKnown(fields, columns);
+      return Optional.of(rows().event(fields, columns));
+    }
+    try {
+      return Optional.of(own(EventJson.read(plain(fields)), json));
     } catch (JsonSyntaxException e) {
-      throw new EntryException(e.getMessage());
+      boolean foreign = String.valueOf(e.getMessage()).startsWith("an event has no field");
+      throw new EntryException(
+          e.getMessage()
+              + (foreign
+                  ? "; if these are rows of a table, --source, --type and --data say which field is what"
+                  : ""));
     }
   }
 
-  private static NewEvent occurred(NewEvent event, Optional<Instant> time) {
-    return new NewEvent(
-        event.source(),
-        event.type(),
-        event.sourceType(),
-        event.streamType(),
-        event.streamId(),
-        event.tags(),
-        event.key(),
-        event.tombstone(),
-        event.data(),
-        event.contentType(),
-        event.metadata(),
-        time,
-        event.id());
+  private JsonRows rows() {
+    if (rows == null) {
+      Set<String> names;
+      try {
+        names = JsonFields.of(Objects.requireNonNull(first).get()).keySet();
+      } catch (EntryException toldOfThatEntry) {
+        names = Set.of();
+      }
+      rows = new JsonRows(names);
+    }
+    return rows;
+  }
+
+  /** An event of Varve as databases write it, in the form that {@link EventJson} reads. */
+  private String plain(Map<String, Cell> fields) {
+    Map<String, Cell> plain = new LinkedHashMap<>();
+    fields.forEach(
+        (name, cell) -> {
+          if (NAMES.contains(name) && WHOLE_NUMBER.matcher(cell.text()).matches()) {
+            plain.put(name, Cell.of(cell.text()));
+          } else if (name.equals("tombstone")
+              && cell.kind() == Cell.Kind.JSON
+              && cell.text().matches("[01]")) {
+            plain.put(name, new Cell(Cell.Kind.JSON, Boolean.toString(cell.text().equals("1"))));
+          } else if (name.equals("occurred") && !cell.isAbsent()) {
+            plain.put(name, Cell.of(new Times(columns.zone()).read(cell.text()).toString()));
+          } else if (!cell.isAbsent()
+              || (name.equals("data")
+                  && fields.getOrDefault("dataBase64", Cell.ABSENT).isAbsent())) {
+            plain.put(name, cell);
+          }
+        });
+    return JsonFields.write(plain);
+  }
+
+  private NewEvent own(NewEvent event, String json) {
+    if (!literally && !isExported(json)) {
+      refuseJsonInString(event.data(), "data");
+      refuseJsonInString(event.metadata(), "metadata");
+    }
+    if (!recordedAsOccurred || event.occurred().isPresent()) {
+      return event;
+    }
+    return recorded(json).map(time -> event.toBuilder().occurred(time).build()).orElse(event);
+  }
+
+  /** So a database writes a column of text that holds JSON. */
+  private static void refuseJsonInString(Bytes value, String field) {
+    if (!value.isEmpty()
+        && value.asByteBuffer().get() == '"'
+        && JsonFields.elements("[" + value.toUtf8() + "]").get(0).holdsStructure()) {
+      throw EntryException.ambiguous(
+          "field '"
+              + field
+              + "' is a string that holds JSON: say --json-columns "
+              + field
+              + " to import that JSON, or --format jsonl (or json) to import the string");
+    }
   }
 
   private static Optional<Instant> recorded(String event) {
-    try (JsonParser in = JSON.createParser(event)) {
-      in.nextToken();
-      while (in.nextToken() == JsonToken.FIELD_NAME) {
-        boolean found = in.currentName().equals("recorded");
-        in.nextToken();
-        if (found) {
-          return Optional.of(Instant.parse(in.getText()));
-        }
-        in.skipChildren();
-      }
-      return Optional.empty();
+    try {
+      return Optional.ofNullable(JsonFields.of(event).get("recorded"))
+          .filter(cell -> !cell.isAbsent())
+          .map(cell -> Instant.parse(cell.text()));
     } catch (DateTimeException e) {
       throw new EntryException(
           "field 'recorded' must be a time such as 2026-11-21T10:15:30.123456Z");
-    } catch (IOException e) {
-      // It has been read before, and a String does not fail.
-      throw new UncheckedIOException(e);
     }
   }
 }

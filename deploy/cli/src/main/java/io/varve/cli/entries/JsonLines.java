@@ -2,6 +2,8 @@ package io.varve.cli.entries;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.util.Optional;
 
 /**
@@ -14,7 +16,11 @@ final class JsonLines implements Entries {
   private long given;
   private Optional<LineReader.Line> read = Optional.empty();
 
-  JsonLines(InputStream utf8, JsonEvents events) {
+  /** Whether it is not known yet that backslashes are JSON's own. */
+  private boolean mayBeEscaped;
+
+  JsonLines(InputStream utf8, JsonEvents events, boolean mayBeEscaped) {
+    this.mayBeEscaped = mayBeEscaped;
     this.lines = new LineReader(utf8);
     this.events = events;
   }
@@ -34,6 +40,7 @@ final class JsonLines implements Entries {
       return Optional.of(Entry.nothing(given, place(given)));
     }
     read = Optional.empty();
+    refuseIfEscaped(line);
     return Optional.of(
         new Entry(given, place(given), line.text().length(), events.content(() -> text(line))));
   }
@@ -41,6 +48,30 @@ final class JsonLines implements Entries {
   @Override
   public String noun() {
     return "lines";
+  }
+
+  /**
+   * PostgreSQL's COPY and MySQL's batch mode double every backslash, and what comes of it is often
+   * JSON too: a line feed would land as a backslash and an n.
+   */
+  private void refuseIfEscaped(LineReader.Line line) throws IOException {
+    String text = line.text();
+    if (!mayBeEscaped || text.indexOf('\\') < 0) {
+      return;
+    }
+    boolean valid = JsonFields.isJson(text);
+    if (valid && (JsonEvents.isExported(text) || text.replace("\\\\", "").indexOf('\\') >= 0)) {
+      mayBeEscaped = false;
+      return;
+    }
+    StringWriter unescaped = new StringWriter();
+    EscapedRows.unescaping(new StringReader(text)).transferTo(unescaped);
+    if (text.contains("\\\\") && JsonFields.isJson(unescaped.toString())) {
+      throw new FileFormatException(
+          place(line.number())
+              + " has its backslashes doubled: say --format text if PostgreSQL's COPY or MySQL wrote the file, or --format jsonl if it is meant so");
+    }
+    mayBeEscaped = !valid;
   }
 
   private static String place(long number) {

@@ -3,7 +3,7 @@ package io.varve.cli.entries;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.client.json.JsonValueReader;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.Reader;
 import java.io.StringWriter;
 import java.util.Optional;
 
@@ -16,8 +16,8 @@ final class JsonValues implements Entries {
   private final JsonEvents events;
   private long number;
 
-  JsonValues(InputStream utf8, JsonEvents events) throws IOException {
-    this.values = new JsonValueReader(Decoded.reader(utf8));
+  JsonValues(Reader text, JsonEvents events) throws IOException {
+    this.values = new JsonValueReader(text);
     this.events = events;
   }
 

@@ -1,78 +1,81 @@
 package io.varve.cli.entries;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.MappingIterator;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.dataformat.csv.CsvMapper;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.varve.client.NewEvent;
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.regex.Pattern;
 
-/**
- * A table of text with a header. Rows without a filled cell, which spreadsheets leave behind, are
- * no entries.
- */
+/** A table of text. Rows without a filled cell, which spreadsheets leave behind, are no entries. */
 final class Rows implements Entries {
-  private static final ObjectReader CSV =
-      CsvMapper.builder()
-          .enable(
-              CsvParser.Feature.WRAP_AS_ARRAY,
-              CsvParser.Feature.TRIM_SPACES,
-              CsvParser.Feature.SKIP_EMPTY_LINES)
-          .build()
-          .readerFor(String[].class);
+  private static final Set<String> NULLS = Set.of("NULL", "\\N");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\nrt0]|\\\\$");
 
-  private final MappingIterator<String[]> rows;
-  private final int skippedLines;
+  /** Around its tables, psql draws a line below the header, and counts the rows. */
+  private static final Pattern DECORATION = Pattern.compile("-+(\\+-+)+|\\(\\d+ rows?\\)");
+
+  private final TableRow.Reader rows;
+  private final Optional<String> nullText;
+  private final boolean mayBeEscaped;
   private final int columns;
-  private final RowEvents events;
-  private int line;
+  private final RowLabels labels;
+  private final RowPayloads payloads;
   private long number;
 
   /**
    * Reads the header.
    *
-   * @param utf8 the table, from its header on
-   * @param separator what separates cells
-   * @param skippedLines how many lines stood before the header
-   * @param columns which columns make which part of an event
+   * @param mayBeEscaped whether it is only a guess that backslashes stand for themselves
    * @throws FileFormatException if the columns make no event
    */
-  Rows(InputStream utf8, char separator, int skippedLines, Columns columns) throws IOException {
-    this.rows =
-        CSV.with(CsvSchema.emptySchema().withColumnSeparator(separator))
-            .readValues(Decoded.reader(utf8));
-    this.skippedLines = skippedLines;
-    String[] names = row();
+  Rows(TableRow.Reader rows, Layout layout, Columns columns, boolean mayBeEscaped)
+      throws IOException {
+    this.rows = rows;
+    this.nullText = layout.nullText();
+    this.mayBeEscaped = mayBeEscaped;
+    Optional<TableRow> first = layout.names().isEmpty() ? rows.next() : Optional.empty();
     try {
-      Header header = new Header(names == null ? new String[0] : names);
+      Header header = new Header(first.isPresent() ? names(first.get()) : layout.names());
       this.columns = header.size();
-      this.events = new RowEvents(header, columns);
+      this.labels = new RowLabels(header, columns);
+      this.payloads = new RowPayloads(header, columns, labels.taken(), new HashMap<>());
     } catch (FileFormatException e) {
-      throw new FileFormatException("line " + line + " is the header: " + e.getMessage());
+      throw new FileFormatException(
+          first.map(row -> "line " + row.line() + " is the header: ").orElse("--columns: ")
+              + e.getMessage());
     }
+  }
+
+  private static List<String> names(TableRow header) throws FileFormatException {
+    if (header.count() > header.cells().size()) {
+      throw new FileFormatException(
+          "it has more than " + Header.MAX_COLUMNS + " columns, or is too long");
+    }
+    if (header.cells().stream()
+        .anyMatch(name -> Cell.of(name).holdsStructure() || NULLS.contains(name))) {
+      throw new FileFormatException(
+          "it holds values: if the table has no header, --columns names its columns");
+    }
+    for (String name : header.cells()) {
+      if (!Decoded.isText(name)) {
+        throw new FileFormatException(Decoded.NOT_UTF_8);
+      }
+    }
+    return header.cells();
   }
 
   @Override
   public Optional<Entry> next() throws IOException {
-    String[] row = row();
-    while (row != null && Arrays.stream(row).allMatch(String::isEmpty)) {
-      row = row();
+    Optional<TableRow> next = rows.next();
+    while (next.isPresent() && next.get().filled() == 0) {
+      next = rows.next();
     }
-    if (row == null) {
-      return Optional.empty();
-    }
-    String[] cells = row;
-    return Optional.of(
-        new Entry(
-            ++number,
-            "line " + line,
-            Arrays.stream(cells).mapToInt(String::length).sum(),
-            () -> Optional.of(events.read(whole(cells)))));
+    return next.map(
+        row ->
+            new Entry(
+                ++number, "line " + row.line(), row.characters(), () -> Optional.of(event(row))));
   }
 
   @Override
@@ -80,38 +83,43 @@ final class Rows implements Entries {
     return "rows";
   }
 
-  /** A row that was cut or whose cells hold separators must not land in the wrong columns. */
-  private String[] whole(String[] cells) {
-    for (String cell : cells) {
-      String unused = Decoded.require(cell);
+  private NewEvent event(TableRow row) {
+    if (row.isTooLong()) {
+      throw new EntryException("it is longer than " + LineReader.MAX_LINE_BYTES + " bytes");
     }
-    if (cells.length < columns) {
-      throw new EntryException(
-          "it has " + cells.length + " cells, and the header " + columns + ": was it cut off?");
-    }
-    for (int i = columns; i < cells.length; i++) {
-      if (!cells[i].isEmpty()) {
-        throw new EntryException(
-            "it has "
-                + cells.length
-                + " cells, and the header "
-                + columns
-                + ": put cells that hold the separator in double quotes");
-      }
-    }
-    return cells;
+    List<Cell> cells = row.cells().stream().limit(columns).map(this::cell).toList();
+    requireWhole(row);
+    return payloads.addTo(labels.read(cells), cells).build();
   }
 
-  /** The next row, and its line; null at the end. */
-  private String @Nullable [] row() throws IOException {
-    try {
-      if (!rows.hasNextValue()) {
-        return null;
-      }
-      line = rows.getCurrentLocation().getLineNr() + skippedLines;
-      return rows.nextValue();
-    } catch (JsonProcessingException e) {
-      throw new FileFormatException("line " + line + ": " + e.getOriginalMessage());
+  private Cell cell(String text) {
+    if (nullText.isEmpty() && NULLS.contains(text)) {
+      throw EntryException.ambiguous(
+          "a cell is "
+              + text
+              + ": say --null '"
+              + text
+              + "' if that stands for no value, or --null '' if it is text");
+    }
+    if (mayBeEscaped && ESCAPE.matcher(text).find()) {
+      throw EntryException.ambiguous(
+          "a cell has a backslash: say --format text if PostgreSQL's COPY or MySQL wrote the file, or --format tsv if backslashes stand for themselves");
+    }
+    return nullText.equals(Optional.of(text)) ? Cell.ABSENT : Cell.of(Decoded.require(text));
+  }
+
+  /** A row that was cut or whose cells hold separators must not land in the wrong columns. */
+  private void requireWhole(TableRow row) {
+    if (row.count() == 1 && columns > 1 && DECORATION.matcher(row.cells().get(0)).matches()) {
+      throw EntryException.ambiguous(
+          "this is a table as psql shows it to people: write it with psql --csv");
+    }
+    String has = "it has " + row.count() + " cells, and the header " + columns;
+    if (row.count() < columns) {
+      throw new EntryException(has + ": was it cut off?");
+    }
+    if (row.filled() > columns) {
+      throw new EntryException(has + ": put cells that hold the separator in double quotes");
     }
   }
 }

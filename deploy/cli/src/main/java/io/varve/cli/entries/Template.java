@@ -16,15 +16,39 @@ final class Template {
     this.pieces = List.copyOf(pieces);
   }
 
-  /** Text, or a column when there is one. */
-  private record Piece(String text, OptionalInt column) {}
+  /**
+   * Text, or a column when there is one.
+   *
+   * @param path the fields that lead to a value within the column's JSON
+   */
+  private record Piece(String text, OptionalInt column, List<String> path) {
+    static Piece text(String text) {
+      return new Piece(text, OptionalInt.empty(), List.of());
+    }
+
+    static Piece column(String name, Header header, String flag) throws FileFormatException {
+      List<String> path = List.of(name.split("\\.", -1));
+      return header.find(name).isEmpty() && header.find(path.get(0)).isPresent()
+          ? new Piece("", header.find(path.get(0)), path.subList(1, path.size()))
+          : new Piece("", OptionalInt.of(header.get(name, flag)), List.of());
+    }
+
+    Cell of(List<Cell> row) {
+      Cell cell = row.get(column.getAsInt());
+      for (String field : path) {
+        cell = cell.isAbsent() ? cell : JsonFields.of(cell.text()).getOrDefault(field, Cell.ABSENT);
+      }
+      return cell;
+    }
+  }
 
   static Template column(int column) {
-    return new Template(List.of(new Piece("", OptionalInt.of(column))));
+    return new Template(List.of(new Piece("", OptionalInt.of(column), List.of())));
   }
 
   /**
-   * What a flag says: a column's name, or text with names in braces.
+   * What a flag says: a column's name, or text with names in braces; {@code {payload.id}} reaches
+   * into a column of JSON.
    *
    * @throws FileFormatException if there is no such column
    */
@@ -36,10 +60,10 @@ final class Template {
     List<Piece> pieces = new ArrayList<>();
     int end = 0;
     for (Matcher name = COLUMN.matcher(said); name.find(); end = name.end()) {
-      pieces.add(new Piece(said.substring(end, name.start()), OptionalInt.empty()));
-      pieces.add(new Piece("", OptionalInt.of(header.get(name.group(1), flag))));
+      pieces.add(Piece.text(said.substring(end, name.start())));
+      pieces.add(Piece.column(name.group(1), header, flag));
     }
-    pieces.add(new Piece(said.substring(end), OptionalInt.empty()));
+    pieces.add(Piece.text(said.substring(end)));
     return new Template(pieces);
   }
 
@@ -49,15 +73,20 @@ final class Template {
   }
 
   /** The text of a row; empty when a cell that it needs is. */
-  String of(String[] row) {
+  String of(List<Cell> row) {
     StringBuilder text = new StringBuilder();
     for (Piece piece : pieces) {
       if (piece.column().isPresent()) {
-        String cell = row[piece.column().getAsInt()];
-        if (cell.isEmpty()) {
+        Cell cell = piece.of(row);
+        if (cell.text().isEmpty()) {
           return "";
         }
-        text.append(cell);
+        if (cell.kind() == Cell.Kind.JSON && cell.isBracketed()) {
+          throw new EntryException(
+              EntryException.quote(cell.text())
+                  + " is no name: reach into it, as in {column.field}");
+        }
+        text.append(cell.text());
       } else {
         text.append(piece.text());
       }

@@ -6,10 +6,12 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.ResolverStyle;
 import java.time.temporal.TemporalAccessor;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -23,7 +25,7 @@ final class Times {
           .optionalStart()
           .appendLiteral('T')
           .append(DateTimeFormatter.ISO_LOCAL_TIME)
-          .appendPattern("[XXX][XX][X]")
+          .appendPattern("[XXXXX][XX][X]")
           .optionalEnd()
           .toFormatter(Locale.ROOT)
           .withResolverStyle(ResolverStyle.STRICT);
@@ -63,16 +65,25 @@ final class Times {
       return whole.toInstant();
     }
     LocalDateTime local = time instanceof LocalDate day ? day.atStartOfDay() : (LocalDateTime) time;
-    return local
-        .atZone(
-            zone.orElseThrow(
-                () ->
-                    new EntryException(
-                        "the time '"
-                            + text
-                            + "' names no zone: say which with --zone, such as --zone UTC or --zone"
-                            + " Europe/Oslo")))
-        .toInstant();
+    ZoneId said =
+        zone.orElseThrow(
+            () ->
+                new EntryException(
+                    "the time '"
+                        + text
+                        + "' names no zone: say which with --zone, such as --zone UTC or --zone Europe/Oslo"));
+    List<ZoneOffset> offsets = said.getRules().getValidOffsets(local);
+    if (offsets.size() != 1 && !(time instanceof LocalDate)) {
+      throw EntryException.ambiguous(
+          "the time '"
+              + text
+              + "' "
+              + (offsets.isEmpty() ? "did not exist" : "was there twice")
+              + " in "
+              + said
+              + ", when the clocks were changed: write it with its offset");
+    }
+    return local.atZone(said).toInstant();
   }
 
   private static String normal(String text) {

@@ -1,11 +1,11 @@
 package io.varve.cli.events;
 
 import io.varve.cli.command.CommandException;
-import io.varve.cli.text.EventText;
 import io.varve.client.Bytes;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
 import io.varve.client.json.JsonSyntaxException;
+import io.varve.client.text.Printable;
 import io.varve.node.text.NotTextException;
 import io.varve.node.text.SavedText;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ record Payload(Bytes data, String contentType) {
       throw CommandException.invalid(
           name
               + " is not JSON: "
-              + EventText.printable(String.valueOf(e.getMessage()))
+              + Printable.line(String.valueOf(e.getMessage()))
               + "; to append it as it is, say what it is, such as --content-type "
               + BYTES,
           "--data");

@@ -2,6 +2,7 @@ package io.varve.cli.events;
 
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -33,7 +34,7 @@ public final class ReadCommand extends ClientCommand {
   /** How often it is noticed that nobody reads the output any more, in events. */
   private static final int CHECK_EVERY = 1_000;
 
-  @Mixin private Selection selection = new Selection();
+  @Mixin private EventSelection selection = new EventSelection();
 
   @Option(
       names = "--from",
@@ -69,9 +70,7 @@ public final class ReadCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    ReadOptions.Builder options = ReadOptions.builder();
-    selection.source().ifPresent(options::source);
-    selection.filter().ifPresent(options::filter);
+    ReadOptions.Builder options = selection.read();
     if (from != null) {
       options.fromPosition(from);
     }

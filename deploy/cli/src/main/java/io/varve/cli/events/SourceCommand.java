@@ -5,9 +5,9 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.text.EventText;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -37,12 +37,12 @@ public final class SourceCommand extends ClientCommand {
           out.writeNumberField("head", state.head());
         },
         state.exists()
-            ? EventText.printable(source)
+            ? Printable.line(source)
                 + " is at version "
                 + state.version()
                 + "; its newest event is at position "
                 + state.lastPosition()
-            : EventText.printable(source) + " does not exist (version 0)");
+            : Printable.line(source) + " does not exist (version 0)");
     return ExitCode.DONE;
   }
 }

@@ -2,6 +2,7 @@ package io.varve.cli.events;
 
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -43,7 +44,7 @@ public final class TailCommand extends ClientCommand {
 
   private static final String HEAD = "head";
 
-  @Mixin private Selection selection = new Selection();
+  @Mixin private EventSelection selection = new EventSelection();
 
   @Option(
       names = "--from",

@@ -1,5 +1,7 @@
 package io.varve.cli.logging;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
@@ -66,13 +68,14 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     appender.setContext(loggers);
     appender.setName("stderr");
     appender.setTarget("System.err");
-    appender.setEncoder(encoder);
+    appender.setEncoder(new PrintableEncoder(encoder));
     appender.start();
     return appender;
   }
 
   private static Encoder<ILoggingEvent> text() {
     PatternLayoutEncoder encoder = new PatternLayoutEncoder();
+    encoder.setCharset(UTF_8);
     encoder.setPattern("%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{20} %msg%n");
     return encoder;
   }

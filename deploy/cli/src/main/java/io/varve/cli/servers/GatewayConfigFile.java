@@ -285,11 +285,11 @@ public final class GatewayConfigFile {
                 "idleTimeout", defaults.idleTimeout(), SECOND, Duration.ofMinutes(10)));
   }
 
-  /** A truth, or what stands in for it. */
+  /** A boolean, in any of the spellings of YAML 1.2. */
   private static boolean flag(ConfigSection section, String key, boolean otherwise) {
     return switch (section.text(key, Boolean.toString(otherwise))) {
-      case "true" -> true;
-      case "false" -> false;
+      case "true", "True", "TRUE" -> true;
+      case "false", "False", "FALSE" -> false;
       default -> throw section.refused(key, "must be true or false");
     };
   }

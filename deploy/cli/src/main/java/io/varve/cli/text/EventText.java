@@ -3,6 +3,7 @@ package io.varve.cli.text;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.json.EventJson;
+import io.varve.client.text.Printable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -32,8 +33,8 @@ public final class EventText {
 
   public String line(Event event) {
     String position = Long.toString(event.position());
-    String source = printable(event.source()) + " v" + event.version();
-    String type = printable(event.type());
+    String source = Printable.line(event.source()) + " v" + event.version();
+    String type = Printable.line(event.type());
     positionWidth = Math.max(positionWidth, position.length());
     sourceWidth = Math.max(sourceWidth, Math.min(source.length(), MAX_COLUMN));
     typeWidth = Math.max(typeWidth, Math.min(type.length(), MAX_COLUMN));
@@ -63,7 +64,7 @@ public final class EventText {
     label(rest, "streamType", event.streamType());
     label(rest, "streamId", event.streamId());
     for (String tag : event.tags()) {
-      rest.add("#" + printable(tag));
+      rest.add("#" + Printable.line(tag));
     }
     label(rest, "occurred", event.occurred().map(Instant::toString).orElse(""));
     label(rest, "id", event.id());
@@ -72,7 +73,7 @@ public final class EventText {
 
   private static void label(StringJoiner rest, String name, String value) {
     if (!value.isEmpty()) {
-      rest.add(name + "=" + printable(value));
+      rest.add(name + "=" + Printable.line(value));
     }
   }
 
@@ -85,31 +86,13 @@ public final class EventText {
       return "("
           + data.size()
           + " bytes"
-          + (contentType.isEmpty() ? "" : " of " + contentType)
+          + (contentType.isEmpty() ? "" : " of " + Printable.line(contentType))
           + ")";
     }
-    String text = printable(json.get());
+    String text = Printable.line(json.get());
     return text.length() <= MAX_PAYLOAD_CHARACTERS
         ? text
         : text.substring(0, MAX_PAYLOAD_CHARACTERS) + "… (" + data.size() + " bytes)";
-  }
-
-  /** What others wrote must not steer the reader's terminal. */
-  public static String printable(String text) {
-    if (text.chars().noneMatch(Character::isISOControl)) {
-      return text;
-    }
-    StringBuilder clean = new StringBuilder(text.length() + 16);
-    text.chars()
-        .forEach(
-            character -> {
-              if (Character.isISOControl(character)) {
-                clean.append(String.format(Locale.ROOT, "\\u%04x", character));
-              } else {
-                clean.append((char) character);
-              }
-            });
-    return clean.toString();
   }
 
   private static void pad(StringBuilder line, int blanks) {

@@ -8,6 +8,7 @@ import io.varve.client.AppendResult.FailedCondition;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.FilterItem;
+import io.varve.client.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -116,6 +117,6 @@ public final class ResultText {
   }
 
   private static String name(String name) {
-    return EventText.printable(name);
+    return Printable.line(name);
   }
 }

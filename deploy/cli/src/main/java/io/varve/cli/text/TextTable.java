@@ -1,8 +1,10 @@
 package io.varve.cli.text;
 
+import io.varve.client.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Rows of text in aligned columns; numbers to the right. Not thread-safe. */
 public final class TextTable {
@@ -17,7 +19,7 @@ public final class TextTable {
     if (cells.length != rows.get(0).length) {
       throw new IllegalArgumentException("a row needs a cell for every heading");
     }
-    rows.add(cells);
+    rows.add(Stream.of(cells).map(Printable::line).toArray(String[]::new));
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.varve.cli.token;
 
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
-import io.varve.cli.text.EventText;
 import io.varve.client.AppendRequest;
 import io.varve.client.LatestPage;
 import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityFormatException;
@@ -54,7 +54,7 @@ final class ClientRecords {
         outcome
             + " client "
             + record.clientId()
-            + (record.name().isEmpty() ? "" : " (" + EventText.printable(record.name()) + ")")
+            + (record.name().isEmpty() ? "" : " (" + Printable.line(record.name()) + ")")
             + (record.revoked() ? "" : ": " + text(record.grants())));
   }
 
@@ -109,7 +109,7 @@ final class ClientRecords {
   private static String prefixes(List<String> prefixes) {
     return prefixes.isEmpty()
         ? "nothing"
-        : String.join(", ", prefixes.stream().map(EventText::printable).toList());
+        : String.join(", ", prefixes.stream().map(Printable::line).toList());
   }
 
   /**

@@ -5,11 +5,11 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.text.EventText;
 import io.varve.client.Event;
 import io.varve.client.LatestOptions;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
@@ -62,6 +62,6 @@ public final class TokenListCommand extends ClientCommand {
         record.clientId()
             + "  "
             + (record.revoked() ? "revoked" : ClientRecords.text(record.grants()))
-            + (record.name().isEmpty() ? "" : "  " + EventText.printable(record.name())));
+            + (record.name().isEmpty() ? "" : "  " + Printable.line(record.name())));
   }
 }

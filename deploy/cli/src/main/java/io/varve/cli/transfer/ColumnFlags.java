@@ -2,6 +2,7 @@ package io.varve.cli.transfer;
 
 import io.varve.cli.command.UsageException;
 import io.varve.cli.entries.Columns;
+import io.varve.cli.entries.Layout;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -10,14 +11,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that say what the columns of a table are. */
+/** The flags that say what the columns of a table, or the fields of JSON objects, are. */
 final class ColumnFlags {
 
   @Option(
       names = "--source",
       paramLabel = "COLUMN|TEXT",
       description =
-          "Of CSV and TSV: the column that is the event source, or text with columns in braces, such"
+          "The column or field that is the event source, or text with columns in braces, such"
               + " as 'order/{id}'. Default: the column 'source'.")
   private @Nullable String source;
 
@@ -69,6 +70,46 @@ final class ColumnFlags {
       description = "The columns of the payload that are numbers. All others are text.")
   private List<String> numbers = new ArrayList<>();
 
+  @Option(
+      names = "--json-columns",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "The columns of the payload that hold JSON.")
+  private List<String> json = new ArrayList<>();
+
+  @Option(
+      names = "--text-columns",
+      paramLabel = "COLUMN",
+      split = ",",
+      description = "The columns of the payload that are text, even where they look like JSON.")
+  private List<String> texts = new ArrayList<>();
+
+  @Option(
+      names = "--metadata",
+      paramLabel = "COLUMN",
+      description = "The column that is the event's metadata, as JSON.")
+  private @Nullable String metadata;
+
+  @Option(names = "--id", paramLabel = "COLUMN|TEXT", description = "Your own id of the event.")
+  private @Nullable String id;
+
+  @Option(
+      names = "--columns",
+      paramLabel = "NAME",
+      split = ",",
+      description = "The names of the columns of a table that has no header.")
+  private List<String> names = new ArrayList<>();
+
+  @Option(
+      names = "--null",
+      paramLabel = "TEXT",
+      description = "The cell that stands for no value, such as NULL; '' = none does.")
+  private @Nullable String nullText;
+
+  Layout layout() {
+    return new Layout(names, Optional.ofNullable(nullText));
+  }
+
   /**
    * What they say.
    *
@@ -80,9 +121,9 @@ final class ColumnFlags {
         Optional.ofNullable(type),
         Optional.ofNullable(time),
         Optional.ofNullable(key),
+        Optional.ofNullable(id),
         tags,
-        data,
-        numbers,
+        new Columns.Payload(data, numbers, json, texts, Optional.ofNullable(metadata)),
         zoneId());
   }
 

@@ -3,6 +3,7 @@ package io.varve.cli.transfer;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -10,16 +11,18 @@ import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
-import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.json.EventJson;
+import io.varve.client.text.Printable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -36,12 +39,13 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  varve export log.jsonl",
       "  varve export log.jsonl --append          # what has come since, or after a cut",
+      "  varve export acme.jsonl --prefix tenant/acme/",
       "  varve export --from 1001 | gzip >new.jsonl.gz",
       "  varve export --target old:4520 | varve import --target new:4520 --as old-log"
     })
 public final class ExportCommand extends ClientCommand {
 
-  /** How often it is noticed that nobody reads the output any more, in events. */
+  /** How often it is noticed that the output cannot be written, in events. */
   private static final int CHECK_EVERY = 1_000;
 
   @Parameters(
@@ -63,12 +67,15 @@ public final class ExportCommand extends ClientCommand {
               + " if there is none.")
   private boolean append;
 
+  @Mixin private EventSelection selection = new EventSelection();
+
   public ExportCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
 
   @Override
   protected void check() {
+    selection.check();
     if (from != null && from < 1) {
       throw new UsageException("--from: the first position is 1: " + from);
     }
@@ -83,7 +90,7 @@ public final class ExportCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     if (file.equals("-")) {
-      new Run(output, line -> {}, true).export(client, from == null ? 1 : from, "");
+      new Run(output, line -> {}, true).export(client, selection, from == null ? 1 : from, "");
       return ExitCode.DONE;
     }
     Path path = Path.of(file);
@@ -93,7 +100,7 @@ public final class ExportCommand extends ClientCommand {
     try (ExportFile lines = ExportFile.open(path)) {
       long first = from == null ? lines.lastPosition() + 1 : from;
       Run run = new Run(output, lines::write, false);
-      run.export(client, first, lines.lastLine());
+      run.export(client, selection, first, lines.lastLine());
       lines.force();
       run.report(path);
     } catch (IOException e) {
@@ -131,7 +138,7 @@ public final class ExportCommand extends ClientCommand {
      * @param first the first position to write
      * @param before what was written of the position before; empty = nothing
      */
-    void export(VarveClient client, long first, String before) {
+    void export(VarveClient client, EventSelection selection, long first, String before) {
       long begin = before.isEmpty() ? first : first - 1;
       long head = client.head().position();
       if (begin > head) {
@@ -140,21 +147,26 @@ public final class ExportCommand extends ClientCommand {
         }
         return;
       }
-      ReadOptions options = ReadOptions.builder().fromPosition(begin).build();
-      try (EventStream stream = client.read(options)) {
+      boolean joined = before.isEmpty();
+      try (EventStream stream = client.read(selection.read().fromPosition(begin).build())) {
         for (Event event : stream) {
           String line = EventJson.writeExactly(event);
-          if (event.position() < first) {
-            if (!line.equals(before)) {
-              throw otherLog(begin, "the log has another event there");
+          if (!joined) {
+            joined = Printable.line(line).equals(Printable.line(before));
+            if (!joined) {
+              break;
             }
             continue;
           }
           write(event, line);
           progress.show(events, (double) (event.position() - begin + 1) / (head - begin + 1));
-          if (standardOutput && events % CHECK_EVERY == 0 && output.abandoned()) {
-            return;
+          if (events % CHECK_EVERY == 0) {
+            requireWritten();
           }
+        }
+        requireWritten();
+        if (!joined) {
+          throw otherLog(begin, "the log has another event there, or these flags do not select it");
         }
       } catch (VarveException e) {
         throw new CommandException(
@@ -169,7 +181,7 @@ public final class ExportCommand extends ClientCommand {
             e.field());
       } catch (IOException e) {
         throw CommandException.invalid(
-            "cannot write: " + e.getMessage() + "; " + events + " events were written", "");
+            "cannot write: " + e.getMessage() + "; the export is not complete", "");
       } finally {
         progress.clear();
       }
@@ -185,6 +197,14 @@ public final class ExportCommand extends ClientCommand {
         firstPosition = event.position();
       }
       lastPosition = event.position();
+    }
+
+    /** An export that was cut must not pass for a whole one, even if its reader has left. */
+    private void requireWritten() throws IOException {
+      Optional<String> failure = output.console().out().failure();
+      if (failure.isPresent()) {
+        throw new IOException(failure.get());
+      }
     }
 
     private static CommandException otherLog(long position, String why) {

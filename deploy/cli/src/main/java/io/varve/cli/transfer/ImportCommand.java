@@ -12,6 +12,10 @@ import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.EventFile;
 import io.varve.cli.entries.Format;
 import io.varve.client.VarveClient;
+import io.varve.node.NodeConfig;
+import io.varve.node.config.ConfigException;
+import io.varve.node.memory.ProcessMemory;
+import io.varve.statemachine.validation.AppendLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,6 +28,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +50,7 @@ import picocli.CommandLine.Parameters;
       "In JSON, an event is as 'varve export' and 'varve read --json' print it; position, version"
           + " and",
       "recorded are read over. A table has a header, and each row is an event.",
+      "CloudEvents, KurrentDB's events and the output of kcat -J are recognised.",
       "The log remembers what of a file has landed: importing again lands nothing twice, and an",
       "import that was cut goes on where it stopped.",
       "",
@@ -84,9 +90,18 @@ public final class ImportCommand extends ClientCommand {
   private boolean dryRun;
 
   @Option(
+      names = "--limits-of",
+      paramLabel = "FILE",
+      description =
+          "With --dry-run: a node's configuration, whose limits are checked in place of the default ones.")
+  private @Nullable Path limitsOf;
+
+  @Option(
       names = "--format",
-      paramLabel = "jsonl|json|csv|tsv",
-      description = "How the file holds its events. Default: what it seems to be.")
+      paramLabel = "jsonl|json|csv|tsv|text",
+      description =
+          "How the file holds its events; text is what PostgreSQL's COPY and MySQL write."
+              + " Default: what it seems to be.")
   private @Nullable String format;
 
   @Option(
@@ -132,6 +147,10 @@ public final class ImportCommand extends ClientCommand {
     if (keepRecorded && recordedAsOccurred) {
       throw new UsageException("either --keep-recorded or --recorded-as-occurred");
     }
+    if (limitsOf != null && !dryRun) {
+      throw new UsageException(
+          "--limits-of goes with --dry-run: in an import the nodes check their limits");
+    }
     EventFile unused = eventFile();
   }
 
@@ -140,12 +159,16 @@ public final class ImportCommand extends ClientCommand {
     if (format != null) {
       named = Format.named(format);
       if (named.isEmpty()) {
-        throw new UsageException("--format is jsonl, json, csv or tsv: " + format);
+        throw new UsageException("--format is jsonl, json, csv, tsv or text: " + format);
       }
     }
     try {
       return new EventFile(
-          named, Charset.forName(encoding), columnFlags.columns(), recordedAsOccurred);
+          named,
+          Charset.forName(encoding),
+          columnFlags.layout(),
+          columnFlags.columns(),
+          recordedAsOccurred);
     } catch (IllegalArgumentException e) {
       throw new UsageException(
           "--encoding is an encoding such as UTF-8 or windows-1252: " + encoding);
@@ -189,12 +212,30 @@ public final class ImportCommand extends ClientCommand {
       throw problems().unreadable(e);
     }
     if (dryRun) {
-      new ImportPreview(output, problems(), voidInvalid).show(entries);
+      new ImportPreview(
+              output, problems(), new EntryCheck(voidInvalid, keepRecorded, Optional.of(limits())))
+          .show(entries);
     } else {
       new ImportRun(client, output, problems(), voidInvalid, keepRecorded)
           .append(entries, buffer(), done);
     }
     return ExitCode.DONE;
+  }
+
+  private AppendLimits limits() {
+    if (limitsOf == null) {
+      return AppendLimits.defaults();
+    }
+    try {
+      Map<String, String> environment = console.environment();
+      return NodeConfig.load(
+              limitsOf,
+              NodeConfig.overrides().environment(environment),
+              ProcessMemory.ofNode(environment))
+          .limits();
+    } catch (ConfigException e) {
+      throw CommandException.invalid(String.valueOf(e.getMessage()), "--limits-of");
+    }
   }
 
   private FileProblems problems() {

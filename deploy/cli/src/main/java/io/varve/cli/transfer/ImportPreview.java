@@ -20,12 +20,12 @@ final class ImportPreview {
 
   private final Output output;
   private final FileProblems problems;
-  private final boolean voidInvalid;
+  private final EntryCheck check;
 
-  ImportPreview(Output output, FileProblems problems, boolean voidInvalid) {
+  ImportPreview(Output output, FileProblems problems, EntryCheck check) {
     this.output = output;
     this.problems = problems;
-    this.voidInvalid = voidInvalid;
+    this.check = check;
   }
 
   /**
@@ -66,11 +66,8 @@ final class ImportPreview {
 
   private Optional<NewEvent> read(Entry entry) {
     try {
-      return entry.content().event();
+      return check.read(entry).event();
     } catch (EntryException e) {
-      if (voidInvalid) {
-        return Optional.empty();
-      }
       throw problems.invalid(entry.place() + ": " + e.getMessage());
     }
   }

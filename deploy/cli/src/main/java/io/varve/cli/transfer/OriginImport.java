@@ -4,7 +4,6 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.entries.Entry;
 import io.varve.cli.entries.EntryException;
-import io.varve.cli.text.EventText;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
@@ -14,9 +13,7 @@ import io.varve.client.Origin;
 import io.varve.client.SequenceGapException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.node.cluster.Administration;
-import io.varve.node.security.AccessToken;
-import io.varve.node.security.Permissions;
+import io.varve.client.text.Printable;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,9 +49,6 @@ final class OriginImport {
    */
   private static final int MAX_OVERTAKEN = 5;
 
-  /** More than any append may have, whatever the nodes were told: not worth sending. */
-  private static final int MAX_PAYLOAD_BYTES = 4 << 20;
-
   /** How a refusal names the event within its append. */
   private static final Pattern EVENT_FIELD =
       Pattern.compile("(append\\.events\\[(\\d+)\\]\\.?)(.*)");
@@ -62,7 +56,7 @@ final class OriginImport {
   private final VarveClient client;
   private final String buffer;
   private final boolean voidInvalid;
-  private final boolean keepRecorded;
+  private final EntryCheck check;
 
   private final Deque<Run> underWay = new ArrayDeque<>();
   private final List<Numbered> collected = new ArrayList<>();
@@ -125,7 +119,7 @@ final class OriginImport {
     this.client = client;
     this.buffer = buffer;
     this.voidInvalid = voidInvalid;
-    this.keepRecorded = keepRecorded;
+    this.check = new EntryCheck(voidInvalid, keepRecorded, Optional.empty());
     this.landed = landed;
   }
 
@@ -207,30 +201,20 @@ final class OriginImport {
   }
 
   private Numbered parse(Entry entry) {
-    String mistake;
     try {
-      // The copy of a log tells of the cluster it was copied from.
-      Optional<NewEvent> event =
-          entry.content().event().filter(one -> !isOfItsCluster(one.source()));
-      Optional<Instant> recorded =
-          keepRecorded && event.isPresent() ? entry.content().recorded() : Optional.empty();
-      if (event.isPresent() && event.get().data().size() > MAX_PAYLOAD_BYTES) {
-        mistake = "its payload is larger than any log accepts (" + MAX_PAYLOAD_BYTES + " bytes)";
-      } else if (keepRecorded && event.isPresent() && recorded.isEmpty()) {
-        mistake = "it does not say when it was recorded, which --keep-recorded keeps";
-      } else {
-        return new Numbered(entry.number(), entry.place(), event, recorded, entry.characters());
-      }
+      EntryCheck.Checked checked = check.read(entry);
+      return new Numbered(
+          entry.number(),
+          entry.place(),
+          checked.event(),
+          checked.recorded(),
+          checked.event().isPresent() ? entry.characters() : 0);
     } catch (EntryException e) {
-      mistake = String.valueOf(e.getMessage());
+      // What stands before it lands.
+      finish();
+      stoppedAt = entry.place();
+      throw CommandException.invalid(Printable.line(entry.place() + ": " + e.getMessage()), "");
     }
-    if (voidInvalid) {
-      return Numbered.nothing(entry.number(), entry.place());
-    }
-    // What stands before it lands.
-    finish();
-    stoppedAt = entry.place();
-    throw CommandException.invalid(EventText.printable(entry.place() + ": " + mistake), "");
   }
 
   private void send() {
@@ -359,7 +343,7 @@ final class OriginImport {
   private static CommandException refused(
       Run run, Optional<Numbered> culprit, VarveException error) {
     Matcher field = EVENT_FIELD.matcher(error.field());
-    String message = String.valueOf(error.getMessage());
+    String message = Printable.line(String.valueOf(error.getMessage()));
     if (culprit.isPresent() && field.matches()) {
       return new CommandException(
           ExitCode.of(error),
@@ -390,11 +374,5 @@ final class OriginImport {
       return error;
     }
     throw e;
-  }
-
-  private static boolean isOfItsCluster(String source) {
-    return Administration.writesAlone(source)
-        || source.equals(AccessToken.SOURCE)
-        || source.equals(Permissions.ACTS_SOURCE);
   }
 }

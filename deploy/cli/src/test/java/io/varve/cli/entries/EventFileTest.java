@@ -115,7 +115,8 @@ class EventFileTest {
   void recordedTimesAreKeptWhenAsked() throws IOException {
     String recorded = ONE.replace("}}", "},\"recorded\":\"2026-11-21T10:15:30.5Z\"}");
     String both = recorded.replace(",\"rec", ",\"occurred\":\"2020-01-01T00:00:00Z\",\"rec");
-    EventFile keeping = new EventFile(Optional.empty(), StandardCharsets.UTF_8, NAMED, true);
+    EventFile keeping =
+        new EventFile(Optional.empty(), StandardCharsets.UTF_8, Layout.NONE, NAMED, true);
 
     assertThat(events(keeping.open(stream(recorded + "\n" + both + "\n" + ONE), "")))
         .containsExactly(
@@ -155,9 +156,14 @@ class EventFileTest {
             Optional.of("OrderPlaced"),
             Optional.of("at"),
             Optional.of("sku"),
+            Optional.empty(),
             List.of("customer:{who}", "who"),
-            List.of("amount", "sku"),
-            List.of("amount"),
+            new Columns.Payload(
+                List.of("amount", "sku"),
+                List.of("amount"),
+                List.of(),
+                List.of(),
+                Optional.empty()),
             Optional.of(ZoneId.of("Europe/Oslo")));
     String table = "sep=;\r\nid;who;sku;amount;at\r\n7;Zoë;a-1;12.50;2026-07-01 10:00\r\n";
 
@@ -200,7 +206,7 @@ class EventFileTest {
   void textInAnotherEncodingIsAMistakeOfItsEntry() throws IOException {
     Charset windows = Charset.forName("windows-1252");
     String table = "source,type,who\ns,T,Zoe\ns,T,Zoë\ns,T,Zoe\n";
-    EventFile named = new EventFile(Optional.empty(), windows, NAMED, false);
+    EventFile named = new EventFile(Optional.empty(), windows, Layout.NONE, NAMED, false);
 
     List<Entry> rows = all(file(NAMED).open(new ByteArrayInputStream(table.getBytes(windows)), ""));
 
@@ -245,8 +251,15 @@ class EventFileTest {
 
   @Test
   void namesOfColumnsAreForTables() {
-    assertThatThrownBy(() -> file(columns("a", "b")).open(stream(ONE), ""))
-        .hasMessageContaining("this is JSON");
+    EventFile named =
+        new EventFile(
+            Optional.empty(),
+            StandardCharsets.UTF_8,
+            new Layout(List.of("a"), Optional.empty()),
+            NAMED,
+            false);
+
+    assertThatThrownBy(() -> named.open(stream(ONE), "")).hasMessageContaining("this is JSON");
   }
 
   @Test
@@ -268,14 +281,14 @@ class EventFileTest {
         Optional.ofNullable(type),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         List.of(),
-        List.of(),
-        List.of(),
+        Columns.Payload.NONE,
         Optional.empty());
   }
 
   private static EventFile file(Columns columns) {
-    return new EventFile(Optional.empty(), StandardCharsets.UTF_8, columns, false);
+    return new EventFile(Optional.empty(), StandardCharsets.UTF_8, Layout.NONE, columns, false);
   }
 
   private static Entries open(String text) throws IOException {

@@ -16,12 +16,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.event.KeyValuePair;
 
 /** What the program's own configuration makes of a line. */
 class LogFormatTest {
 
   private static String line(String format) {
+    return line(format, "n1", "no room");
+  }
+
+  private static String line(String format, String argument, String cause) {
     LoggerContext context = new LoggerContext();
     // As the service provider does, which may not have been asked for yet.
     context.setMDCAdapter(new LogbackMDCAdapter());
@@ -35,8 +41,8 @@ class LogFormatTest {
             context.getLogger("io.varve.Test"),
             Level.WARN,
             "{} leads",
-            new IOException("no room"),
-            new Object[] {"n1"});
+            new IOException(cause),
+            new Object[] {argument});
     event.setKeyValuePairs(List.of(new KeyValuePair("term", 7)));
     String line = new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
     context.stop();
@@ -73,5 +79,15 @@ class LogFormatTest {
     assertThat(LogFormat.parse("json")).isEqualTo(LogFormat.JSON);
     assertThatThrownBy(() -> LogFormat.parse("jsn"))
         .hasMessage("VARVE_LOG_FORMAT must be text or json, not 'jsn'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"text", "json"})
+  void usersTextSteersNothingAndForgesNoLine(String format) {
+    String text = "\033[2J\u009b\r\nforged";
+
+    assertThat(line(format, text, text))
+        .contains("\\u009b")
+        .doesNotContain("\033", "\u009b", "\r", "\nforged");
   }
 }

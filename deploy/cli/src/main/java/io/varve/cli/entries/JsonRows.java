@@ -1,0 +1,73 @@
+package io.varve.cli.entries;
+
+import io.varve.client.NewEvent;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Reads JSON objects as the rows of a table whose columns are their fields. Not thread-safe. */
+final class JsonRows {
+  private final Map<String, Boolean> holdsJson = new HashMap<>();
+  private final Set<String> firstNames;
+
+  /**
+   * @param firstNames the fields of the file's first object: where another lacks one, it is absent,
+   *     and its name is not taken for text
+   */
+  JsonRows(Set<String> firstNames) {
+    this.firstNames = firstNames;
+  }
+
+  /** The whole event of an object. */
+  NewEvent event(Map<String, Cell> fields, Columns columns) {
+    Map<String, Cell> row = row(fields);
+    List<Cell> cells = List.copyOf(row.values());
+    try {
+      Header header = new Header(row.keySet());
+      RowLabels labels = new RowLabels(header, columns);
+      return new RowPayloads(header, columns, labels.taken(), holdsJson)
+          .addTo(labels.read(cells), cells)
+          .build();
+    } catch (FileFormatException e) {
+      throw EntryException.ambiguous(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The event of an object, without payload and metadata. */
+  NewEvent.Builder labels(Map<String, Cell> fields, Columns columns) {
+    Map<String, Cell> row = row(fields);
+    try {
+      return new RowLabels(new Header(row.keySet()), columns).read(List.copyOf(row.values()));
+    } catch (FileFormatException e) {
+      throw EntryException.ambiguous(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Map<String, Cell> row(Map<String, Cell> fields) {
+    Map<String, Cell> row = new LinkedHashMap<>(fields);
+    firstNames.forEach(name -> row.putIfAbsent(name, Cell.ABSENT));
+    return row;
+  }
+
+  /**
+   * Refuses an object with a field whose name was taken for text, since the first object lacks it.
+   */
+  void requireKnown(Map<String, Cell> fields, Columns said) {
+    Stream.concat(
+            Stream.of(said.source(), said.type(), said.key(), said.id()).flatMap(Optional::stream),
+            said.tags().stream())
+        .filter(name -> fields.containsKey(name) && !firstNames.contains(name))
+        .findFirst()
+        .ifPresent(
+            name -> {
+              throw EntryException.ambiguous(
+                  "the first event has no field '"
+                      + name
+                      + "', so that was taken for text, and this one has: give every event the field, null if need be");
+            });
+  }
+}

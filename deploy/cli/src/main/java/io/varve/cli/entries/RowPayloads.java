@@ -1,0 +1,192 @@
+package io.varve.cli.entries;
+
+import io.varve.client.NewEvent;
+import io.varve.client.json.Json;
+import io.varve.client.json.JsonSyntaxException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Makes an event's payload and metadata of a row. Not thread-safe. */
+final class RowPayloads {
+  private static final String DATA = "data";
+
+  /** As JSON writes numbers. */
+  private static final Pattern NUMBER =
+      Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
+
+  /** As PostgreSQL writes bytes. */
+  private static final Pattern BYTEA = Pattern.compile("\\\\x[0-9a-f]+");
+
+  private final Header header;
+  private final List<Integer> payload;
+  private final OptionalInt metadata;
+  private final List<Integer> numbers;
+  private final List<Integer> json;
+  private final List<Integer> texts;
+  private final Map<String, Boolean> holdsJson;
+
+  /**
+   * @param taken the columns that are other parts of the event
+   * @param holdsJson what the first value of a column has shown; kept for the whole file
+   * @throws FileFormatException if columns are missing
+   */
+  RowPayloads(Header header, Columns columns, Set<Integer> taken, Map<String, Boolean> holdsJson)
+      throws FileFormatException {
+    Columns.Payload said = columns.payload();
+    this.header = header;
+    this.holdsJson = holdsJson;
+    if (said.metadata().isPresent()) {
+      this.metadata = OptionalInt.of(header.get(said.metadata().get(), "--metadata"));
+    } else {
+      this.metadata = isBesideData(header, columns) ? header.find("metadata") : OptionalInt.empty();
+    }
+    this.payload = said.data().isEmpty() ? others(taken) : named(said.data(), "--data");
+    this.numbers = named(said.numbers(), "--numbers");
+    this.json = named(said.json(), "--json-columns");
+    this.texts = named(said.texts(), "--text-columns");
+  }
+
+  /**
+   * Whether the column 'data' is the payload by its name, so that 'id' and 'metadata' cannot be in
+   * it.
+   */
+  static boolean isBesideData(Header header, Columns columns) {
+    return columns.payload().data().isEmpty() && header.find(DATA).isPresent();
+  }
+
+  /**
+   * Gives an event what a row has for it.
+   *
+   * @throws EntryException if that cannot be read
+   */
+  NewEvent.Builder addTo(NewEvent.Builder event, List<Cell> row) {
+    if (metadata.isPresent() && !row.get(metadata.getAsInt()).text().isEmpty()) {
+      event.metadata(json(metadata.getAsInt(), row));
+    }
+    if (payload.stream().allMatch(column -> row.get(column).isAbsent())) {
+      return event;
+    }
+    return event.data(
+        payload.size() == 1 && isPayloadItself(payload.get(0), row)
+            ? json(payload.get(0), row)
+            : object(row));
+  }
+
+  /** A column of JSON alone is the payload as it is. Its first value says whether it is one. */
+  private boolean isPayloadItself(int column, List<Cell> row) {
+    String name = header.name(column);
+    if (texts.contains(column)) {
+      return false;
+    }
+    if (name.equalsIgnoreCase(DATA) || json.contains(column)) {
+      return true;
+    }
+    Cell cell = row.get(column);
+    if (BYTEA.matcher(cell.text()).matches()) {
+      throw EntryException.ambiguous(
+          "the column '"
+              + name
+              + "' seems to be a bytea: export it as convert_from("
+              + name
+              + ", 'UTF8'), or name it in --text-columns");
+    }
+    // Also JSON that is broken: it must not land as text.
+    boolean first = holdsJson.computeIfAbsent(name, any -> cell.isBracketed());
+    if (!first && cell.holdsStructure()) {
+      throw undeclared(name);
+    }
+    return first;
+  }
+
+  private String json(int column, List<Cell> row) {
+    try {
+      return Json.compact(row.get(column).text());
+    } catch (JsonSyntaxException e) {
+      throw new EntryException(
+          "the column '"
+              + header.name(column)
+              + "' must be JSON, unless it is in --text-columns: "
+              + e.getMessage());
+    }
+  }
+
+  private String object(List<Cell> row) {
+    Map<String, Cell> fields = new LinkedHashMap<>();
+    for (int column : payload) {
+      Cell cell = row.get(column);
+      if (cell.isAbsent()) {
+        continue;
+      }
+      if (numbers.contains(column)) {
+        cell = new Cell(Cell.Kind.JSON, number(column, cell.text()));
+      } else if (json.contains(column)) {
+        cell = new Cell(Cell.Kind.JSON, json(column, row));
+      } else if (texts.contains(column)) {
+        cell = new Cell(Cell.Kind.TEXT, cell.text());
+      } else if (cell.kind() == Cell.Kind.TEXT && cell.holdsStructure()) {
+        throw undeclared(header.name(column));
+      }
+      fields.put(header.name(column), cell);
+    }
+    return JsonFields.write(fields);
+  }
+
+  private static EntryException undeclared(String name) {
+    return EntryException.ambiguous(
+        "the column '"
+            + name
+            + "' holds JSON here: say --data "
+            + name
+            + " if it is the payload, --json-columns "
+            + name
+            + " if it is JSON within the payload, or --text-columns "
+            + name
+            + " if it is text");
+  }
+
+  private String number(int column, String cell) {
+    if (!NUMBER.matcher(cell).matches()) {
+      throw new EntryException(
+          "'"
+              + header.name(column)
+              + "' is no number such as 1234.5: "
+              + EntryException.quote(cell)
+              + "; without --numbers it stays text");
+    }
+    return cell;
+  }
+
+  private List<Integer> named(List<String> names, String flag) throws FileFormatException {
+    List<Integer> columns = new ArrayList<>();
+    for (String name : names) {
+      columns.add(header.get(name, flag));
+    }
+    return columns;
+  }
+
+  /** The columns that are no part of their own. */
+  private List<Integer> others(Set<Integer> taken) throws FileFormatException {
+    List<Integer> others =
+        IntStream.range(0, header.size())
+            .filter(column -> !taken.contains(column) && column != metadata.orElse(-1))
+            .boxed()
+            .toList();
+    if (others.size() > 1 && others.contains(header.find(DATA).orElse(-1))) {
+      throw new FileFormatException(
+          "the column 'data' is the payload, and others have no part: "
+              + others.stream()
+                  .map(header::name)
+                  .filter(name -> !name.equalsIgnoreCase(DATA))
+                  .collect(Collectors.joining(", "))
+              + "; --data says which columns make the payload");
+    }
+    return others;
+  }
+}

@@ -1,0 +1,119 @@
+package io.varve.cli.transfer;
+
+import io.varve.cli.entries.Entry;
+import io.varve.cli.entries.EntryException;
+import io.varve.client.NewEvent;
+import io.varve.client.internal.Convert;
+import io.varve.client.json.Json;
+import io.varve.node.cluster.Administration;
+import io.varve.node.security.AccessToken;
+import io.varve.node.security.Permissions;
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.validation.AppendLimits;
+import io.varve.statemachine.validation.AppendValidator;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Decides what becomes of an entry, the same for an import and its dry run. Not thread-safe. */
+final class EntryCheck {
+
+  /** More than any append may have, whatever the nodes were told: not worth sending. */
+  private static final int MAX_BYTES = 4 << 20;
+
+  /**
+   * What is appended for an entry.
+   *
+   * @param event empty = its number is taken without one
+   * @param recorded the time that it is to be recorded at, if another log's is kept
+   */
+  record Checked(Optional<NewEvent> event, Optional<Instant> recorded) {
+    static final Checked NOTHING = new Checked(Optional.empty(), Optional.empty());
+  }
+
+  private final boolean voidInvalid;
+  private final boolean keepRecorded;
+  private final Optional<AppendValidator> validator;
+  private Instant newest = Instant.MIN;
+
+  /**
+   * @param limits to check in place of the nodes; empty = they will
+   */
+  EntryCheck(boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
+    this.voidInvalid = voidInvalid;
+    this.keepRecorded = keepRecorded;
+    this.validator = limits.map(AppendValidator::new);
+  }
+
+  /**
+   * Reads the next entry.
+   *
+   * @throws EntryException if it ends the import
+   */
+  Checked read(Entry entry) {
+    Checked checked;
+    try {
+      checked = valid(entry);
+    } catch (EntryException e) {
+      if (voidInvalid && !e.isAmbiguous()) {
+        return Checked.NOTHING;
+      }
+      throw e;
+    }
+    if (validator.isPresent() && checked.recorded().isPresent()) {
+      if (checked.recorded().get().isBefore(newest)) {
+        throw new EntryException(
+            "it was recorded at "
+                + checked.recorded().get()
+                + ", before the event in front of it: --keep-recorded needs times that do not run backwards");
+      }
+      newest = checked.recorded().get();
+    }
+    return checked;
+  }
+
+  private Checked valid(Entry entry) {
+    // The copy of a log tells of the cluster it was copied from.
+    Optional<NewEvent> event = entry.content().event().filter(one -> !isOfItsCluster(one.source()));
+    if (event.isEmpty()) {
+      return Checked.NOTHING;
+    }
+    requireSendable(event.get(), entry.characters());
+    if (validator.isPresent()) {
+      validator
+          .get()
+          .check(Append.newBuilder().addEvents(Convert.event(event.get())).build())
+          .ifPresent(
+              refused -> {
+                throw new EntryException(refused.message().replace("append.events[0].", ""));
+              });
+    }
+    Optional<Instant> recorded = keepRecorded ? entry.content().recorded() : Optional.empty();
+    if (keepRecorded && recorded.isEmpty()) {
+      throw new EntryException("it does not say when it was recorded, which --keep-recorded keeps");
+    }
+    return new Checked(event, recorded);
+  }
+
+  private static void requireSendable(NewEvent event, int characters) {
+    if (event.data().size() > MAX_BYTES) {
+      throw new EntryException(
+          "its payload is larger than any log accepts (" + MAX_BYTES + " bytes)");
+    }
+    if (characters > MAX_BYTES && Convert.event(event).getSerializedSize() > MAX_BYTES) {
+      throw new EntryException("it is larger than any log accepts (" + MAX_BYTES + " bytes)");
+    }
+    if (Stream.concat(
+            Stream.of(event.source(), event.type(), event.key(), event.id(), event.contentType()),
+            event.tags().stream())
+        .anyMatch(name -> Json.halfSurrogate(name, 0) >= 0)) {
+      throw new EntryException("a name holds half of a surrogate pair: it is not Unicode text");
+    }
+  }
+
+  private static boolean isOfItsCluster(String source) {
+    return Administration.writesAlone(source)
+        || source.equals(AccessToken.SOURCE)
+        || source.equals(Permissions.ACTS_SOURCE);
+  }
+}

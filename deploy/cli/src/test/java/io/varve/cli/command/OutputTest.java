@@ -1,0 +1,91 @@
+package io.varve.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.cli.SharedCluster;
+import io.varve.client.json.Json;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Output that cannot be written fails the command, and users' text in it stays text. */
+@ExtendWith(SharedCluster.class)
+class OutputTest {
+  private static final String STEERING = "\033[31m\u009b\u202e\nforged";
+  private static final String ESCAPED = "\\u001b[31m\\u009b\\u202e";
+
+  private final String source = "output-" + UUID.randomUUID();
+
+  @ParameterizedTest
+  @CsvSource({
+    "head, 5",
+    "read, 5",
+    "tail --from 1, 5",
+    "cluster describe, 5",
+    "append --source a --type T, 5",
+    "--help, 5",
+    "export, 1"
+  })
+  void aFullDiskFailsIt(String command, int exit, Cli cli) {
+    cli.run("append", "--json", "--source", source, "--type", "T").done();
+
+    Cli.Result result = cli.unwritable("No space left on device").run(command.split(" "));
+
+    assertThat(result.exit()).isEqualTo(exit);
+    assertThat(result.err()).contains("No space left on device");
+  }
+
+  @Test
+  void aReaderThatHasHadEnoughFailsOnlyAnExport(Cli cli) {
+    cli.run("append", "--json", "--source", source, "--type", "T").done();
+    cli.unwritable("Broken pipe");
+
+    assertThat(cli.run("read").exit()).isZero();
+    assertThat(cli.run("export").err()).contains("the export is not complete");
+  }
+
+  @Test
+  void nothingThatUsersWroteSteersTheTerminal(Cli cli) {
+    String name = source + STEERING;
+    String[] append = {
+      "append",
+      "--source",
+      name,
+      "--type",
+      STEERING,
+      "--key",
+      STEERING,
+      "--content-type",
+      STEERING,
+      "--data",
+      "x"
+    };
+    String twice =
+        Json.object(
+            out -> {
+              out.writeStringField("source", source);
+              out.writeStringField("type", "T");
+              out.writeFieldName("tags");
+              out.writeArray(new String[] {STEERING, STEERING}, 0, 2);
+            });
+    for (Cli.Result result :
+        List.of(
+            cli.run(append),
+            cli.run("read", "--source", name),
+            cli.run("read", "--json", "--source", name),
+            cli.run("source", name),
+            cli.run("latest", name),
+            cli.run("append", "--source", name, "--type", "T", "--expect-version", "0"),
+            cli.run(
+                "append", "--source", source, "--type", "T", "--tag", STEERING, "--tag", STEERING),
+            cli.input(twice).run("import", "--as", source))) {
+      assertThat(result.out() + result.err())
+          .containsIgnoringCase(ESCAPED)
+          .doesNotContain("\033", "\u009b", "\u202e", "\nforged");
+    }
+  }
+}
