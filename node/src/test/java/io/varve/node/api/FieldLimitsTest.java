@@ -29,6 +29,7 @@ import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.PrefixFilter;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
@@ -215,6 +216,14 @@ class FieldLimitsTest {
             bad(List.of(FilterItem.getDefaultInstance()), "label").at("[0]"),
             bad(Collections.nCopies(17, item()), "16", "17")));
     RULES.put("BroadFilter.except_types", listOfNames(64));
+    RULES.put("Filter.prefixed", refuses(bad(under("s").getPrefixed(), "any_of", "not two")));
+    RULES.put(
+        "PrefixFilter.source_prefixes",
+        refuses(
+            bad(List.of(), "at least one"),
+            bad(List.of("a", ""), "empty").at("[1]"),
+            bad(Collections.nCopies(17, "a"), "16", "17")));
+    RULES.put("PrefixFilter.of", free());
     RULES.put("FilterItem.types", listOfNames(64));
     RULES.put("FilterItem.tags", listOfNames(32));
     for (String label : List.of("source", "source_type", "stream_type", "stream_id")) {
@@ -306,10 +315,21 @@ class FieldLimitsTest {
 
   /** One in which the field can be reached. */
   private static Filter filter(List<FieldDescriptor> path) {
-    boolean within = path.size() > 2 && path.get(1).getName().equals("broad");
-    return within
-        ? Filter.newBuilder().setBroad(BroadFilter.newBuilder().addAnyOf(item())).build()
-        : filter();
+    return switch (path.size() > 2 ? path.get(1).getName() : "") {
+      case "broad" ->
+          Filter.newBuilder().setBroad(BroadFilter.newBuilder().addAnyOf(item())).build();
+      case "prefixed" -> under("s");
+      default -> filter();
+    };
+  }
+
+  private static Filter under(String prefix) {
+    return Filter.newBuilder()
+        .setPrefixed(
+            PrefixFilter.newBuilder()
+                .addSourcePrefixes(prefix)
+                .setOf(BroadFilter.newBuilder().addAnyOf(item())))
+        .build();
   }
 
   /** A request that is accepted, and in which the field can be reached. */
@@ -375,7 +395,7 @@ class FieldLimitsTest {
   private static void walk(
       Descriptor message, List<FieldDescriptor> path, List<List<FieldDescriptor>> found) {
     for (FieldDescriptor field : message.getFields()) {
-      if (field.getName().equals("broad")
+      if (Set.of("broad", "prefixed").contains(field.getName())
           && path.stream().anyMatch(on -> on.getName().equals("conditions"))) {
         continue; // never taken there: see below
       }
@@ -479,11 +499,11 @@ class FieldLimitsTest {
   }
 
   @Test
-  void noConditionTakesABroadFilter() throws Exception {
+  void noConditionTakesABroadFilterOrPrefixes() throws Exception {
     Filter broad = Filter.newBuilder().setBroad(BroadFilter.getDefaultInstance()).build();
-    for (Filter filter : List.of(broad, broad.toBuilder().addAnyOf(item()).build())) {
+    for (Filter filter : List.of(broad, broad.toBuilder().addAnyOf(item()).build(), under("s"))) {
       Append append = Append.newBuilder().addConditions(Requests.scope(filter, 0)).build();
-      try (LocalNode node = new LocalNode(directory.resolve("n" + filter.getAnyOfCount()))) {
+      try (LocalNode node = new LocalNode(directory.resolve("n" + filter.hashCode()))) {
         Error error =
             Rpcs.call(
                     node.channel(),
@@ -494,7 +514,9 @@ class FieldLimitsTest {
                 .error();
         assertThat(error.getCode()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_ARGUMENT);
         assertThat(error.getField())
-            .isEqualTo("append.conditions[0].concurrency_scope.filter.broad");
+            .isEqualTo(
+                "append.conditions[0].concurrency_scope.filter."
+                    + (filter.hasBroad() ? "broad" : "prefixed"));
         assertThat(error.getMessage()).contains("only reads and subscriptions");
       }
     }

@@ -22,6 +22,7 @@ import io.varve.proto.v1.GetAppendResponse;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.PrefixFilter;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
@@ -323,6 +324,20 @@ class LogReadsTest {
                 .addAllAnyOf(of.getAnyOfList())
                 .addAllExceptTypes(List.of(types)))
         .build();
+  }
+
+  @Test
+  void prefixesOfSourcesNarrowABroadFilter() throws Exception {
+    land("t/1", "T", "U");
+    land("t2", "T");
+    land("u/1", "T");
+    land("t/", "T");
+    PrefixFilter.Builder under = PrefixFilter.newBuilder().addSourcePrefixes("t/");
+    assertThat(read(all().setFilter(Filter.newBuilder().setPrefixed(under))))
+        .containsExactly(1L, 2L, 5L);
+    under.addSourcePrefixes("u").setOf(allBut(Filter.getDefaultInstance(), "U").getBroad());
+    assertThat(read(all().setFilter(Filter.newBuilder().setPrefixed(under)).setBackward(true)))
+        .containsExactly(5L, 4L, 1L);
   }
 
   @Test

@@ -44,6 +44,8 @@ class PermissionsTest {
           read | a/ | Read | filter {any_of {source: "a/1"} any_of {types: "T"}} | filter
           read | a/ | Read | filter {any_of {source: "a/1"} broad {except_types: "T"}} | filter
           read | a/ | Subscribe | filter {broad {any_of {source: "b"}}} | filter
+          read | a/ | Subscribe | filter {prefixed {source_prefixes: "a/b"}} |
+          read | a/ | Read | filter {prefixed {source_prefixes: ["a/", "a"]}} | filter
           read       | a/ | ReadBatch    | reads {events {source: "a/1"}} reads {source {source: "a/2"}} |
           read       | a/ | ReadBatch    | reads {events {source: "a/1"}} reads {events {limit: 1}} | source
           read       | a/ | ReadBatch    | reads {source {source: "b"}} | source
