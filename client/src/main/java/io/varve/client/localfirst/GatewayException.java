@@ -88,4 +88,9 @@ final class GatewayException extends Exception {
   boolean anotherMayDoBetter() {
     return status == 0 || status >= 500 || status == 429;
   }
+
+  /** Whether a smaller request may fare better: this one was cut, or took too long for somebody. */
+  boolean mayBeTooLarge() {
+    return code().equals(UNREACHABLE) || status == 408 || status == 502 || status == 504;
+  }
 }

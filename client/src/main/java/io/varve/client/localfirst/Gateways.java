@@ -87,10 +87,13 @@ final class Gateways implements AutoCloseable {
     return authorized(base -> request(base, pathAndQuery).GET());
   }
 
-  String post(String path, String json) throws GatewayException, InterruptedException {
+  /** Posts JSON, which may take so long until the answer begins. */
+  String post(String path, String json, Duration timeout)
+      throws GatewayException, InterruptedException {
     return authorized(
         base ->
             request(base, path)
+                .timeout(timeout)
                 .header("Content-Type", "application/json")
                 .POST(BodyPublishers.ofString(json)));
   }

@@ -4,6 +4,7 @@ import io.varve.client.ClientClosedException;
 import io.varve.client.NewEvent;
 import io.varve.client.RetryPolicy;
 import io.varve.client.json.EventJson;
+import io.varve.client.json.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -96,7 +98,7 @@ public final class LocalBuffer implements AutoCloseable {
         new StoreThread(threads + "-store", store, this::afterCommit, this::storeFailed);
     this.gateways = new Gateways(builder.gateways, key, builder.requestTimeout, daemons);
     Sync sync = new Sync(gateways, storeThread, ledger, key.clientId(), this::moved);
-    Pushing pushing = new Pushing(sync, status.push());
+    Pushing pushing = new Pushing(sync, status.push(), builder.requestTimeout);
     this.pulling = new Pulling(sync, status.pull(), builder.silence);
     this.push =
         new SyncLoop(threads + "-push", status.push(), pushing, builder.retry, status::isOffline);
@@ -367,6 +369,10 @@ public final class LocalBuffer implements AutoCloseable {
     moveListeners.tell(move);
   }
 
+  Optional<LocalProblem> refusal(String source) {
+    return pulling.refusal(source);
+  }
+
   /** Makes a {@link LocalBuffer}. Not thread-safe. */
   public static final class Builder {
     private final List<URI> gateways = new ArrayList<>();
@@ -414,16 +420,18 @@ public final class LocalBuffer implements AutoCloseable {
      * The buffer's name within the directory, {@code default} unless set: the files are {@code
      * NAME.mv.db} and {@code NAME.key}.
      *
-     * @param name 1 to 64 letters, digits, {@code .}, {@code _} or {@code -}, the first of them a
-     *     letter or a digit
+     * @param name any text that is not empty, such as a user's id. Unless it is 1 to 64 letters,
+     *     digits, {@code .}, {@code _} or {@code -}, the first a letter or a digit, the files are
+     *     named {@code _} and its SHA-256
      */
     public Builder name(String name) {
-      if (!name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")) {
-        throw new IllegalArgumentException(
-            "name: 1 to 64 letters, digits, '.', '_' or '-', the first a letter or a digit: "
-                + name);
+      if (name.isEmpty() || Json.halfSurrogate(name, 0) >= 0) {
+        throw new IllegalArgumentException("name: it is empty, or not Unicode text");
       }
-      this.name = name;
+      this.name =
+          name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")
+              ? name
+              : "_" + HexFormat.of().formatHex(ClientKey.sha256(name));
       return this;
     }
 

@@ -1,6 +1,7 @@
 package io.varve.client.localfirst;
 
 import io.varve.client.NewEvent;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -21,6 +22,13 @@ public final class LocalSource<S> implements AutoCloseable {
     this.buffer = buffer;
     this.state = state;
     this.listeners = new Listeners<>(listenerThread);
+  }
+
+  /**
+   * Why the gateway refuses to let this source be read; empty = it does not. Other sources go on.
+   */
+  public Optional<LocalProblem> problem() {
+    return buffer.refusal(name());
   }
 
   /** The source's name. */

@@ -16,6 +16,13 @@ final class PulledPages {
   private static final int MAX_EVENTS = 1_000;
 
   private final Sync sync;
+  private int limit = MAX_EVENTS;
+
+  /** What has come of the newest events of a source, in a log, before a page failed. */
+  private record Begun(
+      String source, UUID log, long asOf, String lastKey, List<Pulled.Recorded> events) {}
+
+  private Optional<Begun> begun = Optional.empty();
 
   PulledPages(Sync sync) {
     this.sync = sync;
@@ -27,9 +34,7 @@ final class PulledPages {
     boolean more = true;
     while (more) {
       Answers.Page page =
-          page(
-              "/v1/events",
-              query().add("source", source).add("after", after).add("limit", MAX_EVENTS));
+          page("/v1/events", query().add("source", source).add("after", after).add("limit", limit));
       long next = page.fields().number("next");
       more = page.fields().truth("more");
       if (next < after || (more && next == after)) {
@@ -47,21 +52,29 @@ final class PulledPages {
 
   /** Reads the newest event of each key; false: the log is another one, look again. */
   boolean latest(String source) throws GatewayException, InterruptedException {
-    List<Pulled.Recorded> events = new ArrayList<>();
-    Optional<Long> asOf = Optional.empty();
-    Optional<String> afterKey = Optional.empty();
+    Optional<UUID> log = sync.logIdentity();
+    begun =
+        begun.filter(
+            earlier ->
+                earlier.source().equals(source) && log.orElse(earlier.log()).equals(earlier.log()));
+    List<Pulled.Recorded> events = begun.map(Begun::events).orElseGet(ArrayList::new);
+    Optional<UUID> begunIn = log.or(() -> begun.map(Begun::log));
+    Optional<Long> asOf = begun.map(Begun::asOf);
+    Optional<String> afterKey = begun.map(Begun::lastKey);
     while (true) {
       Answers.Page page =
           page(
               "/v1/latest",
-              query()
+              new Query()
+                  .add("logIdentity", begunIn)
                   .add("source", source)
                   .add("afterKey", afterKey)
                   .add("asOf", asOf)
-                  .add("limit", MAX_EVENTS));
+                  .add("limit", limit));
       events.addAll(page.events());
       long at = page.fields().number("asOf");
       if (!page.fields().truth("more")) {
+        begun = Optional.empty();
         return take(page.fields().logIdentity(), source, List.of(new Pulled.Latest(events, at)));
       }
       asOf = Optional.of(at);
@@ -70,6 +83,7 @@ final class PulledPages {
         throw GatewayException.invalidAnswer("a page after key " + lastKey + " leads to itself");
       }
       afterKey = Optional.of(lastKey);
+      begun = Optional.of(new Begun(source, page.fields().logIdentity(), at, lastKey, events));
     }
   }
 
@@ -79,7 +93,18 @@ final class PulledPages {
 
   private Answers.Page page(String path, Query query)
       throws GatewayException, InterruptedException {
-    return Answers.page(sync.gateways().get(path + query));
+    try {
+      Answers.Page page = Answers.page(sync.gateways().get(path + query));
+      limit = Math.min(MAX_EVENTS, limit + 1 + limit / 4);
+      return page;
+    } catch (GatewayException e) {
+      if (e.mayBeTooLarge()) {
+        limit = Math.max(1, limit / 2);
+      } else {
+        begun = Optional.empty();
+      }
+      throw e;
+    }
   }
 
   private boolean take(UUID identity, String source, List<Pulled> items)

@@ -3,6 +3,7 @@ package io.varve.client.localfirst;
 import io.varve.client.localfirst.Gateways.Query;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
@@ -37,6 +38,11 @@ final class Pulling implements SyncLoop.Round {
   /** A source that is opened is asked for at once, whatever it was told before. Any thread. */
   void admit(String source) {
     refusals.remove(source);
+  }
+
+  /** Why a source is not read; empty = it is. Any thread. */
+  Optional<LocalProblem> refusal(String source) {
+    return refusals.of(source);
   }
 
   /** Everything is asked for at once. Any thread. */

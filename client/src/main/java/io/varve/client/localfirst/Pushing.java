@@ -1,6 +1,9 @@
 package io.varve.client.localfirst;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.varve.client.json.Json;
+import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -10,20 +13,20 @@ final class Pushing implements SyncLoop.Round {
   /** How much goes out in one request. */
   static final int MAX_EVENTS = 500;
 
-  static final int MAX_BYTES = 1 << 20;
-
   private final Sync sync;
   private final LoopState loop;
+  private final Pace pace;
   private int limit = MAX_EVENTS;
 
-  Pushing(Sync sync, LoopState loop) {
+  Pushing(Sync sync, LoopState loop, Duration timeout) {
+    this.pace = new Pace(timeout);
     this.sync = sync;
     this.loop = loop;
   }
 
   @Override
   public void perform(long seen) throws GatewayException, InterruptedException {
-    PushRun run = sync.read(ledger -> ledger.outbox().nextRun(limit, MAX_BYTES));
+    PushRun run = sync.read(ledger -> ledger.outbox().nextRun(limit, pace.bytes()));
     if (!run.isEmpty()) {
       push(run);
     } else if (loop.link().state() != Link.State.UP) {
@@ -36,7 +39,7 @@ final class Pushing implements SyncLoop.Round {
   private void push(PushRun run) throws GatewayException, InterruptedException {
     Answers.Fields answer;
     try {
-      answer = Answers.fields(sync.gateways().post("/v1/push", body(run)));
+      answer = Answers.fields(post(body(run)));
     } catch (GatewayException e) {
       refused(run, e);
       return;
@@ -55,6 +58,21 @@ final class Pushing implements SyncLoop.Round {
     limit = Math.min(MAX_EVENTS, limit * 2);
     if (sync.change(ledger -> ledger.outbox().landed(run, through, positions))) {
       sync.changeBuffer(run, "ORIGIN_DIVERGED", run.last());
+    }
+  }
+
+  private String post(String body) throws GatewayException, InterruptedException {
+    int size = body.getBytes(UTF_8).length;
+    long start = System.nanoTime();
+    try {
+      String answer = sync.gateways().post("/v1/push", body, pace.timeout(size));
+      pace.answered(size, Duration.ofNanos(System.nanoTime() - start));
+      return answer;
+    } catch (GatewayException e) {
+      if (e.mayBeTooLarge()) {
+        pace.unanswered(size, Duration.ofNanos(System.nanoTime() - start));
+      }
+      throw e;
     }
   }
 

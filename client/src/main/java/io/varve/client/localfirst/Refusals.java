@@ -52,4 +52,9 @@ final class Refusals {
     Optional<Refusal> any = bySource.values().stream().findFirst();
     return any.map(refusal -> Link.upBut(refusal.problem())).orElse(otherwise);
   }
+
+  /** Why a source is not read; empty = it is. */
+  Optional<LocalProblem> of(String source) {
+    return Optional.ofNullable(bySource.get(source)).map(Refusal::problem);
+  }
 }
