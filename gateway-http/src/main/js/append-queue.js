@@ -35,6 +35,7 @@ class AppendQueue {
       if (items.length === 0) continue;
       const gateways = this.#host.places.mark;
       try {
+        if (this.#host.users?.followsToken) await this.#host.users.confirm();
         const entries = await this.#host.store.append(items.map(({ source, body }) => ({ source, body, ...(gateways && { gateways }) })));
         this.error = null;
         this.#onStored(entries);
@@ -44,7 +45,7 @@ class AppendQueue {
         const error = asVarveError(cause, 'STORE_FAILED', 'the event could not be stored');
         this.error = error;
         for (const { reject } of items) reject(error);
-        this.#host.tell(error);
+        if (error.code !== 'OTHER_USER') this.#host.tell(error);
       }
       this.#host.statusChanged();
     }

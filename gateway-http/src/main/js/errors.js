@@ -35,4 +35,7 @@ function asVarveError(error, code, detail) {
   return error instanceof VarveError ? error : new VarveError(code, `${detail}: ${error?.message ?? error}`, { cause: error });
 }
 
-export { invalid, closedError, plainError, asVarveError };
+/** Whether it is a source that the gateway refuses to read, and not this client, nor for now. */
+const refusesSource = (error) => error?.code === 'PERMISSION_DENIED' || error?.status === 400;
+
+export { invalid, closedError, plainError, asVarveError, refusesSource };

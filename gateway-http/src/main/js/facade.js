@@ -3,7 +3,7 @@ import { SourceView } from './source-view.js';
 /** What users get: the parts of an object that are meant for them. */
 function facade(target) {
   const names = target instanceof SourceView
-    ? { read: ['source', 'state', 'pending', 'pendingEvents', 'position', 'caughtUp', 'error', 'ready'], call: ['append', 'onChange', 'close'] }
+    ? { read: ['source', 'state', 'pending', 'pendingEvents', 'position', 'caughtUp', 'loaded', 'error', 'ready'], call: ['append', 'onChange', 'close'] }
     : {
         read: ['clientId', 'publicKey', 'bufferId', 'logIdentity', 'status'],
         call: ['source', 'onStatus', 'simulateOffline', 'rejected', 'discard', 'retry', 'drained', 'signOut', 'close'],

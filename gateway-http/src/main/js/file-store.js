@@ -218,12 +218,26 @@ class FileStore extends MemoryStore {
   }
 
   async places() {
+    return this.#json('places.json');
+  }
+
+  async users() {
+    return (await this.#json('users.json')) ?? [];
+  }
+
+  async setUsers(change) {
+    const users = change(await this.users());
+    await this.#replace('users.json', JSON.stringify(users));
+    return users;
+  }
+
+  async #json(file) {
     const { fsp, path } = this.#node;
     try {
-      return JSON.parse(await fsp.readFile(path.join(this.#dir, 'places.json'), 'utf8'));
+      return JSON.parse(await fsp.readFile(path.join(this.#dir, file), 'utf8'));
     } catch (error) {
       if (error.code === 'ENOENT') return null;
-      throw new VarveError('STORE_CORRUPT', `${path.join(this.#dir, 'places.json')} cannot be read: ${error.message}`, { cause: error });
+      throw new VarveError('STORE_CORRUPT', `${path.join(this.#dir, file)} cannot be read: ${error.message}`, { cause: error });
     }
   }
 
@@ -244,7 +258,7 @@ class FileStore extends MemoryStore {
   async erase() {
     const { fsp, path } = this.#node;
     for (const file of await fsp.readdir(this.#dir)) {
-      if (/^(journal-\d+|key\.json|places\.json|other-\d+)$/.test(file)) await fsp.rm(path.join(this.#dir, file), { recursive: true, force: true });
+      if (/^(journal-\d+|key\.json|places\.json|users\.json|other-\d+)$/.test(file)) await fsp.rm(path.join(this.#dir, file), { recursive: true, force: true });
     }
   }
 

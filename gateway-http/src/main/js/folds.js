@@ -83,12 +83,13 @@ class LatestFold {
     this.#show(key);
   }
 
-  replace(events) {
+  /** Takes over a Map of key → event. Pauses after each key that it has looked at. */
+  *replace(events) {
     const before = this.#base;
-    this.#base = new Map(events.map((event) => [event.key, event]));
+    this.#base = events;
     this.#dirty.clear();
-    for (const key of before.keys()) this.#show(key);
-    for (const key of this.#base.keys()) this.#show(key);
+    for (const key of before.keys()) yield this.#show(key);
+    for (const key of events.keys()) yield this.#show(key);
   }
 
   addOwn(event) {

@@ -51,6 +51,7 @@ class Gateway {
   #login;
   #token = null; // {value, endsAt} or {value: null} in open mode
   #fetchingToken = null;
+  #renewable = null; // the newest token that came with a login: a newer login lets it last longer
   #closing = new AbortController();
 
   constructor({ bases, fetch, identity, timing, cookie, login }) {
@@ -130,6 +131,12 @@ class Gateway {
   /** The next request gets a new token first. */
   forgetToken() {
     this.#token = null;
+    if (this.#renewable?.endsAt - Date.now() < 2 * LIMITS.tokenMarginMs) this.#renewable = null;
+  }
+
+  /** Shows the gateway the user's current login, so that the token and its stream go on. If that fails, they end. */
+  renewToken() {
+    this.#nextToken(this.#bases[this.#current]).catch(() => {});
   }
 
   async #somewhere(signal, attempt) {
@@ -158,6 +165,10 @@ class Gateway {
 
   async #freshToken(base) {
     if (this.#token !== null && Date.now() < this.#token.endsAt) return this.#token;
+    return this.#nextToken(base);
+  }
+
+  #nextToken(base) {
     // Requests that start together share one, so it does not end with the signal of any of them.
     this.#fetchingToken ??= this.#fetchToken(base, this.#closing.signal).finally(() => (this.#fetchingToken = null));
     return this.#fetchingToken;
@@ -173,6 +184,7 @@ class Gateway {
       if (typeof token !== 'string' || token === '') throw new Error('it returned no text');
       return token;
     } catch (cause) {
+      if (cause?.code === 'OTHER_USER') throw cause;
       throw new VarveError('LOGIN_FAILED', `the function 'token' gave no token: ${cause?.message ?? cause}`, { cause });
     } finally {
       limit.done();
@@ -188,6 +200,17 @@ class Gateway {
       if (status !== 200) throw problemOf(status, text, headers);
       return JSON.parse(text);
     };
+    const cookie = this.#cookie ? { cookie: true } : {};
+    const before = this.#renewable;
+    if (before !== null && Date.now() < before.endsAt) {
+      try {
+        const { token } = await ask('POST', '/v1/identity/renew', { token: before.value, ...cookie }, await this.#loginToken(signal));
+        return (this.#token = this.#renewable = { ...before, value: token });
+      } catch (error) {
+        // Also a gateway of an earlier release refuses it.
+        if (!(error.status >= 400 && error.status < 500)) throw error;
+      }
+    }
     const askedAt = Date.now();
     const about = await ask('GET', '/v1/identity');
     if (about.mode === 'open') {
@@ -198,13 +221,13 @@ class Gateway {
     const publicKey = this.#identity.jwk;
     const { challenge, audience } = await ask('POST', '/v1/identity/challenge', { publicKey });
     const signature = await this.#identity.sign(`varve-identity-v1\n${audience}\n${challenge}`);
-    const granted = await ask('POST', '/v1/identity/token', {
-      publicKey, challenge, signature, ...(this.#cookie ? { cookie: true } : {}),
-    }, login);
+    const granted = await ask('POST', '/v1/identity/token', { publicKey, challenge, signature, ...cookie }, login);
     // By our own clock and the lifetime: the two sides' clocks need not agree.
     const lifetime = (about.tokenLifetimeSeconds ?? 900) * 1000;
     const margin = Math.min(LIMITS.tokenMarginMs, lifetime / 4);
-    return (this.#token = { value: granted.token, endsAt: askedAt + lifetime - margin });
+    this.#token = { value: granted.token, endsAt: askedAt + lifetime - margin };
+    if (login !== null) this.#renewable = this.#token;
+    return this.#token;
   }
 
   async #exchange(base, method, path, { token, body, signal, timeoutMs, credentials }) {
@@ -216,7 +239,9 @@ class Gateway {
       const response = await this.#send(base + path, {
         method, headers, body, signal: limit.signal, cache: 'no-store', ...(credentials && { credentials }),
       });
-      return { status: response.status, headers: response.headers, text: await readText(response) };
+      // From here on only silence ends it, however long the answer is.
+      const text = await readText(response, () => limit.extend(Math.min(timeoutMs, this.#timing.requestTimeoutMs)));
+      return { status: response.status, headers: response.headers, text };
     } catch (error) {
       throw this.#networkError(error, limit, base);
     } finally {
@@ -240,13 +265,14 @@ class Gateway {
 }
 
 /** A body as text, of a bounded size. */
-async function readText(response) {
+async function readText(response, onProgress = () => {}) {
   if (response.body === null) return '';
   const reader = response.body.getReader();
   const decoder = new TextDecoder();
   let text = '';
   let bytes = 0;
   for (;;) {
+    onProgress();
     const { done, value } = await reader.read();
     if (done) return text + decoder.decode();
     bytes += value.length;

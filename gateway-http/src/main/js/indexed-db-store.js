@@ -18,6 +18,7 @@ function storeError(error, name) {
 }
 
 const ENTRIES_READ = 100; // at a time: one may have some MiB
+const KEYS_AT_ONCE = 250; // of a cached state: the page runs between two such slices
 
 /** What a transaction fails with when its connection has ended: differently in each browser. */
 const CONNECTION_ENDED = new Set(['InvalidStateError', 'AbortError', 'UnknownError']);
@@ -163,11 +164,23 @@ class IndexedDbStore {
   }
 
   async setPlaces(change) {
+    return this.#changeMeta('places', null, change);
+  }
+
+  async users() {
+    return (await this.#read(['meta'], (tx) => asPromise(tx.objectStore('meta').get('users')))) ?? [];
+  }
+
+  async setUsers(change) {
+    return this.#changeMeta('users', [], change);
+  }
+
+  #changeMeta(key, none, change) {
     return this.#write(['meta'], async (tx) => {
       const meta = tx.objectStore('meta');
-      const places = change((await asPromise(meta.get('places'))) ?? null);
-      meta.put(places, 'places');
-      return places;
+      const value = change((await asPromise(meta.get(key))) ?? none);
+      meta.put(value, key);
+      return value;
     });
   }
 
@@ -327,11 +340,21 @@ class IndexedDbStore {
 
   #keysOf = (source) => IDBKeyRange.bound([source], [source, []]);
 
+  async #latestOf(tx, source) {
+    const records = [];
+    for (let range = this.#keysOf(source); ; ) {
+      const slice = await asPromise(tx.objectStore('latest').getAll(range, KEYS_AT_ONCE));
+      records.push(...slice);
+      if (slice.length < KEYS_AT_ONCE) return records;
+      range = IDBKeyRange.bound([source, slice.at(-1).key], [source, []], true);
+    }
+  }
+
   async loadSource(source) {
     return this.#read(['sources', 'latest', 'entries'], async (tx) => {
       const [cached, records, entries] = await Promise.all([
         asPromise(tx.objectStore('sources').get(source)),
-        asPromise(tx.objectStore('latest').getAll(this.#keysOf(source))),
+        this.#latestOf(tx, source),
         asPromise(tx.objectStore('entries').getAll()),
       ]);
       return {
@@ -350,8 +373,15 @@ class IndexedDbStore {
       if (fit !== 'apply') return fit;
       sources.put({ source, logIdentity, position: change.to });
       if (change.full) latest.delete(this.#keysOf(source));
-      for (const event of change.set) latest.put({ source, key: event.key, event });
-      for (const key of change.del) latest.delete([source, key]);
+      let requests = 0;
+      for (const event of change.set) {
+        const request = latest.put({ source, key: event.key, event });
+        if (++requests % KEYS_AT_ONCE === 0) await asPromise(request);
+      }
+      for (const key of change.del) {
+        const request = latest.delete([source, key]);
+        if (++requests % KEYS_AT_ONCE === 0) await asPromise(request);
+      }
       await this.#dropLanded(tx, source, change.to);
       await this.#markSeen(tx, change.own);
       return fit;

@@ -14,6 +14,8 @@ const LIMITS = Object.freeze({
   refusedMs: 30_000, // between attempts of a client that is not known or was revoked
   tokenMarginMs: 30_000, // a token is renewed this long before it ends
   askLogMs: 3_000, // for a gateway to say which log it has, while a buffer is opened that may be another's
+  askUserMs: 1_000, // for the application's token, where the user can be taken to be the same without it
+  keysAtOnce: 2000, // of a state that is replaced: the page runs between two such slices
   restreamMs: 30, // sources opened within this time join the stream together
   persistMs: 400, // merged states are cached at most this often
   beatMs: 1000, // between looks at whether this tab slept, and at whether the leading one still answers

@@ -10,6 +10,7 @@ class MemoryStore {
   shared = false;
   extractableKeys = false;
   #places = null;
+  #users = [];
   #others = new Map();
 
   async places() {
@@ -18,6 +19,14 @@ class MemoryStore {
 
   async setPlaces(change) {
     return (this.#places = change(this.#places));
+  }
+
+  async users() {
+    return this.#users;
+  }
+
+  async setUsers(change) {
+    return (this.#users = change(this.#users));
   }
 
   other(number) {
@@ -35,7 +44,9 @@ class MemoryStore {
     this.model = new BufferModel();
     this.keys = null;
     this.#places = null;
-    this.#others.clear();
+    this.#users = [];
+    // Those with names are other users'.
+    for (const key of this.#others.keys()) if (typeof key === 'number') this.#others.delete(key);
   }
 
   async open() {

@@ -6,10 +6,13 @@ import { indexedDbStore } from './indexed-db-store.js';
 import { DEFAULT_TIMING, LIMITS, LOG_LIMITS } from './limits.js';
 import { MemoryStore } from './memory-store.js';
 import { Places } from './places.js';
+import { Users } from './users.js';
 import { Varve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token']);
+const OPTIONS = new Set(['gateway', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user']);
+
+const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
 function basesOf(gateway) {
   const bases = Array.isArray(gateway) ? gateway : [gateway];
@@ -30,9 +33,12 @@ export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', name = 'default', onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
+  const { gateway = '', name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
-  if (typeof name !== 'string' || !/^[\w.-]{1,100}$/.test(name)) throw invalid('name', 'name must be 1 to 100 of letters, digits, _ . -');
+  if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
+  if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
+  // What follows a name in those of databases and locks begins with ~ or :, so a name has neither.
+  const escaped = given.replace(/[^\w.-]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
   if (onError !== undefined && typeof onError !== 'function') throw invalid('onError', 'onError must be a function');
   if (onRejected !== undefined && typeof onRejected !== 'function') throw invalid('onRejected', 'onRejected must be a function');
   if (!['keep', 'discard'].includes(whenRejected) && typeof whenRejected !== 'function') {
@@ -59,18 +65,23 @@ export async function openVarve(options = {}) {
   if (options.store === undefined && globalThis.indexedDB === undefined) {
     throw invalid('store', 'there is no IndexedDB here: give a store, fileStore(dir) or memoryStore()');
   }
-  const store = options.store ?? indexedDbStore(name);
-  await store.open();
+  const root = options.store ?? indexedDbStore(escaped);
+  const fetch = options.fetch ?? ((url, init) => globalThis.fetch(url, init));
+  const users = new Users(root, token, user);
+  const store = await users.open(timing.requestTimeoutMs, async () => {
+    const identity = await ClientKeys.of(root);
+    return (await askOrigin(new Gateway({ bases, fetch, identity, timing, login: token }), identity.clientId)).code === 'CLIENT_UNKNOWN';
+  });
+  const name = escaped + users.suffix;
   try {
     const identity = await ClientKeys.of(store);
-    const fetch = options.fetch ?? ((url, init) => globalThis.fetch(url, init));
-    const gatewayOf = () => new Gateway({ bases, fetch, identity, timing, cookie, login: token });
+    const gatewayOf = () => new Gateway({ bases, fetch, identity, timing, cookie, login: token && (() => users.token()) });
     const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '')));
-    const place = await places.open(() => logOf(gatewayOf(), identity.clientId));
+    const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);
     const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places };
     const left = new Map(); // other places of the same log → what sends the events that they still hold
     const varve = new Varve({
-      ...common, store: place, name: name + places.suffix, id: await uuid(), gateway: gatewayOf(),
+      ...common, users, store: place, name: name + places.suffix, id: await uuid(), gateway: gatewayOf(),
       onLog: async (known, logIdentity) => {
         for (const number of await places.confirm(place, known, logIdentity)) {
           if (!left.has(number)) left.set(number, await drainPlace(await places.other(number), { ...common, name, gateway: gatewayOf() }));
@@ -80,7 +91,7 @@ export async function openVarve(options = {}) {
         for (const other of left.values()) await other.close();
         await places.close();
       },
-      onSignOut: (discardUnsent) => places.erase(discardUnsent),
+      onSignOut: (discardUnsent) => users.signOut(() => places.erase(discardUnsent)),
     });
     await varve.start();
     return facade(varve);
@@ -90,15 +101,14 @@ export async function openVarve(options = {}) {
   }
 }
 
-/** Which log the gateways have; null when they do not say so soon. */
-async function logOf(gateway, clientId) {
+/** What the gateways answer a client, with their `logIdentity`; or the error, also when they do not answer soon. */
+async function askOrigin(gateway, clientId) {
   const limit = deadline(LIMITS.askLogMs);
   limit.signal.addEventListener('abort', () => gateway.close());
   try {
-    const { logIdentity } = await gateway.json('GET', '/v1/origin', { parameters: { bufferId: 'none', clientId }, signal: limit.signal });
-    return logIdentity;
-  } catch {
-    return null;
+    return await gateway.json('GET', '/v1/origin', { parameters: { bufferId: 'none', clientId }, signal: limit.signal });
+  } catch (error) {
+    return error;
   } finally {
     limit.done();
     gateway.close();

@@ -1,5 +1,7 @@
+import { utf8Length } from './encoding.js';
 import { asVarveError, plainError, VarveError } from './errors.js';
 import { LIMITS } from './limits.js';
+import { Pace } from './pace.js';
 import { Wakeup } from './waiting.js';
 
 /** Refused because of what the client is, not of what it sent. */
@@ -17,11 +19,13 @@ class PushLoop {
   #checked = false;
   #through = 0; // up to which number the log has this buffer
   #limit = LIMITS.batchEvents;
+  #pace;
   #refusal = null; // {bufferId, seq, problem}: goes no further before what is before it has landed
 
   constructor(host) {
     this.#host = host;
     this.#backoff = host.backoff();
+    this.#pace = new Pace(host.timing.requestTimeoutMs, LIMITS.batchBytes);
   }
 
   /** Something may be there to push. */
@@ -111,7 +115,7 @@ class PushLoop {
     const { store } = this.#host;
     const { places } = this.#host;
     const { bufferId, nextSeq, run, foreign } = await store.unsent({
-      maxEvents: this.#limit, maxBytes: LIMITS.batchBytes, isOurs: (entry) => places.isOurs(entry),
+      maxEvents: this.#limit, maxBytes: this.#pace.bytes, isOurs: (entry) => places.isOurs(entry),
     });
     if (this.#refusal !== null && this.#refusal.bufferId !== bufferId) this.#refusal = null;
     const refused = this.#refusal?.seq;
@@ -147,7 +151,8 @@ class PushLoop {
     }
     const { source } = batch.find((entry) => entry.seq === seq);
     // A right is for sources: the others of the run would be refused one by one.
-    const refused = batch.filter((entry) => entry.state === 'pending' && (entry.seq === seq || (problem.code === 'PERMISSION_DENIED' && entry.source === source)));
+    const ofSource = problem.code === 'PERMISSION_DENIED' && !problem.field?.endsWith('.type');
+    const refused = batch.filter((entry) => entry.state === 'pending' && (entry.seq === seq || (ofSource && entry.source === source)));
     for (const entry of refused) await this.#host.store.reject(bufferId, entry.seq, problem);
     for (const entry of refused) await this.#host.refused({ ...entry, state: 'rejected', problem });
   }
@@ -169,7 +174,8 @@ class PushLoop {
     );
     const envelope = JSON.stringify({ logIdentity, clientId, bufferId });
     try {
-      const reply = await this.#host.request('POST', '/v1/push', { body: `${envelope.slice(0, -1)},"events":[${events.join(',')}]}` });
+      const body = `${envelope.slice(0, -1)},"events":[${events.join(',')}]}`;
+      const reply = await this.#pace.send(utf8Length(body), (timeoutMs) => this.#host.request('POST', '/v1/push', { body, timeoutMs }));
       await this.#landed(bufferId, reply, batch);
     } catch (error) {
       if (!(await this.#settle(bufferId, batch, error))) throw error;

@@ -3,7 +3,8 @@ import { asVarveError, plainError, VarveError } from './errors.js';
 import { LatestFold, ReduceFold } from './folds.js';
 import { LIMITS } from './limits.js';
 import { seenEvent } from './numbers.js';
-import { Wakeup } from './waiting.js';
+import { mayBeTooLarge } from './pace.js';
+import { inOwnTask, Wakeup } from './waiting.js';
 
 /**
  * One opened source in one tab: its cached state at once, then what the log has by pages, then what the stream
@@ -31,6 +32,11 @@ class SourceView {
   #persisting = null;
   #persistDue = 0; // when that is
   #resolveReady;
+  #starting;
+  #started = false; // the cached state was looked for
+  #replacing = false; // the state is between two slices: nobody is told of it
+  #begun = null; // what has come of the whole state, kept if a page fails
+  #pageEvents = LIMITS.pageEvents;
 
   constructor(host, source, { reduce, initial, cacheAs }) {
     this.#host = host;
@@ -41,7 +47,7 @@ class SourceView {
     this.caughtUp = false;
     this.error = undefined;
     this.ready = new Promise((resolve) => (this.#resolveReady = resolve));
-    this.#start();
+    this.#starting = this.#start();
   }
 
   get state() {
@@ -55,6 +61,10 @@ class SourceView {
   /** The position from which the stream has to go on; null while there is none. */
   get follows() {
     return this.#catching === null && this.#logIdentity === this.#host.logIdentity ? this.#position : null;
+  }
+
+  get loaded() {
+    return this.#begun?.count ?? 0;
   }
 
   get pendingEvents() {
@@ -91,20 +101,39 @@ class SourceView {
       this.#host.adopt(entries);
       const cached = this.#isDefault ? latest : this.#cacheAs && (await this.#host.store.loadFold(this.source, this.#cacheAs));
       if (cached && cached.logIdentity === this.#host.logIdentity) {
-        if (this.#isDefault) this.#fold.replace(cached.events.map(seenEvent));
+        const epoch = this.#epoch;
+        if (this.#isDefault) await this.#replace(new Map(), cached.events);
         else this.#fold.setBase(cached.state);
-        this.#position = this.#persisted = cached.position;
-        this.#logIdentity = cached.logIdentity;
+        if (epoch === this.#epoch) {
+          this.#position = this.#persisted = cached.position;
+          this.#logIdentity = cached.logIdentity;
+        }
       }
       this.refreshOwn();
-      if (this.#position !== null) this.#shown();
     } catch (error) {
       this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a cached state could not be read'));
     }
+    this.#started = true;
+    if (this.#position !== null) this.#shown();
     this.catchUp();
   }
 
+  /** Makes these events, and the raw ones, the state. In slices, between which the page runs. */
+  async #replace(events, raw = []) {
+    let steps = 0;
+    const isDue = () => ++steps % LIMITS.keysAtOnce === 0;
+    const pause = () => new Promise(inOwnTask);
+    this.#replacing = true;
+    for (const event of raw) {
+      events.set(event.key, seenEvent(event));
+      if (isDue()) await pause();
+    }
+    for (const keys = this.#fold.replace(events); !keys.next().done; ) if (isDue()) await pause();
+    this.#replacing = false;
+  }
+
   #shown() {
+    if (this.#replacing || !this.#started) return;
     this.#resolveReady();
     this.#notify();
   }
@@ -128,6 +157,7 @@ class SourceView {
   /** The log is another one: everything is read again. What was shown stays until then. */
   rebase() {
     this.#epoch++;
+    this.#begun = null;
     this.#position = null;
     this.#persisted = null;
     this.#seenTo = 0;
@@ -225,6 +255,7 @@ class SourceView {
   async #catchUp() {
     const { signal } = this.#closing;
     const backoff = this.#host.backoff();
+    await this.#starting;
     while (!signal.aborted) {
       if (!this.#host.mayPull) {
         if (this.#host.isOffline) this.offline();
@@ -247,6 +278,8 @@ class SourceView {
       } catch (error) {
         if (signal.aborted) return;
         if (epoch !== this.#epoch || error.code === 'ABORTED') continue;
+        if (mayBeTooLarge(error)) this.#pageEvents = Math.ceil(this.#pageEvents / 2);
+        else this.#begun = null;
         this.error = plainError(error);
         this.#host.pullFailed(this, error);
         this.offline();
@@ -258,33 +291,28 @@ class SourceView {
   /** The whole state, from nothing. */
   async #pullAll(epoch) {
     const logIdentity = this.#host.logIdentity;
-    let position = 0;
-    const own = []; // told only when the state that has them is shown
-    const isOwn = (event) => event.clientId === this.#host.clientId;
-    if (this.#isDefault) {
-      const events = new Map();
-      let [asOf, afterKey, more] = [undefined, undefined, true];
-      while (more) {
-        const page = await this.#host.pull('/v1/latest', { source: this.source, asOf, afterKey, limit: LIMITS.pageEvents, ...this.#fresh() }, this.#closing.signal);
-        if (epoch !== this.#epoch) return;
-        for (const event of page.events) events.set(event.key, seenEvent(event));
-        own.push(...page.events.filter(isOwn));
-        [asOf, afterKey, more] = [page.asOf, page.lastKey, page.more];
-      }
-      position = asOf;
-      this.#fold.replace([...events.values()]);
-    } else {
-      let state = this.#fold.initial;
-      for (let more = true; more; ) {
-        const page = await this.#page(position);
-        if (epoch !== this.#epoch) return;
-        // Folded aside, and shown when it is whole.
-        state = this.#fold.fold(state, page.events.map(seenEvent));
-        own.push(...page.events.filter(isOwn));
-        [position, more] = [page.next, page.more];
-      }
-      this.#fold.setBase(state);
+    if (this.#begun?.logIdentity !== logIdentity) {
+      // Own events are told only when the state that has them is shown.
+      this.#begun = { logIdentity, count: 0, own: [], state: this.#isDefault ? new Map() : this.#fold.initial, more: true };
     }
+    const begun = this.#begun;
+    while (begun.more) {
+      const page = this.#isDefault
+        ? await this.#pull('/v1/latest', { asOf: begun.position, afterKey: begun.lastKey })
+        : await this.#page(begun.position ?? 0);
+      if (epoch !== this.#epoch) return;
+      // Folded aside, and shown when it is whole.
+      if (this.#isDefault) for (const event of page.events) begun.state.set(event.key, seenEvent(event));
+      else begun.state = this.#fold.fold(begun.state, page.events.map(seenEvent));
+      begun.own.push(...page.events.filter((event) => event.clientId === this.#host.clientId));
+      Object.assign(begun, { position: page.asOf ?? page.next, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });
+      if (page.more) this.#notify();
+    }
+    const { position, own } = begun;
+    if (this.#isDefault) await this.#replace(begun.state);
+    else this.#fold.setBase(begun.state);
+    if (epoch !== this.#epoch) return;
+    this.#begun = null;
     this.#position = position;
     this.#logIdentity = logIdentity;
     this.#persisted = null;
@@ -304,7 +332,13 @@ class SourceView {
   }
 
   #page(after) {
-    return this.#host.pull('/v1/events', { source: this.source, after, limit: LIMITS.pageEvents, ...this.#fresh() }, this.#closing.signal);
+    return this.#pull('/v1/events', { after });
+  }
+
+  async #pull(path, parameters) {
+    const page = await this.#host.pull(path, { source: this.source, ...parameters, limit: this.#pageEvents, ...this.#fresh() }, this.#closing.signal);
+    this.#pageEvents = Math.min(LIMITS.pageEvents, Math.ceil(this.#pageEvents * 1.25));
+    return page;
   }
 
   /** Any node may answer that is as far as we know the log to be. */
@@ -373,9 +407,9 @@ class SourceView {
     this.#notifying = true;
     queueMicrotask(() => {
       this.#notifying = false;
-      if (this.#closing.signal.aborted) return;
+      if (this.#closing.signal.aborted || this.#replacing) return;
       const changed = this.#fold.takeChanged();
-      const change = { state: this.state, pending: this.pending, position: this.position, caughtUp: this.caughtUp, changed };
+      const change = { state: this.state, pending: this.pending, position: this.position, caughtUp: this.caughtUp, changed, loaded: this.loaded, error: this.error };
       for (const listener of [...this.#listeners]) this.#host.call(listener, change);
     });
   }

@@ -1,4 +1,4 @@
-import { asVarveError, VarveError } from './errors.js';
+import { asVarveError, refusesSource, VarveError } from './errors.js';
 import { LIMITS } from './limits.js';
 import { parseEvents } from './numbers.js';
 import { SseParser } from './sse-parser.js';
@@ -16,6 +16,7 @@ class StreamLoop {
   #cursor = 0; // everything up to here was published for all of them
   #connection = null;
   #restreaming = null;
+  #refused = ''; // the sources of the last stream, if it was refused for one of them
 
   constructor(host) {
     this.#host = host;
@@ -102,11 +103,20 @@ class StreamLoop {
       } catch (error) {
         if (signal.aborted) break;
         if (error.code === 'ABORTED' || error.code === 'RESTART') continue;
-        this.#host.syncFailed('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
+        if (!this.#findRefused(sources, error)) this.#host.syncFailed('stream', asVarveError(error, 'NETWORK', 'the stream broke'));
         await this.#hurry.wait(signal, this.#host.delayAfter(error, this.#backoff));
       }
     }
     clearTimeout(this.#restreaming);
+  }
+
+  /** One source refuses the stream for all: each asks for itself, and is followed again if it may be read. False if that did not help. */
+  #findRefused(sources, error) {
+    if (!refusesSource(error)) return false;
+    const again = this.#refused === JSON.stringify(sources);
+    this.#refused = JSON.stringify(sources);
+    this.#host.publish({ t: 'refused', sources });
+    return !again;
   }
 
   async #follow(sources, signal) {
@@ -138,10 +148,13 @@ class StreamLoop {
         parser.push(value);
         if (chunk.hello !== null && !connection.open) {
           connection.open = true;
+          this.#refused = '';
           this.#backoff.reset();
           this.#host.syncFailed('stream', null);
         }
         this.#publish(chunk, logIdentity);
+        if (chunk.renew) this.#host.gateway.renewToken();
+        chunk.renew = false;
         end = chunk.end;
       }
     } catch (error) {
@@ -198,6 +211,7 @@ class ChunkOfStream {
   #to = 0;
   #caughtUp = false;
   hello = null;
+  renew = false;
   end = null;
 
   take({ type, data }) {
@@ -215,6 +229,9 @@ class ChunkOfStream {
         break;
       case 'hello':
         this.hello = value;
+        break;
+      case 'renew':
+        this.renew = true;
         break;
       case 'reauthenticate':
       case 'reconnect':

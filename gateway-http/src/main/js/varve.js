@@ -1,5 +1,5 @@
 import { AppendQueue } from './append-queue.js';
-import { asVarveError, closedError, invalid, plainError, VarveError } from './errors.js';
+import { asVarveError, closedError, invalid, plainError, refusesSource, VarveError } from './errors.js';
 import { eventBody, name } from './event-body.js';
 import { facade } from './facade.js';
 import { ownEvent } from './folds.js';
@@ -51,8 +51,9 @@ class Varve {
   #closing = null;
   logIdentity = null;
 
-  constructor({ store, identity, gateway, timing, limits, onError, onRejected, whenRejected, overlay, insecure, name, id, places, onLog, onClose, onSignOut }) {
+  constructor({ store, identity, gateway, timing, limits, onError, onRejected, whenRejected, overlay, insecure, name, id, places, users, onLog, onClose, onSignOut }) {
     this.store = store;
+    this.users = users;
     this.places = places;
     this.onLog = onLog;
     this.#onClose = onClose;
@@ -91,6 +92,14 @@ class Varve {
     await this.#reload();
     this.#sleep.start();
     this.#join();
+    if (this.users === undefined) return;
+    this.users.onClaimed = () => this.#tabs.post({ t: 'claimed' });
+    this.users.onOtherUser = (error) => {
+      if (this.#closing !== null) return;
+      this.close();
+      this.tell(error);
+    };
+    if (this.users.isClaimed) this.users.onClaimed();
   }
 
   /** Announces this tab to the others, and waits for its turn to lead. */
@@ -327,6 +336,13 @@ class Varve {
         this.tell(new VarveError('SIGNED_OUT', 'another tab signed out'));
         this.close();
         break;
+      case 'claimed':
+        this.users?.claimedElsewhere().catch(() => {}); // onOtherUser tells
+        break;
+      case 'refused':
+        for (const view of this.#views) if (message.sources.includes(view.source)) view.renew();
+        this.viewsChanged();
+        break;
       case 'doubt':
         if (this.#push !== null) this.recheck(message.rebase);
         break;
@@ -549,7 +565,7 @@ class Varve {
     const before = this.#failures[loop];
     this.#failures[loop] = error;
     if (error === null && loop === 'push') this.#started = true;
-    if (error !== null && error.code !== before?.code) this.tell(error);
+    if (error !== null && error.code !== before?.code && error.code !== 'OTHER_USER') this.tell(error);
     this.statusChanged();
   }
 
@@ -671,7 +687,7 @@ class Varve {
     if (this.#insecure !== undefined) state = 'insecure-context';
     else if (this.isOffline) state = 'offline';
     else if (counts.rejected > 0) state = 'rejected';
-    else if (busy || [...this.#views].some((view) => !view.caughtUp)) state = 'syncing';
+    else if (busy || [...this.#views].some((view) => !view.caughtUp && !refusesSource(view.error))) state = 'syncing';
     return Object.freeze({
       state,
       pending: counts.pending,

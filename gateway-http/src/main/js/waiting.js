@@ -63,7 +63,7 @@ class Backoff {
   }
 }
 
-/** Aborts with any of the signals, and after `ms` unless `onlySignals()` is called. `done()` lets go of them. */
+/** Aborts with any of the signals, and after `ms` unless `onlySignals()` is called or `extend(ms)` sets a new time. `done()` lets go of them. */
 function deadline(ms, ...signals) {
   const controller = new AbortController();
   let timedOut = false;
@@ -72,7 +72,7 @@ function deadline(ms, ...signals) {
     timedOut = true;
     abort();
   };
-  const timer = ms === Infinity ? undefined : setTimeout(expire, ms);
+  let timer = ms === Infinity ? undefined : setTimeout(expire, ms);
   for (const signal of signals) {
     if (signal.aborted) abort();
     else signal.addEventListener('abort', abort, { once: true });
@@ -81,6 +81,10 @@ function deadline(ms, ...signals) {
     signal: controller.signal,
     timedOut: () => timedOut,
     onlySignals: () => clearTimeout(timer),
+    extend(moreMs) {
+      clearTimeout(timer);
+      timer = setTimeout(expire, moreMs);
+    },
     done() {
       clearTimeout(timer);
       for (const signal of signals) signal.removeEventListener('abort', abort);

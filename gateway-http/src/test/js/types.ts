@@ -28,6 +28,7 @@ new SseParser({ onMessage: ({ type, data, id }) => console.log(type, data, id) }
 const signed: string = await (await ClientKeys.of({ extractableKeys: true, loadKeys: async () => null, saveKeys: async (keys) => keys })).sign('text');
 if (signed === '') stop();
 await openVarve({ store: fileStore('./buffer') });
+await ClientKeys.of(fileStore('./keys'));
 await openVarve({ store: indexedDbStore('other') });
 
 // @ts-expect-error an event needs a type

@@ -614,7 +614,7 @@ scenario('bad events and options get errors that name the field', async (gateway
   await assert.rejects(openVarve({ gatway: '' }), { field: 'gatway' });
   await assert.rejects(openVarve({ gateway: 'varve.example', store: memoryStore() }), { field: 'gateway' });
   await assert.rejects(openVarve({ gateway: '', store: memoryStore() }), { field: 'gateway' });
-  await assert.rejects(openVarve({ gateway: 'http://h', name: 'a b', store: memoryStore() }), { field: 'name' });
+  await assert.rejects(openVarve({ gateway: 'http://h', name: '', store: memoryStore() }), { field: 'name' });
   await assert.rejects(openVarve({ gateway: 'http://h' }), { field: 'store' });
   for (let n = 0; n < 63; n++) varve.source('s' + n);
   assert.throws(() => varve.source('one too many'), /at most 64/);
