@@ -11,6 +11,7 @@ import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.http.Routes;
+import io.varve.gateway.web.ResetFloods;
 import io.varve.gateway.web.Router;
 import io.varve.tls.OwnCertificate;
 import io.varve.tls.Trust;
@@ -183,6 +184,7 @@ public final class Gateway implements AutoCloseable {
             .quietPeriod(Duration.ZERO)
             .timeout(config.drain().plus(LAST_WORDS))
             .build());
+    ResetFloods.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
     // Last, since pages take whatever nothing else does.
     routes.addTo(server, config.allowedOrigins());

@@ -37,4 +37,10 @@ public final class ServerFlags implements FlagsProvider {
   public Long defaultHttp1ConnectionCloseDelayMillis() {
     return 1_000L;
   }
+
+  /** Ratis's jar names the version of its own, relocated Netty, which Armeria may take for ours. */
+  @Override
+  public Boolean warnNettyVersions() {
+    return false;
+  }
 }

@@ -122,7 +122,7 @@ public final class Exchange {
     // Held until the request is over: what was parsed of a body is about as large as the body.
     Runnable release = bodies.take(declared >= 0 ? declared : most);
     var unused = context.log().whenComplete().thenRun(release);
-    return request
+    return SlowLinks.whileReceiving(context, request)
         .aggregate()
         .handle(
             (AggregatedHttpRequest whole, Throwable failure) -> {

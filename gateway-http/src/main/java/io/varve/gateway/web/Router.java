@@ -65,5 +65,11 @@ public final class Router {
     server.errorHandler(new ErrorAnswers());
     server.decorator(new AnswerHeaders(logIdentity));
     server.decorator(new Cors(allowedOrigins));
+    server.decorator(
+        (next, context, request) -> {
+          ResetFloods.watch(context);
+          SlowLinks.whileSending(context);
+          return next.serve(context, request);
+        });
   }
 }

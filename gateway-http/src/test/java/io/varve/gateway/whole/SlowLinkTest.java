@@ -1,0 +1,105 @@
+package io.varve.gateway.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.localfirst.LocalBuffer;
+import io.varve.client.localfirst.LocalProblem;
+import io.varve.client.localfirst.LocalSource;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A link that carries a megabyte in several times the timeouts of buffer and gateway carries it,
+ * both ways.
+ */
+class SlowLinkTest extends WholeGatewayTest {
+  private static final int BYTES_A_MILLI = 250;
+
+  /** Passes on what arrives, slowly. Small buffers keep the sender from being done at once. */
+  private static void pass(Socket from, Socket to) {
+    Thread thread =
+        new Thread(
+            () -> {
+              byte[] part = new byte[5_000];
+              try (from;
+                  to) {
+                for (int count;
+                    (count = from.getInputStream().read(part)) >= 0;
+                    Thread.sleep(count / BYTES_A_MILLI)) {
+                  to.getOutputStream().write(part, 0, count);
+                }
+              } catch (IOException | InterruptedException cut) {
+                // Either side has given up.
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  @Test
+  void aBacklogAndOneLargeEventGoUpAndComeDown(@TempDir Path directory) throws Exception {
+    int port =
+        start(
+                config ->
+                    config.withLimits(config.limits().withRequestTimeout(Duration.ofSeconds(2))))
+            .port();
+    try (ServerSocket link = new ServerSocket()) {
+      link.setReceiveBufferSize(16 << 10);
+      link.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      var unused =
+          CompletableFuture.runAsync(
+              () -> {
+                try {
+                  while (true) {
+                    Socket device = link.accept();
+                    Socket onwards = new Socket(InetAddress.getLoopbackAddress(), port);
+                    pass(device, onwards);
+                    pass(onwards, device);
+                  }
+                } catch (IOException closed) {
+                  // The test is over.
+                }
+              });
+      Function<String, LocalBuffer> open =
+          user ->
+              LocalBuffer.builder()
+                  .directory(directory)
+                  .name(user)
+                  .gateway(URI.create("http://127.0.0.1:" + link.getLocalPort()))
+                  .requestTimeout(Duration.ofSeconds(1))
+                  .open();
+      try (LocalBuffer writer = open.apply("auth0|17")) {
+        LocalSource<?> source = writer.source("canvas/slow");
+        for (int i = 0; i < 20; i++) {
+          source.append(
+              source
+                  .event("T")
+                  .key("k" + i)
+                  .data('"' + "x".repeat(i == 10 ? 900_000 : 20_000) + '"')
+                  .build());
+        }
+        source.close();
+        assertThat(writer.landed()).succeedsWithin(Duration.ofMinutes(2));
+      }
+      try (LocalBuffer reader = open.apply("fay@example.com")) {
+        LocalSource<?> refused = reader.source("secret/x");
+        var source = reader.source("canvas/slow");
+        assertThat(source.caughtUp()).succeedsWithin(Eventually.PATIENCE);
+        assertThat(source.state()).hasSize(20);
+        assertThat(refused.problem()).map(LocalProblem::code).contains("PERMISSION_DENIED");
+        assertThat(source.problem()).isEmpty();
+      }
+    }
+  }
+}
