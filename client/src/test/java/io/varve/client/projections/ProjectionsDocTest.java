@@ -92,7 +92,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     dataSource = database.dataSource();
     database.execute("CREATE TABLE account (id VARCHAR(100) PRIMARY KEY, balance BIGINT)");
     database.execute("CREATE TABLE account_2 (id VARCHAR(100) PRIMARY KEY, balance BIGINT)");
-    account = RealNode.unique("account");
+    account = RealNode.unique("account/");
   }
 
   private long deposit(String source, long amount) {
@@ -133,7 +133,10 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
     TypedHandlers<Connection> handlers = writingTo("account");
     Projection<Connection> balances =
-        Projection.builder("balances", store).filter(handlers.filter()).handler(handlers).build();
+        Projection.builder("balances", store)
+            .filter(handlers.filter().under("account/"))
+            .handler(handlers)
+            .build();
 
     ProjectionRunner<Connection> runner = ProjectionRunner.start(client, balances);
     // end
@@ -223,7 +226,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
   void rebuilds() throws Exception {
     database.execute("CREATE VIEW balance AS SELECT id, balance FROM account");
     Projection<Connection> balances = balances();
-    String other = RealNode.unique("account");
+    String other = RealNode.unique("account/");
     deposit(account, 10);
     append(account, new MoneyWithdrawn(7));
     start(balances).await(deposit(other, 2), PATIENCE);
@@ -231,7 +234,11 @@ class ProjectionsDocTest extends ProjectionTestBase {
     TypedHandlers<Connection> handlers = writingTo("account_2");
 
     Projection<Connection> second =
-        balances.toBuilder().generation(2).filter(handlers.filter()).handler(handlers).build();
+        balances.toBuilder()
+            .generation(2)
+            .filter(handlers.filter().under("account/"))
+            .handler(handlers)
+            .build();
 
     ProjectionRunner<Connection> rebuilt = ProjectionRunner.start(client, second);
     rebuilt.await(client.head().position(), Duration.ofHours(1)); // the old one goes on meanwhile

@@ -156,7 +156,7 @@ final class AppendEndpoint implements Endpoint {
 
   private static AppendBody authorized(Caller caller, AppendBody body) {
     for (int i = 0; i < body.events().size(); i++) {
-      Access.requireAppend(caller, body.events().get(i).source(), "events[" + i + "].source");
+      Access.requireAppend(caller, body.events().get(i), "events[" + i + "]");
     }
     return body;
   }

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  *     once
  * @param requestTimeout how long a request may take from its headers until it is answered, its body
  *     and a long poll's wait included; 1 s to 10 min, default 90 s, which is above the longest wait
- *     (60 s) and the cluster's deadline together. Streams have none once they have begun
+ *     (60 s) and the cluster's deadline together. Streams have none once they have begun, and bytes
+ *     that move extend it
  * @param idleTimeout how long a connection may be without a request: before its first, between two,
  *     and while the headers of one arrive, however slowly; 1 s to 10 min, default 75 s: a proxy
  *     that keeps connections must close them first, or it sends a request into one that has just

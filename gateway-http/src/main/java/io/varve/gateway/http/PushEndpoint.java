@@ -63,9 +63,7 @@ final class PushEndpoint implements Endpoint {
       if (body.elements().get(i).event().isPresent()) {
         try {
           Access.requireAppend(
-              exchange.caller(),
-              body.elements().get(i).event().get().source(),
-              "events[" + i + "].source");
+              exchange.caller(), body.elements().get(i).event().get(), "events[" + i + "]");
         } catch (ProblemException e) {
           throw new ProblemException(e.problem().clientSeq(body.firstSequence() + i));
         }

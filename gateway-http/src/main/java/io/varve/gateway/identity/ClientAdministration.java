@@ -14,6 +14,8 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Router;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,11 +38,10 @@ final class ClientAdministration {
   void addTo(ServerBuilder server, Router router) {
     server.service(
         "/v1/identity/grant",
-        router.post(
-            Operation.of("client-grant", this::grant, "clientId").withBodyBytes(128 << 10)));
+        router.post(Operation.of("client-grant", this::grant, "clientId").withBodyBytes(1 << 20)));
     server.service(
         "/v1/identity/revoke",
-        router.post(Operation.of("client-revoke", this::revoke, "clientId")));
+        router.post(Operation.of("client-revoke", this::revoke, "clientId", "user")));
   }
 
   private CompletableFuture<HttpResponse> grant(Exchange exchange) {
@@ -66,7 +67,27 @@ final class ClientAdministration {
             });
   }
 
+  private CompletableFuture<HttpResponse> revokeUser(Exchange exchange, String by) {
+    String user = exchange.query().required("user");
+    if (exchange.query().has("clientId")) {
+      throw ProblemException.invalid("user", "'clientId' and 'user' exclude each other");
+    }
+    String unused = valid("user", () -> IdentityRecords.userKey(user));
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    return cluster
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                CompletableFuture.supplyAsync(
+                    () -> new Users(client).revoke(user, by, now),
+                    exchange.context().blockingTaskExecutor()))
+        .thenApply(devices -> HttpResponse.of(HttpStatus.NO_CONTENT));
+  }
+
   private CompletableFuture<HttpResponse> revoke(Exchange exchange) {
+    if (exchange.query().has("user")) {
+      return revokeUser(exchange, administrator(exchange));
+    }
     return change(
         exchange, administrator(exchange), IdentityRecords.CLIENT_REVOKED, ClientRecord::revoke);
   }
@@ -93,7 +114,7 @@ final class ClientAdministration {
             client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
         .thenCompose(
             page -> {
-              if (!(Fact.of(page.events()) instanceof Fact.Client known)) {
+              if (!(Fact.of(key, page) instanceof Fact.Client known)) {
                 throw ProblemException.invalid(
                     "clientId", "client '" + clientId + "' is not registered");
               }

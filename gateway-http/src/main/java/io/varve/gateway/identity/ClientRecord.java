@@ -81,6 +81,11 @@ public record ClientRecord(
         clientId, false, Optional.of(key), grants, name, registered, generation, user);
   }
 
+  /** The same client, valid again. */
+  ClientRecord admit() {
+    return new ClientRecord(clientId, false, key, grants, name, registered, generation, user);
+  }
+
   /** With grants of its own. */
   public ClientRecord withGrants(Grants grants) {
     return new ClientRecord(

@@ -1,7 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.client.Event;
-import java.util.List;
+import io.varve.client.LatestPage;
 
 /** What the log says under one key of the identity records. Immutable. */
 sealed interface Fact {
@@ -18,12 +18,19 @@ sealed interface Fact {
   /** A token was revoked. */
   record RevokedToken(TokenRevocation revocation) implements Fact {}
 
+  /** A user was revoked. */
+  record RevokedUser() implements Fact {}
+
   /** Something that is no record; nobody is let in by it. */
   record Unreadable(String why) implements Fact {}
 
   /** What a page says that was asked for one key. */
-  static Fact of(List<Event> page) {
-    return page.isEmpty() ? Nothing.INSTANCE : of(page.get(0));
+  static Fact of(String key, LatestPage page) {
+    return page.events().stream()
+        .filter(event -> event.key().equals(key))
+        .findFirst()
+        .map(Fact::of)
+        .orElse(Nothing.INSTANCE);
   }
 
   /** What an event says. */
@@ -34,6 +41,9 @@ sealed interface Fact {
     try {
       if (event.key().startsWith(IdentityRecords.CLIENT_PREFIX)) {
         return new Client(IdentityRecords.client(event));
+      }
+      if (event.key().startsWith(IdentityRecords.USER_PREFIX)) {
+        return new RevokedUser();
       }
       if (event.key().startsWith(IdentityRecords.TOKEN_PREFIX)) {
         return new RevokedToken(IdentityRecords.tokenRevocation(event));

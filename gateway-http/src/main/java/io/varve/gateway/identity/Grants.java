@@ -4,6 +4,7 @@ import io.varve.gateway.web.OwnSources;
 import io.varve.gateway.web.Permissions;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a client may do: source prefixes it may read from and append to. {@code *} alone is every
@@ -12,10 +13,13 @@ import java.util.List;
  * nobody may append to {@linkplain OwnSources the gateway's own sources}, and only who may read
  * every source may read those. Immutable.
  *
- * @param read prefixes of the sources it may read, at most 64
- * @param append prefixes of the sources it may append to, at most 64
+ * @param read prefixes of the sources it may read, at most {@value #MAX_PREFIXES}
+ * @param append prefixes of the sources it may append to, as many
+ * @param appendTypes the event types it may append, as many; one that ends with {@code *} stands
+ *     for all that begin so. None = any
  */
-public record Grants(List<String> read, List<String> append) implements Permissions {
+public record Grants(List<String> read, List<String> append, List<String> appendTypes)
+    implements Permissions {
 
   /** Every source. */
   public static final String EVERYTHING = "*";
@@ -24,7 +28,7 @@ public record Grants(List<String> read, List<String> append) implements Permissi
   public static final String CLIENT = "{client}";
 
   /** The most prefixes of one kind. */
-  public static final int MAX_PREFIXES = 64;
+  public static final int MAX_PREFIXES = 1_000;
 
   /**
    * The longest prefix, in bytes of UTF-8, with an id in {@link #CLIENT}'s place: a name's most.
@@ -34,6 +38,25 @@ public record Grants(List<String> read, List<String> append) implements Permissi
   public Grants {
     read = checked(read, "read");
     append = checked(append, "append");
+    appendTypes = List.copyOf(appendTypes);
+    if (appendTypes.size() > MAX_PREFIXES
+        || appendTypes.stream()
+            .anyMatch(
+                type ->
+                    type.isEmpty()
+                        || type.getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES)) {
+      throw new IllegalArgumentException(
+          "grants name at most "
+              + MAX_PREFIXES
+              + " event types, each of 1 to "
+              + MAX_PREFIX_BYTES
+              + " bytes");
+    }
+  }
+
+  /** For events of any type. */
+  public Grants(List<String> read, List<String> append) {
+    this(read, append, List.of());
   }
 
   /** Everything. */
@@ -43,7 +66,7 @@ public record Grants(List<String> read, List<String> append) implements Permissi
 
   /** The same for one client: {@code {client}} is its id. */
   public Grants of(String clientId) {
-    return new Grants(filled(read, clientId), filled(append, clientId));
+    return new Grants(filled(read, clientId), filled(append, clientId), appendTypes);
   }
 
   @Override
@@ -54,6 +77,25 @@ public record Grants(List<String> read, List<String> append) implements Permissi
   @Override
   public boolean mayAppend(String source) {
     return !OwnSources.contain(source) && covers(append, source);
+  }
+
+  @Override
+  public boolean mayAppendType(String type) {
+    return appendTypes.isEmpty()
+        || appendTypes.stream()
+            .anyMatch(
+                granted ->
+                    granted.endsWith(EVERYTHING)
+                        ? type.startsWith(granted.substring(0, granted.length() - 1))
+                        : granted.equals(type));
+  }
+
+  /** About how many bytes of memory it takes. */
+  int weight() {
+    return Stream.of(read, append, appendTypes)
+        .flatMap(List::stream)
+        .mapToInt(name -> 48 + name.length())
+        .sum();
   }
 
   @Override

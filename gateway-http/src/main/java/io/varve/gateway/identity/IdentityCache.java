@@ -31,8 +31,11 @@ import org.slf4j.LoggerFactory;
 final class IdentityCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityCache.class);
 
-  /** The most keys kept: two for each client that is at work, less than 1 KiB each. */
-  static final int MAX_KEYS = 50_000;
+  /** The most memory for what is kept: 50,000 keys, of which a client at work has two or three. */
+  private static final int MAX_BYTES = 50 << 20;
+
+  /** What a key takes at most, but for its grants. */
+  private static final int KEY_BYTES = 1 << 10;
 
   /** However quiet the subscription is, nothing is believed for longer than this. */
   private static final Duration LIFETIME = Duration.ofMinutes(5);
@@ -45,7 +48,11 @@ final class IdentityCache implements AutoCloseable {
   private final Cluster cluster;
   private final ScheduledExecutorService timer;
   private final Cache<String, Entry> entries =
-      Caffeine.newBuilder().maximumSize(MAX_KEYS).expireAfterWrite(LIFETIME).build();
+      Caffeine.newBuilder()
+          .maximumWeight(MAX_BYTES)
+          .weigher((String key, Entry entry) -> entry.weight())
+          .expireAfterWrite(LIFETIME)
+          .build();
   private final ConcurrentMap<String, CompletableFuture<Fact>> reads = new ConcurrentHashMap<>();
 
   // Guarded by this.
@@ -121,9 +128,10 @@ final class IdentityCache implements AutoCloseable {
   }
 
   private synchronized Fact keep(String key, LatestPage page) {
-    Fact fact = Fact.of(page.events());
+    Fact fact = Fact.of(key, page);
     // A client that nobody knows may register with any gateway, and must be known at once then.
-    boolean lasting = fact != Fact.Nothing.INSTANCE || key.startsWith(IdentityRecords.TOKEN_PREFIX);
+    boolean lasting =
+        fact != Fact.Nothing.INSTANCE || !key.startsWith(IdentityRecords.CLIENT_PREFIX);
     if (lasting && page.asOf() >= shown) {
       put(key, fact, page.asOf());
     }
@@ -235,5 +243,12 @@ final class IdentityCache implements AutoCloseable {
    *
    * @param asOf nothing about its key has changed up to this position
    */
-  private record Entry(Fact fact, long asOf) {}
+  private record Entry(Fact fact, long asOf) {
+    int weight() {
+      return KEY_BYTES
+          + (fact instanceof Fact.Client client
+              ? client.record().grants().map(Grants::weight).orElse(0)
+              : 0);
+    }
+  }
 }

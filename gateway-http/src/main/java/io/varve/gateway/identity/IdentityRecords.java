@@ -1,5 +1,7 @@
 package io.varve.gateway.identity;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.ConcurrencyScope;
@@ -22,7 +24,8 @@ import java.util.UUID;
 /**
  * How clients and revoked tokens stand in the log, in the source {@link ReservedSources#IDENTITY}:
  * the newest event of the key {@code client/ID} is what holds about a client, that of {@code
- * token/ID} says that a token was revoked. Payloads are JSON; nothing in them is secret.
+ * token/ID} says that a token was revoked, and that of {@code user/ID} that a user was. Payloads
+ * are JSON; nothing in them is secret.
  *
  * <p>Every event about a client carries the tag {@code client:ID}, so that whoever changes a client
  * can make it a condition that nobody else has since it was read ({@link #unchanged}). Thread-safe.
@@ -49,6 +52,9 @@ public final class IdentityRecords {
 
   /** What the keys of revoked tokens begin with. */
   public static final String TOKEN_PREFIX = "token/";
+
+  /** What the keys of revoked users begin with. */
+  public static final String USER_PREFIX = "user/";
 
   private static final String JSON = "application/json";
   private static final Set<String> CLIENT_FIELDS =
@@ -88,7 +94,25 @@ public final class IdentityRecords {
     return TOKEN_PREFIX + tokenId;
   }
 
-  /** How to read the newest record of one key, linearizable: a page of it or of nothing. */
+  /**
+   * The key of a user's revocation.
+   *
+   * @throws IdentityFormatException if no login can have this id
+   */
+  public static String userKey(String user) {
+    if (user.isEmpty()
+        || user.getBytes(UTF_8).length > Login.MAX_USER_BYTES
+        || user.indexOf('\0') >= 0) {
+      throw new IdentityFormatException(
+          "user", "a user's id has 1 to " + Login.MAX_USER_BYTES + " bytes, and no NUL");
+    }
+    return USER_PREFIX + user;
+  }
+
+  /**
+   * How to read the newest record of one key, linearizable: a page of it, of nothing, or of a
+   * longer key that begins with it.
+   */
   public static LatestOptions latest(String key) {
     return LatestOptions.builder(ReservedSources.IDENTITY).keyPrefix(key).pageSize(1).build();
   }
@@ -206,6 +230,10 @@ public final class IdentityRecords {
   public static void write(JsonGenerator out, Grants grants) throws IOException {
     prefixes(out, "read", grants.read());
     prefixes(out, "append", grants.append());
+    // Released gateways refuse a record with a field that they do not know, and so grant no more.
+    if (!grants.appendTypes().isEmpty()) {
+      prefixes(out, "appendTypes", grants.appendTypes());
+    }
   }
 
   private static void prefixes(JsonGenerator out, String name, List<String> prefixes)
@@ -242,8 +270,11 @@ public final class IdentityRecords {
   }
 
   static Grants grants(JsonNode json) {
-    StrictJson.requireOnly(json, "grants", Set.of("read", "append"));
-    return new Grants(prefixes(json, "read"), prefixes(json, "append"));
+    StrictJson.requireOnly(json, "grants", Set.of("read", "append", "appendTypes"));
+    return new Grants(
+        prefixes(json, "read"),
+        prefixes(json, "append"),
+        json.has("appendTypes") ? prefixes(json, "appendTypes") : List.of());
   }
 
   private static List<String> prefixes(JsonNode json, String name) {

@@ -32,7 +32,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Answers {@code /v1/identity}, {@code /v1/identity/challenge}, {@code /v1/identity/token}. */
+/**
+ * Answers {@code /v1/identity}, {@code /v1/identity/challenge}, {@code /v1/identity/token}, {@code
+ * /v1/identity/renew}.
+ */
 final class IdentityRoutes {
 
   /** A body has a key, a challenge and a signature: some 1 KiB. */
@@ -72,6 +75,9 @@ final class IdentityRoutes {
                 Operation.open("identity-token", this::token).withBodyBytes(MAX_BODY_BYTES),
                 HttpMethod.DELETE,
                 Operation.open("identity-revoke", this::revoke))));
+    server.service(
+        "/v1/identity/renew",
+        router.post(Operation.open("identity-renew", this::renew).withBodyBytes(MAX_BODY_BYTES)));
   }
 
   private CompletableFuture<HttpResponse> identity(Exchange exchange) {
@@ -139,25 +145,43 @@ final class IdentityRoutes {
         .thenComposeAsync(
             login -> with.issuer.exchange(key, challenge, signature, login),
             exchange.context().blockingTaskExecutor())
-        .thenApply(
-            token ->
-                json(
-                    out -> {
-                      out.writeStringField("clientId", token.clientId());
-                      out.writeStringField("token", token.text());
-                      out.writeStringField("expires", token.expires().toString());
-                      grants(out, token.grants());
-                    },
-                    headers -> {
-                      if (cookie) {
-                        headers.add(
-                            HttpHeaderNames.SET_COOKIE,
-                            cookie(
-                                token.text(),
-                                options.tokenLifetime().toSeconds(),
-                                secure(exchange)));
-                      }
-                    }));
+        .thenApply(token -> answer(exchange, token, cookie));
+  }
+
+  private CompletableFuture<HttpResponse> renew(Exchange exchange) {
+    return exchange.json().thenCompose(text -> bounded(() -> renew(exchange, text)));
+  }
+
+  private CompletableFuture<HttpResponse> renew(Exchange exchange, String text) {
+    Keys with = keys();
+    JsonNode body = body(text, Set.of("token", "cookie"));
+    String token = text(body, "token");
+    boolean cookie = cookie(body);
+    return with.authenticator
+        .login(exchange.headers())
+        .thenComposeAsync(
+            login ->
+                with.issuer.renew(
+                    token, login.orElseThrow(() -> Credentials.missing(exchange.headers()))),
+            exchange.context().blockingTaskExecutor())
+        .thenApply(renewed -> answer(exchange, renewed, cookie));
+  }
+
+  private HttpResponse answer(Exchange exchange, TokenIssuer.Token token, boolean cookie) {
+    return json(
+        out -> {
+          out.writeStringField("clientId", token.clientId());
+          out.writeStringField("token", token.text());
+          out.writeStringField("expires", token.expires().toString());
+          grants(out, token.grants());
+        },
+        headers -> {
+          if (cookie) {
+            headers.add(
+                HttpHeaderNames.SET_COOKIE,
+                cookie(token.text(), options.tokenLifetime().toSeconds(), secure(exchange)));
+          }
+        });
   }
 
   private CompletableFuture<HttpResponse> revoke(Exchange exchange) {

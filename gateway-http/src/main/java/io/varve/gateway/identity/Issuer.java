@@ -3,6 +3,7 @@ package io.varve.gateway.identity;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -10,22 +11,28 @@ import java.util.Optional;
  *
  * @param url exactly what its tokens have as {@code iss}: https, or http on this machine
  * @param audience what they must have in {@code aud}
+ * @param audienceClaim another claim that must have it instead; empty = {@code aud}, and in a token
+ *     without one, {@code client_id} or {@code azp}
  * @param userPrefix put before {@code sub} to make a user's id; keeps the users of several issuers
  *     apart
  * @param read what its users may read
  * @param append what they may append to
+ * @param appendTypes the event types that they may append; none = any
  * @param jwksUri where its keys are; empty = where its OpenID configuration says
  * @param trustedCertificates a PEM file with the authorities of its servers; empty = the JVM's
  */
 public record Issuer(
     String url,
     String audience,
+    Optional<String> audienceClaim,
     String userPrefix,
     ClaimPrefixes read,
     ClaimPrefixes append,
+    List<String> appendTypes,
     Optional<String> jwksUri,
     Optional<Path> trustedCertificates) {
   public Issuer {
+    appendTypes = new Grants(List.of(), List.of(), appendTypes).appendTypes();
     requireSafe(url);
     jwksUri.ifPresent(Issuer::requireSafe);
   }

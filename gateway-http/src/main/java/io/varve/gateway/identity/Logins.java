@@ -18,14 +18,17 @@ import com.nimbusds.jwt.SignedJWT;
 import com.nimbusds.jwt.proc.DefaultJWTClaimsVerifier;
 import com.nimbusds.jwt.proc.DefaultJWTProcessor;
 import com.nimbusds.jwt.proc.JWTProcessor;
+import io.varve.client.text.Printable;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Query;
 import java.text.ParseException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,13 +40,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Verifies the tokens of trusted issuers, on threads of its own. Thread-safe. */
 final class Logins implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
+
   private static final int THREADS = 4;
   private static final int WAITING = 512;
-  private static final int MAX_VERIFIED = 5_000;
-  private static final int MAX_USER_BYTES = 400;
+  private static final int MAX_VERIFIED_BYTES = 16 << 20;
+
+  /** So much of why claims grant nothing fits into a token of the gateway. */
+  private static final int MAX_UNGRANTED_BYTES = 500;
+
   private static final Duration RETRY = Duration.ofSeconds(2);
 
   private record Trusted(Issuer issuer, JWTProcessor<SecurityContext> verifier) {}
@@ -54,7 +65,8 @@ final class Logins implements AutoCloseable {
   /** Not for long: an issuer may withdraw a key. */
   private final Cache<String, Login> verified =
       Caffeine.newBuilder()
-          .maximumSize(MAX_VERIFIED)
+          .maximumWeight(MAX_VERIFIED_BYTES)
+          .weigher((String token, Login login) -> token.length() + login.grants().weight())
           .expireAfterWrite(Duration.ofMinutes(1))
           .build();
 
@@ -84,9 +96,7 @@ final class Logins implements AutoCloseable {
           new JWSVerificationKeySelector<>(algorithms, new IssuerKeys(issuer)));
       verifier.setJWTClaimsSetVerifier(
           new DefaultJWTClaimsVerifier<>(
-              issuer.audience(),
-              new JWTClaimsSet.Builder().issuer(issuer.url()).build(),
-              Set.of("sub", "exp")));
+              new JWTClaimsSet.Builder().issuer(issuer.url()).build(), Set.of("sub", "exp")));
       byUrl.put(issuer.url(), new Trusted(issuer, verifier));
     }
   }
@@ -136,12 +146,23 @@ final class Logins implements AutoCloseable {
       JWTClaimsSet claims = trusted.verifier().process(token, null);
       String subject = Objects.requireNonNullElse(claims.getSubject(), "");
       String user = issuer.userPrefix() + subject;
-      if (subject.isEmpty() || user.getBytes(UTF_8).length > MAX_USER_BYTES) {
-        throw refused("must have a 'sub' of 1 to " + MAX_USER_BYTES + " bytes");
+      if (subject.isEmpty() || user.getBytes(UTF_8).length > Login.MAX_USER_BYTES) {
+        throw refused("must have a 'sub' of 1 to " + Login.MAX_USER_BYTES + " bytes");
       }
+      requireAudience(issuer, claims.getClaims());
+      Set<String> why = new LinkedHashSet<>();
       Grants grants =
-          new Grants(issuer.read().of(claims.getClaims()), issuer.append().of(claims.getClaims()));
-      Login login = new Login(user, grants, claims.getExpirationTime().toInstant());
+          new Grants(
+              issuer.read().of(claims.getClaims(), why::add),
+              issuer.append().of(claims.getClaims(), why::add),
+              issuer.appendTypes());
+      if (!why.isEmpty()) {
+        LOG.warn(
+            "claims in the login of user '{}' grant nothing: {}",
+            Printable.line(user),
+            String.join("; ", why));
+      }
+      Login login = new Login(user, grants, claims.getExpirationTime().toInstant(), shortened(why));
       verified.put(token, login);
       return login;
     } catch (KeySourceException e) {
@@ -153,6 +174,37 @@ final class Logins implements AutoCloseable {
     } catch (ParseException | BadJOSEException | JOSEException | IllegalArgumentException e) {
       throw refused("is not valid: " + e.getMessage());
     }
+  }
+
+  /** Cognito's and Clerk's tokens have no {@code aud}, and name the application otherwise. */
+  private static void requireAudience(Issuer issuer, Map<String, Object> claims) {
+    String name =
+        issuer
+            .audienceClaim()
+            .or(() -> Stream.of("aud", "client_id", "azp").filter(claims::containsKey).findFirst())
+            .orElse("aud");
+    Object found = claims.get(name);
+    if (!(found instanceof List<?> list
+        ? list.contains(issuer.audience())
+        : issuer.audience().equals(found))) {
+      throw refused(
+          "is for another audience: its '"
+              + name
+              + "' is "
+              + (found == null ? "missing" : Query.shortened(found.toString()))
+              + ", not "
+              + issuer.audience()
+              + " (the issuer's audienceClaim names another claim)");
+    }
+  }
+
+  private static String shortened(Set<String> reasons) {
+    String all = "";
+    for (String reason : reasons) {
+      String longer = all.isEmpty() ? reason : all + "; " + reason;
+      all = longer.getBytes(UTF_8).length <= MAX_UNGRANTED_BYTES ? longer : all;
+    }
+    return all;
   }
 
   private static Optional<String> issuerOf(String token) {

@@ -31,7 +31,7 @@ final class SignedTexts {
   /** How far the clocks of two gateways may be apart. */
   static final long SKEW_SECONDS = 5;
 
-  /** Longer ones are not even looked at. Ours have less than 700. */
+  /** Longer ones are not even looked at. Ours have less than 1,600. */
   static final int MAX_CHARACTERS = 2_048;
 
   private static final Set<String> HEADER = Set.of("alg", "typ", "kid");
@@ -87,6 +87,13 @@ final class SignedTexts {
    *     these keys signed for this audience, or its time is up
    */
   Claims verify(Kind kind, String text) {
+    Claims claims = verifySignature(kind, text);
+    requireTime(kind, claims);
+    return claims;
+  }
+
+  /** Checks all but the time. */
+  Claims verifySignature(Kind kind, String text) {
     if (text.length() > MAX_CHARACTERS) {
       throw kind.refused("has more than " + MAX_CHARACTERS + " characters");
     }
@@ -153,7 +160,6 @@ final class SignedTexts {
     } catch (RuntimeException e) {
       throw kind.refused("lacks a claim");
     }
-    requireTime(kind, claims);
     return claims;
   }
 

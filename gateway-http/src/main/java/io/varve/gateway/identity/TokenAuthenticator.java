@@ -15,6 +15,7 @@ import io.varve.gateway.web.Problems;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -27,6 +28,9 @@ final class TokenAuthenticator implements Authenticator {
   /** The most tokens whose signatures are not checked again at every request; some 3 KiB each. */
   private static final int MAX_VERIFIED = 5_000;
 
+  /** A stream whose renewal is forgotten only has to reconnect. */
+  private static final int MAX_RENEWALS = 20_000;
+
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private static final CompletableFuture<Optional<Login>> NO_LOGIN =
@@ -38,6 +42,12 @@ final class TokenAuthenticator implements Authenticator {
   private final Logins logins;
   private final Cache<String, Claims> verified =
       Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
+
+  /**
+   * The newest renewal of each token that was renewed here: its streams go on under the old text.
+   */
+  private final Cache<UUID, Claims> renewals =
+      Caffeine.newBuilder().maximumSize(MAX_RENEWALS).build();
 
   TokenAuthenticator(
       SignedTexts texts, IdentityCache identities, Grants defaultGrants, Logins logins) {
@@ -64,15 +74,49 @@ final class TokenAuthenticator implements Authenticator {
     } catch (ProblemException e) {
       return CompletableFuture.failedFuture(e);
     }
+    return identify(claims);
+  }
+
+  /** The client of a token of the gateways, whatever the time is. */
+  CompletableFuture<Identified> identify(Claims claims) {
     return identities
         .newest(IdentityRecords.clientKey(claims.clientId()))
         .thenCombine(
             identities.newest(IdentityRecords.tokenKey(claims.id())),
             (client, token) -> identified(claims, client, token))
+        .thenCompose(this::unlessUserIsRevoked)
         .exceptionally(
             failure -> {
               throw cannotTell(failure);
             });
+  }
+
+  /** A token lasts longer now, also in the text that it had before. */
+  void renewed(Claims claims) {
+    renewals
+        .asMap()
+        .merge(
+            claims.id(), claims, (old, next) -> old.expires().isAfter(next.expires()) ? old : next);
+  }
+
+  private CompletableFuture<Identified> unlessUserIsRevoked(Identified client) {
+    if (client.user().isEmpty()) {
+      return CompletableFuture.completedFuture(client);
+    }
+    return identities
+        .newest(IdentityRecords.userKey(client.user().get()))
+        .thenApply(
+            fact -> {
+              requireNotRevoked(client.user().get(), fact);
+              return client;
+            });
+  }
+
+  static void requireNotRevoked(String user, Fact fact) {
+    if (fact != Fact.Nothing.INSTANCE) {
+      throw new ProblemException(
+          Problem.of(ProblemCode.CLIENT_REVOKED, "user '" + user + "' was revoked"));
+    }
   }
 
   /** What a client whose record says this may do. */
@@ -103,39 +147,43 @@ final class TokenAuthenticator implements Authenticator {
 
   /** A user who shows the issuer's token itself. */
   private CompletableFuture<Identified> withoutKey(Login login) {
-    String clientId = login.clientId();
-    return identities
-        .newest(IdentityRecords.clientKey(clientId))
-        .handle(
-            (fact, failure) -> {
-              if (failure != null) {
-                throw cannotTell(failure);
-              }
+    String clientId = Login.clientId(login.user());
+    return unlessUserIsRevoked(
+            new Identified(
+                clientId,
+                login.grants().of(clientId),
+                login.expires(),
+                Optional.of(login.user()),
+                login.ungranted(),
+                Optional.empty()))
+        .thenCombine(
+            identities.newest(IdentityRecords.clientKey(clientId)),
+            (client, fact) -> {
               if (fact instanceof Fact.Unreadable unreadable) {
                 throw unreadable(unreadable);
               }
               if (fact instanceof Fact.Client known && known.record().revoked()) {
                 throw revoked(clientId);
               }
-              return new Identified(
-                  clientId,
-                  login.grants().of(clientId),
-                  login.expires(),
-                  Optional.of(login.user()),
-                  Optional.empty());
+              return client;
+            })
+        .exceptionally(
+            failure -> {
+              throw cannotTell(failure);
             });
   }
 
   private Claims verify(String token) {
     Claims known = verified.getIfPresent(token);
     if (known == null) {
-      known = texts.verify(Kind.TOKEN, token);
+      known = texts.verifySignature(Kind.TOKEN, token);
       verified.put(token, known);
-      return known;
     }
     texts.requireKey(Kind.TOKEN, known);
-    texts.requireTime(Kind.TOKEN, known);
-    return known;
+    Claims renewed = renewals.getIfPresent(known.id());
+    Claims newest = renewed != null && renewed.expires().isAfter(known.expires()) ? renewed : known;
+    texts.requireTime(Kind.TOKEN, newest);
+    return newest;
   }
 
   private Identified identified(Claims claims, Fact client, Fact token) {
@@ -157,7 +205,12 @@ final class TokenAuthenticator implements Authenticator {
       throw Kind.TOKEN.refused("was revoked");
     }
     return new Identified(
-        claims.clientId(), grants(record), claims.expires(), record.user(), Optional.of(claims));
+        claims.clientId(),
+        grants(record),
+        claims.expires(),
+        record.user(),
+        claims.all().path(TokenIssuer.UNGRANTED).asText(),
+        Optional.of(claims));
   }
 
   /** Whatever keeps the gateway from knowing whether a client may in, it stays out. */
@@ -188,9 +241,16 @@ final class TokenAuthenticator implements Authenticator {
       Grants grants,
       Instant expires,
       Optional<String> user,
+      String ungranted,
       Optional<Claims> claims) {
     Caller caller() {
-      return new Caller(Optional.of(clientId), grants, Optional.of(expires), user);
+      return new Caller(
+          Optional.of(clientId),
+          grants,
+          Optional.of(expires),
+          user,
+          ungranted,
+          claims.filter(token -> TokenIssuer.lastEnd(token).isAfter(expires)).isPresent());
     }
   }
 }

@@ -12,6 +12,7 @@ import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.NewEvent;
 import io.varve.client.OutOfRangeException;
 import io.varve.client.ReadConsistency;
+import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.identity.SignedTexts.Claims;
 import io.varve.gateway.identity.SignedTexts.Kind;
@@ -37,6 +38,12 @@ import java.util.concurrent.CompletionException;
  * but to compute.
  */
 final class TokenIssuer {
+
+  /** The claim that says why claims of the login grant nothing. */
+  static final String UNGRANTED = "why";
+
+  /** The claim of a login's token that says how far it can be renewed, in seconds since 1970. */
+  private static final String LAST_END = "max";
 
   /** How often an exchange decides anew because the client's record changed meanwhile. */
   private static final int ATTEMPTS = 5;
@@ -130,13 +137,91 @@ final class TokenIssuer {
             });
   }
 
+  /** When a token ends at the latest, however often it is renewed. */
+  static Instant lastEnd(Claims token) {
+    return Instant.ofEpochSecond(
+        token.all().path(LAST_END).asLong(token.expires().getEpochSecond()));
+  }
+
+  /**
+   * Lets a token that ends with a login last as long as a newer one. It keeps its id, so nothing is
+   * appended unless the grants have changed. The token may have ended: the login is what counts.
+   */
+  CompletableFuture<Token> renew(String text, Login login) {
+    Claims token = texts.verifySignature(Kind.TOKEN, text);
+    Instant lastEnd = lastEnd(token);
+    if (!token.all().has(LAST_END) || !now().isBefore(lastEnd)) {
+      throw Kind.TOKEN.refused("cannot be renewed: get a new one");
+    }
+    return authenticator
+        .identify(token)
+        .thenCompose(
+            client -> {
+              if (!client.user().equals(Optional.of(login.user()))) {
+                throw ofAnotherUser(client.clientId());
+              }
+              return client.grants().equals(login.grants().of(client.clientId()))
+                  ? CompletableFuture.completedFuture(null)
+                  : regrant(token, login);
+            })
+        .thenApply(
+            granted -> {
+              Instant expires = end(Optional.of(login), lastEnd);
+              String renewed =
+                  sign(
+                      token.id(),
+                      token.clientId(),
+                      token.all().path("gen").asLong(),
+                      token.issued(),
+                      lastEnd,
+                      Optional.of(login));
+              authenticator.renewed(texts.verifySignature(Kind.TOKEN, renewed));
+              return new Token(
+                  token.clientId(), renewed, expires, login.grants().of(token.clientId()));
+            });
+  }
+
+  private CompletableFuture<Void> regrant(Claims token, Login login) {
+    String key = IdentityRecords.clientKey(token.clientId());
+    return cluster.call(
+        client ->
+            client
+                .readLatestPageAsync(IdentityRecords.latest(key))
+                .thenCompose(
+                    page -> {
+                      if (!(Fact.of(key, page) instanceof Fact.Client known)
+                          || known.record().revoked()) {
+                        throw TokenAuthenticator.revoked(token.clientId());
+                      }
+                      ClientRecord record = known.record().loggedIn(login);
+                      return client
+                          .appendAsync(
+                              AppendRequest.of(
+                                  List.of(
+                                      IdentityRecords.event(
+                                          IdentityRecords.GRANTS_CHANGED, record)),
+                                  List.of(
+                                      IdentityRecords.unchanged(token.clientId(), page.asOf()))))
+                          .thenAccept(
+                              result ->
+                                  identities.learn(
+                                      key,
+                                      new Fact.Client(record),
+                                      result.orThrow().lastPosition()));
+                    }));
+  }
+
+  private static Instant end(Optional<Login> login, Instant lastEnd) {
+    return login.map(Login::expires).filter(lastEnd::isAfter).orElse(lastEnd);
+  }
+
   /** Revokes a token. */
   CompletableFuture<Void> revoke(Claims token) {
     TokenRevocation revocation =
         new TokenRevocation(
             token.id(),
             Optional.of(token.clientId()),
-            token.expires().plusSeconds(SignedTexts.SKEW_SECONDS));
+            lastEnd(token).plusSeconds(SignedTexts.SKEW_SECONDS));
     return swept()
         .thenCompose(
             old -> {
@@ -159,21 +244,22 @@ final class TokenIssuer {
         .call(
             Optional.of(exchange.log),
             client ->
-                client.readLatestPageAsync(
-                    IdentityRecords.latest(IdentityRecords.clientKey(clientId))))
+                client
+                    .readLatestPageAsync(
+                        IdentityRecords.latest(IdentityRecords.clientKey(clientId)))
+                    .thenCompose(
+                        page -> requireUser(client, exchange.login).thenApply(admitted -> page)))
         .thenCompose(
             page -> {
               Instant now = now();
-              Instant latest = now.plus(options.tokenLifetime());
-              Instant expires =
-                  exchange.login.map(Login::expires).filter(latest::isAfter).orElse(latest);
+              Instant lastEnd = now.plus(options.tokenLifetime());
               ClientRecord before = admit(exchange.key, exchange.login, page, now);
               ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
               boolean changed =
                   !record.user().equals(before.user()) || !record.grants().equals(before.grants());
               List<NewEvent> events = new ArrayList<>();
               // The token's id is new: the same append from somebody else has other events.
-              events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, expires));
+              events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, lastEnd));
               if (page.events().isEmpty()) {
                 events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
               } else if (changed) {
@@ -181,6 +267,10 @@ final class TokenIssuer {
               }
               AppendRequest request =
                   AppendRequest.builder()
+                      .conditions(
+                          exchange.login.stream()
+                              .map(login -> Users.unchanged(login.user(), page.asOf()))
+                              .toList())
                       .appendId(exchange.once)
                       .events(events)
                       .condition(IdentityRecords.unchanged(clientId, page.asOf()))
@@ -199,9 +289,20 @@ final class TokenIssuer {
                               result.orThrow().lastPosition());
                         }
                         return CompletableFuture.completedFuture(
-                            token(exchange, record, now, expires));
+                            token(exchange, record, now, lastEnd));
                       });
             });
+  }
+
+  private static CompletableFuture<Void> requireUser(VarveClient client, Optional<Login> login) {
+    if (login.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    String key = IdentityRecords.userKey(login.get().user());
+    return client
+        .readLatestPageAsync(IdentityRecords.latest(key))
+        .thenAccept(
+            page -> TokenAuthenticator.requireNotRevoked(login.get().user(), Fact.of(key, page)));
   }
 
   /** Registered or revoked in this very moment: what holds now decides. */
@@ -217,21 +318,14 @@ final class TokenIssuer {
   }
 
   private ClientRecord admit(ClientKey key, Optional<Login> login, LatestPage page, Instant now) {
-    Fact fact = Fact.of(page.events());
+    Fact fact = Fact.of(IdentityRecords.clientKey(key.clientId()), page);
     if (fact instanceof Fact.Client known) {
       if (known.record().revoked()) {
         throw TokenAuthenticator.revoked(key.clientId());
       }
       Optional<String> user = known.record().user();
       if (user.isPresent() && !user.equals(login.map(Login::user))) {
-        // Its buffer has that user's events, which must not land as another's.
-        throw new ProblemException(
-            Problem.of(
-                ProblemCode.CLIENT_UNKNOWN,
-                "client '"
-                    + key.clientId()
-                    + "' belongs to a user whose login did not come with it: log in as that user,"
-                    + " or sign out"));
+        throw ofAnotherUser(key.clientId());
       }
       return known.record();
     }
@@ -249,18 +343,45 @@ final class TokenIssuer {
     return ClientRecord.registered(key, now);
   }
 
-  private Token token(Exchange exchange, ClientRecord record, Instant now, Instant expires) {
+  /** Its buffer has that user's events, which must not land as another's. */
+  private static ProblemException ofAnotherUser(String clientId) {
+    return new ProblemException(
+        Problem.of(
+            ProblemCode.CLIENT_UNKNOWN,
+            "client '"
+                + clientId
+                + "' belongs to a user whose login did not come with it: log in as that user, or sign out"));
+  }
+
+  private Token token(Exchange exchange, ClientRecord record, Instant now, Instant lastEnd) {
     return new Token(
         record.clientId(),
-        texts.sign(
-            Kind.TOKEN,
-            exchange.tokenId,
-            record.clientId(),
-            now,
-            expires,
-            out -> out.writeNumberField("gen", record.generation())),
-        expires,
+        sign(
+            exchange.tokenId, record.clientId(), record.generation(), now, lastEnd, exchange.login),
+        end(exchange.login, lastEnd),
         authenticator.grants(record));
+  }
+
+  private String sign(
+      UUID id,
+      String clientId,
+      long generation,
+      Instant issued,
+      Instant lastEnd,
+      Optional<Login> login) {
+    return texts.sign(
+        Kind.TOKEN,
+        id,
+        clientId,
+        issued,
+        end(login, lastEnd),
+        out -> {
+          out.writeNumberField("gen", generation);
+          if (login.isPresent()) {
+            out.writeNumberField(LAST_END, lastEnd.getEpochSecond());
+            out.writeStringField(UNGRANTED, login.get().ungranted());
+          }
+        });
   }
 
   /** What says that the challenge was used, is from another history, or is too old to tell. */

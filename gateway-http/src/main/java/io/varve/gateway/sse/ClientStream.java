@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientStream {
 
+  private static final Duration RENEW_EVERY = Duration.ofMillis(1_500);
+
   private enum Mode {
     /** It lacks events, and will fetch some when there is room. */
     BEHIND,
@@ -58,6 +60,7 @@ final class ClientStream {
   @Nullable Session session;
   final Backoff backoff = new Backoff(Retries.POLICY);
   private boolean toldOfExpiry;
+  private long askedToRenewNanos = System.nanoTime();
 
   // Guarded by this.
   private final FrameQueue queue;
@@ -340,13 +343,16 @@ final class ClientStream {
       Duration left = Duration.between(now, expires);
       if (left.isNegative() || left.isZero()) {
         end(List.of(Frame.reauthenticate(expires)));
+      } else if (known.caller().renewable()) {
+        // Again and again: the login may not be renewed yet, or another gateway was shown the new
+        // one.
+        if (known.isEnding(now) && nowNanos - askedToRenewNanos >= RENEW_EVERY.toNanos()) {
+          askedToRenewNanos = nowNanos;
+          addUnlessEnding(Frame.renew(expires));
+        }
       } else if (!toldOfExpiry && left.compareTo(options.expiryNotice()) <= 0) {
         toldOfExpiry = true;
-        synchronized (this) {
-          if (mode != Mode.ENDING && mode != Mode.ENDED && mode != Mode.HALTED) {
-            add(Frame.reauthenticate(expires));
-          }
-        }
+        addUnlessEnding(Frame.reauthenticate(expires));
       }
     }
     if (hasWork()) {
@@ -356,6 +362,12 @@ final class ClientStream {
 
   private synchronized boolean hasWork() {
     return queue.hasWaiting();
+  }
+
+  private synchronized void addUnlessEnding(Frame frame) {
+    if (mode != Mode.ENDING && mode != Mode.ENDED && mode != Mode.HALTED) {
+      add(frame);
+    }
   }
 
   /** Does without the notice: the token was about to end when the stream began. */

@@ -74,6 +74,10 @@ record Frame(long position, Optional<Instant> recorded, HttpData data) {
         "reauthenticate", Json.object(out -> out.writeStringField("expires", expires.toString())));
   }
 
+  static Frame renew(Instant expires) {
+    return named("renew", Json.object(out -> out.writeStringField("expires", expires.toString())));
+  }
+
   static Frame reconnect(String reason) {
     return named("reconnect", Json.object(out -> out.writeStringField("reason", reason)));
   }

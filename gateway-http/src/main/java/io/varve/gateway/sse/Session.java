@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import io.varve.gateway.web.Caller;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import java.util.Set;
 
 /** The streams that were opened with the same credentials. Used by the streams' thread. */
 final class Session {
+  private static final Duration RENEWAL_TIME = Duration.ofSeconds(12);
+
   final RequestHeaders credentials;
   final Set<ClientStream> streams = new LinkedHashSet<>();
   private Caller caller;
@@ -45,5 +48,10 @@ final class Session {
 
   Optional<Instant> expires() {
     return caller.expires();
+  }
+
+  /** Whether its token can be renewed, and it is time for that. */
+  boolean isEnding(Instant now) {
+    return caller.renewable() && expires().filter(now.plus(RENEWAL_TIME)::isAfter).isPresent();
   }
 }

@@ -57,11 +57,15 @@ final class Sessions {
     }
   }
 
-  /** Asks the authenticator about those it has not seen for a time. */
+  /**
+   * Asks the authenticator about those it has not seen for a time, and those that may have been
+   * renewed.
+   */
   void recheck(long nowNanos) {
     for (Session session : List.copyOf(byCredentials.values())) {
       if (!session.checking
-          && nowNanos - session.checkedNanos >= streams.options().recheck().toNanos()) {
+          && (session.isEnding(streams.now())
+              || nowNanos - session.checkedNanos >= streams.options().recheck().toNanos())) {
         check(session);
       }
     }

@@ -2,6 +2,7 @@ package io.varve.gateway.web;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.NewEvent;
 
 /** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
 public final class Access {
@@ -20,7 +21,7 @@ public final class Access {
       requireReadEverything(
           caller, "to read a source that begins with '" + OwnSources.PREFIX + "'");
     } else if (!caller.grants().mayRead(source)) {
-      throw denied("no grant lets this client read source '" + source + "'", field);
+      throw ungranted(caller, "no grant lets this client read source '" + source + "'", field);
     }
   }
 
@@ -58,13 +59,21 @@ public final class Access {
   /** Passes if sources of a prefix may be listed. */
   public static void requireReadPrefix(Caller caller, String prefix, String field) {
     if (!caller.grants().mayReadPrefix(prefix)) {
-      throw denied(
-          "no grant lets this client read all sources that begin with '" + prefix + "'", field);
+      throw ungranted(
+          caller,
+          "no grant lets this client read all sources that begin with '" + prefix + "'",
+          field);
     }
   }
 
-  /** Passes if a source may be appended to. */
-  public static void requireAppend(Caller caller, String source, String field) {
+  /**
+   * Passes if an event may be appended.
+   *
+   * @param path the event's place in the request, such as {@code events[3]}
+   */
+  public static void requireAppend(Caller caller, NewEvent event, String path) {
+    String source = event.source();
+    String field = path + ".source";
     if (OwnSources.contain(source)) {
       throw denied(
           "sources that begin with '"
@@ -75,20 +84,30 @@ public final class Access {
           field);
     }
     if (!caller.grants().mayAppend(source)) {
-      throw denied("no grant lets this client append to source '" + source + "'", field);
+      throw ungranted(caller, "no grant lets this client append to source '" + source + "'", field);
+    }
+    if (!caller.grants().mayAppendType(event.type())) {
+      throw denied(
+          "no grant lets this client append events of type '" + event.type() + "'", path + ".type");
     }
   }
 
   /** Passes if a condition on a source may be asked for: its conflict tells of the source. */
   public static void requireCondition(Caller caller, String source, String field) {
     if (!mayReadOrAppend(caller, source)) {
-      throw denied("no grant lets this client read or append to source '" + source + "'", field);
+      throw ungranted(
+          caller, "no grant lets this client read or append to source '" + source + "'", field);
     }
   }
 
   /** Whether a caller may know how far a source is: who appends to it learns it anyway. */
   public static boolean mayReadOrAppend(Caller caller, String source) {
     return caller.grants().mayRead(source) || caller.grants().mayAppend(source);
+  }
+
+  private static ProblemException ungranted(Caller caller, String detail, String field) {
+    return denied(
+        caller.ungranted().isEmpty() ? detail : detail + "; " + caller.ungranted(), field);
   }
 
   /**

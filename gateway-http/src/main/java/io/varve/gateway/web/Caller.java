@@ -14,12 +14,17 @@ import java.util.stream.Stream;
  * @param grants what it may do
  * @param expires when its token ends; empty in open mode
  * @param user who has logged in; empty for a client that has only its key
+ * @param ungranted why claims of the login grant nothing, for refusals; empty = all do
+ * @param renewable whether its token ends with its login, and lasts longer if the client shows a
+ *     newer one
  */
 public record Caller(
     Optional<String> clientId,
     Permissions grants,
     Optional<Instant> expires,
-    Optional<String> user) {
+    Optional<String> user,
+    String ungranted,
+    boolean renewable) {
 
   /** What the tag begins with that names the user who wrote an event. */
   private static final String USER_TAG = OwnSources.PREFIX + "user:";
@@ -32,7 +37,7 @@ public record Caller(
 
   /** A caller without a login. */
   public Caller(Optional<String> clientId, Permissions grants, Optional<Instant> expires) {
-    this(clientId, grants, expires, Optional.empty());
+    this(clientId, grants, expires, Optional.empty(), "", false);
   }
 
   /** An event as it enters the log: tagged with its user, and with no other that it claims. */

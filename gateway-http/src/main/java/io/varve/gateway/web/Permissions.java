@@ -17,4 +17,7 @@ public interface Permissions {
 
   /** Whether a source may be appended to. */
   boolean mayAppend(String source);
+
+  /** Whether events of a type may be appended, where the source may. */
+  boolean mayAppendType(String type);
 }

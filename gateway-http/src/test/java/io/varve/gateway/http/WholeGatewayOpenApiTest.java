@@ -47,6 +47,7 @@ class WholeGatewayOpenApiTest {
       assertThat(stranger.get("/v1/identity?x=1").status()).isEqualTo(400);
       assertThat(stranger.post("/v1/identity/challenge", "{}").status()).isEqualTo(400);
       assertThat(stranger.post("/v1/identity/token", "{}").status()).isEqualTo(400);
+      assertThat(stranger.post("/v1/identity/renew", "{\"token\":\"x\"}").status()).isEqualTo(401);
       assertThat(stranger.postAs("/v1/identity/challenge", new byte[] {'x'}).status())
           .isEqualTo(415);
       assertThat(stranger.post("/v1/identity/challenge", " ".repeat(20_000) + "{}").status())

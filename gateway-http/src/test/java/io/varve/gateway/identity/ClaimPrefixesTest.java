@@ -17,9 +17,10 @@ class ClaimPrefixesTest {
   void eachValueThatCannotBeMistakenGivesAPrefix() {
     assertThat(
             PREFIXES.of(
-                Map.of("sub", "u", "tenant", List.of("a", 7L, "a/b", "", "{client}", true))))
+                Map.of("sub", "u", "tenant", List.of("a", 7L, "a/b", "", "{client}", true)),
+                why -> {}))
         .containsExactly("t/a/u/", "t/7/u/");
-    assertThat(PREFIXES.of(Map.of("sub", "u"))).isEmpty();
+    assertThat(PREFIXES.of(Map.of("sub", "u"), why -> {})).isEmpty();
   }
 
   @ParameterizedTest

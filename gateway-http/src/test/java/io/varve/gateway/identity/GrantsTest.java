@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.NewEvent;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.ProblemCode;
@@ -117,7 +118,10 @@ class GrantsTest {
     Caller everybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
     Caller client = new Caller(Optional.of(ID), OWN, Optional.empty());
 
-    assertThatThrownBy(() -> Access.requireAppend(everybody, "_varve/identity", "events[0].source"))
+    assertThatThrownBy(
+            () ->
+                Access.requireAppend(
+                    everybody, NewEvent.builder("_varve/identity", "T").build(), "events[0]"))
         .isInstanceOfSatisfying(
             ProblemException.class,
             e -> {
@@ -128,8 +132,11 @@ class GrantsTest {
     Access.requireRead(everybody, "_varve/identity", "source");
     assertThatThrownBy(() -> Access.requireRead(client, "_varve/tokens", "source"))
         .hasMessageContaining("needs the grant to read every source");
-    Access.requireAppend(client, "canvas/" + ID, "source");
-    assertThatThrownBy(() -> Access.requireAppend(client, "canvas/other", "source"))
+    Access.requireAppend(client, NewEvent.builder("canvas/" + ID, "T").build(), "events[0]");
+    assertThatThrownBy(
+            () ->
+                Access.requireAppend(
+                    client, NewEvent.builder("canvas/other", "T").build(), "events[0]"))
         .hasMessageContaining("no grant lets this client append to source 'canvas/other'");
   }
 
@@ -139,8 +146,8 @@ class GrantsTest {
         .hasMessageContaining("an empty prefix would read everything: write *");
     assertThatThrownBy(() -> new Grants(List.of(), List.of("canvas/*")))
         .hasMessageContaining("write 'canvas/' rather than 'canvas/*'");
-    assertThatThrownBy(() -> new Grants(Collections.nCopies(65, "x"), List.of()))
-        .hasMessageContaining("at most 64 prefixes to read: 65");
+    assertThatThrownBy(() -> new Grants(Collections.nCopies(1001, "x"), List.of()))
+        .hasMessageContaining("at most 1000 prefixes to read: 1001");
     assertThatThrownBy(() -> new Grants(List.of(), List.of("\u00e4".repeat(256) + "x")))
         .hasMessageContaining("at most 512 bytes");
     String longest = "x".repeat(512 - 43) + "{client}";

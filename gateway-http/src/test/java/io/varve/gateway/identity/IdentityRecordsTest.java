@@ -75,7 +75,6 @@ class IdentityRecordsTest {
     assertThat(Fact.of(recorded(with(good, "{}")))).isInstanceOf(Fact.Unreadable.class);
     assertThat(Fact.of(recorded(NewEvent.builder("_varve/identity", "X").build())))
         .isInstanceOf(Fact.Unreadable.class);
-    assertThat(Fact.of(List.of())).isEqualTo(Fact.Nothing.INSTANCE);
   }
 
   @Test

@@ -68,9 +68,11 @@ class LoginTest extends WholeGatewayTest {
         new Issuer(
             issuer.toString(),
             API,
+            Optional.empty(),
             "",
             new ClaimPrefixes(List.of("users/{sub}/", "tenants/{claim:tenant}/")),
             new ClaimPrefixes(List.of("users/{sub}/")),
+            List.of(),
             jwksUri,
             Optional.empty());
     return start(

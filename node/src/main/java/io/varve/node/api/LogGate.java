@@ -3,6 +3,7 @@ package io.varve.node.api;
 import com.google.protobuf.ByteString;
 import io.varve.node.cluster.Administration;
 import io.varve.node.security.GatewayTokens;
+import io.varve.node.security.RevokedUsers;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -54,6 +55,7 @@ public final class LogGate {
         .or(() -> checkOwnSources(append))
         .or(() -> append.hasRecorded() ? checkTimes() : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of))
+        .or(() -> RevokedUsers.check(append, reader))
         .or(() -> checkMemory(append.getAppendId(), "append.append_id"));
   }
 

@@ -86,7 +86,9 @@ public final class GatewayIdentity {
                     token.path("token").asText(),
                     Instant.parse(token.path("expires").asText()),
                     new Grants(
-                        texts(token.at("/grants/read")), texts(token.at("/grants/append")))));
+                        texts(token.at("/grants/read")),
+                        texts(token.at("/grants/append")),
+                        texts(token.at("/grants/appendTypes")))));
   }
 
   private CompletableFuture<JsonNode> exchange(String path, String json) {

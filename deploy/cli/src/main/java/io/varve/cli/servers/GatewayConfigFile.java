@@ -174,9 +174,20 @@ public final class GatewayConfigFile {
       Optional<String> jwksUri =
           Optional.of(section.text("jwksUri", "")).filter(text -> !text.isEmpty());
       Optional<Path> trusted = file(section, "trustedCertificates");
+      Optional<String> claim =
+          Optional.of(section.text("audienceClaim", "")).filter(text -> !text.isEmpty());
+      List<String> types = appendTypes(section);
       return section.taken(
-          "issuer", () -> new Issuer(url, audience, userPrefix, read, append, jwksUri, trusted));
+          "issuer",
+          () ->
+              new Issuer(url, audience, claim, userPrefix, read, append, types, jwksUri, trusted));
     }
+  }
+
+  private static List<String> appendTypes(ConfigSection section) {
+    List<String> types = section.texts("appendTypes", List.of());
+    return section.taken(
+        "appendTypes", () -> new Grants(List.of(), List.of(), types).appendTypes());
   }
 
   private static Optional<Path> file(ConfigSection section, String key) {
@@ -211,6 +222,7 @@ public final class GatewayConfigFile {
     boolean create = flag(section, "createSigningKeys", defaults.createSigningKeys());
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
+    List<String> types = appendTypes(section);
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());
     List<String> administrators = section.texts("administrators", List.of());
     administrators.forEach(
@@ -226,7 +238,7 @@ public final class GatewayConfigFile {
         .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
         .withSelfRegistration(register)
         .withCreateSigningKeys(create)
-        .withDefaultGrants(new Grants(reading.read(), appending.append()))
+        .withDefaultGrants(new Grants(reading.read(), appending.append(), types))
         .withSecureCookie(secure)
         .withAdministrators(Set.copyOf(administrators));
   }

@@ -61,7 +61,13 @@ final class ClientRecords {
   /** Grants for people. */
   static String text(Optional<Grants> grants) {
     return grants
-        .map(own -> "reads " + prefixes(own.read()) + ", appends to " + prefixes(own.append()))
+        .map(
+            own ->
+                "reads "
+                    + prefixes(own.read())
+                    + ", appends to "
+                    + prefixes(own.append())
+                    + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes())))
         .orElse("the gateways' default grants");
   }
 
@@ -70,12 +76,15 @@ final class ClientRecords {
    *
    * @throws UsageException if they are none
    */
-  static Optional<Grants> grants(List<String> read, List<String> append) {
+  static Optional<Grants> grants(List<String> read, List<String> append, List<String> types) {
+    if (append.isEmpty() && !types.isEmpty()) {
+      throw new UsageException("--append-type goes with --append, which says where");
+    }
     if (read.isEmpty() && append.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(new Grants(read, append));
+      return Optional.of(new Grants(read, append, types));
     } catch (IllegalArgumentException e) {
       throw new UsageException("--read, --append: " + e.getMessage());
     }
@@ -92,6 +101,35 @@ final class ClientRecords {
     } catch (IdentityFormatException e) {
       throw new UsageException("--client: " + e.getMessage());
     }
+  }
+
+  /**
+   * Passes a user's id.
+   *
+   * @throws UsageException if it can be none
+   */
+  static void requireUser(String user) {
+    try {
+      String unused = IdentityRecords.userKey(user);
+    } catch (IdentityFormatException e) {
+      throw new UsageException("--user: " + e.getMessage());
+    }
+  }
+
+  /** Prints what became of a user. */
+  static void print(Output output, String outcome, String user, int devices) {
+    output.result(
+        out -> {
+          out.writeStringField("outcome", outcome);
+          out.writeStringField("user", user);
+          out.writeNumberField("devices", devices);
+        },
+        outcome
+            + " user "
+            + Printable.line(user)
+            + " and "
+            + devices
+            + (devices == 1 ? " device" : " devices"));
   }
 
   /**

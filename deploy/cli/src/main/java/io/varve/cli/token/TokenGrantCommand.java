@@ -52,6 +52,13 @@ public final class TokenGrantCommand extends ClientCommand {
       description = "Sources whose names begin with this may be appended to. May be repeated.")
   private List<String> append = new ArrayList<>();
 
+  @Option(
+      names = "--append-type",
+      paramLabel = "TYPE",
+      description =
+          "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
+  private List<String> types = new ArrayList<>();
+
   @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
   private @Nullable String name;
 
@@ -64,7 +71,7 @@ public final class TokenGrantCommand extends ClientCommand {
   @Override
   protected void check() {
     ClientRecords.requireClientId(clientId);
-    grants = ClientRecords.grants(read, append);
+    grants = ClientRecords.grants(read, append, types);
     if (name != null) {
       ClientRecords.requireName(name);
     } else if (grants.isEmpty()) {

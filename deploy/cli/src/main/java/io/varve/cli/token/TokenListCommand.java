@@ -14,7 +14,10 @@ import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.ReservedSources;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code varve token list}: the clients that gateways know. */
 @Command(
@@ -23,6 +26,9 @@ import picocli.CommandLine.Command;
     description = "Print the clients that gateways know, and what each may do.",
     footer = {"", "Example:", "  varve token list --json"})
 public final class TokenListCommand extends ClientCommand {
+
+  @Option(names = "--user", paramLabel = "ID", description = "Only the clients of this user.")
+  private @Nullable String user;
 
   public TokenListCommand(GlobalOptions globals, Console console) {
     super(globals, console);
@@ -39,8 +45,11 @@ public final class TokenListCommand extends ClientCommand {
     try (Paged<Event> events = client.readLatest(options)) {
       for (Event event : events) {
         try {
-          print(IdentityRecords.client(event), output);
-          clients++;
+          ClientRecord record = IdentityRecords.client(event);
+          if (user == null || record.user().equals(Optional.of(user))) {
+            print(record, output);
+            clients++;
+          }
         } catch (IdentityFormatException e) {
           output.remark("varve: " + e.getMessage());
           exit = ExitCode.REFUSED;
@@ -62,6 +71,7 @@ public final class TokenListCommand extends ClientCommand {
         record.clientId()
             + "  "
             + (record.revoked() ? "revoked" : ClientRecords.text(record.grants()))
+            + record.user().map(id -> "  user " + Printable.line(id)).orElse("")
             + (record.name().isEmpty() ? "" : "  " + Printable.line(record.name())));
   }
 }

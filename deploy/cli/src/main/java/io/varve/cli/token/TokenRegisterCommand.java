@@ -7,12 +7,14 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
 import io.varve.client.VarveClient;
 import io.varve.gateway.identity.ClientKey;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
+import io.varve.gateway.identity.Users;
 import io.varve.node.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,10 +49,16 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Option(
       names = "--public-key",
-      required = true,
       paramLabel = "FILE|JWK",
       description = "The client's public P-256 key: a JSON Web Key, or a file with one.")
   private String publicKey = "";
+
+  @Option(
+      names = "--user",
+      paramLabel = "ID",
+      description =
+          "Instead of a key: let a revoked user in again, with the devices that were revoked with the user.")
+  private @Nullable String user;
 
   @Option(
       names = "--read",
@@ -66,6 +74,13 @@ public final class TokenRegisterCommand extends ClientCommand {
       description = "Sources whose names begin with this may be appended to. May be repeated.")
   private List<String> append = new ArrayList<>();
 
+  @Option(
+      names = "--append-type",
+      paramLabel = "TYPE",
+      description =
+          "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
+  private List<String> types = new ArrayList<>();
+
   @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
   private @Nullable String name;
 
@@ -77,7 +92,17 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    grants = ClientRecords.grants(read, append);
+    grants = ClientRecords.grants(read, append, types);
+    if (publicKey.isEmpty() == (user == null)) {
+      throw new UsageException("name one of --public-key and --user");
+    }
+    if (user != null) {
+      ClientRecords.requireUser(user);
+      if (grants.isPresent() || name != null) {
+        throw new UsageException(
+            "a user's grants follow from the login: --user goes with no other flag");
+      }
+    }
     if (name != null) {
       ClientRecords.requireName(name);
     }
@@ -85,6 +110,10 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    if (user != null) {
+      ClientRecords.print(output, "registered", user, new Users(client).admit(user));
+      return ExitCode.DONE;
+    }
     ClientKey key = key();
     ClientRecords records = new ClientRecords(client);
     ClientRecords.Found found = records.find(key.clientId());

@@ -12,20 +12,23 @@ import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.identity.IdentityRecords;
 import io.varve.gateway.identity.TokenRevocation;
+import io.varve.gateway.identity.Users;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve token revoke}: keeps a client, or one token, out. */
+/** {@code varve token revoke}: keeps a client, a user, or one token out. */
 @Command(
     name = "revoke",
     sortOptions = false,
-    description = "Keep a client, or one token, out of every gateway from now on.",
+    description = "Keep a client, a user, or one token out of every gateway from now on.",
     footer = {
       "",
       "A client that was never registered can be revoked too: its key cannot register itself then.",
@@ -40,6 +43,12 @@ public final class TokenRevokeCommand extends ClientCommand {
   @Option(names = "--client", paramLabel = "ID", description = "The client.")
   private @Nullable String clientId;
 
+  @Option(
+      names = "--user",
+      paramLabel = "ID",
+      description = "The user, on all devices: the login's sub, behind the issuer's userPrefix.")
+  private @Nullable String user;
+
   @Option(names = "--jti", paramLabel = "ID", description = "The token's id.")
   private @Nullable UUID tokenId;
 
@@ -49,8 +58,11 @@ public final class TokenRevokeCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    if ((clientId == null) == (tokenId == null)) {
-      throw new UsageException("name one of --client and --jti");
+    if (Stream.of(clientId, user, tokenId).filter(Objects::nonNull).count() != 1) {
+      throw new UsageException("name one of --client and --jti, or --user");
+    }
+    if (user != null) {
+      ClientRecords.requireUser(user);
     }
     if (clientId != null) {
       ClientRecords.requireClientId(clientId);
@@ -62,6 +74,8 @@ public final class TokenRevokeCommand extends ClientCommand {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     if (clientId != null) {
       revokeClient(new ClientRecords(client), clientId, now, output);
+    } else if (user != null) {
+      ClientRecords.print(output, "revoked", user, new Users(client).revoke(user, "", now));
     } else if (tokenId != null) {
       revokeToken(client, tokenId, now, output);
     }

@@ -79,7 +79,7 @@ class OutputTest {
             cli.run("read", "--json", "--source", name),
             cli.run("source", name),
             cli.run("latest", name),
-            cli.run("append", "--source", name, "--type", "T", "--expect-version", "0"),
+            cli.run("append", "--source", name, "--type", "T", "--expected-version", "0"),
             cli.run(
                 "append", "--source", source, "--type", "T", "--tag", STEERING, "--tag", STEERING),
             cli.input(twice).run("import", "--as", source))) {

@@ -67,6 +67,7 @@ class GatewayConfigFileTest {
           Map.entry("identity.selfRegistration", "true"),
           Map.entry("identity.read", "*"),
           Map.entry("identity.append", "till/{client}/, shared/"),
+          Map.entry("identity.appendTypes", "Sold, web.*"),
           Map.entry("identity.secureCookie", "over-tls-or-forwarded"),
           Map.entry("streams.streams", "77"),
           Map.entry("streams.perClient", "7"),
@@ -135,6 +136,15 @@ class GatewayConfigFileTest {
     assertThat(config.deadline()).isEqualTo(Duration.ofSeconds(4));
     assertThat(config.drain()).isEqualTo(Duration.ofSeconds(2));
     assertThat(config.log()).isEqualTo("c");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, true", "TRUE, true", "False, false", "FALSE, false"})
+  void booleansAreSpelledAsYamlSpellsThem(String spelled, String meant) throws IOException {
+    String yaml = "targets: n1:4520\nidentity: {signingKeys: /k, selfRegistration: %s}\n";
+
+    assertThat(load(yaml.formatted(spelled), GatewayConfigFile.overrides()))
+        .isEqualTo(load(yaml.formatted(meant), GatewayConfigFile.overrides()));
   }
 
   @Test
@@ -304,7 +314,8 @@ class GatewayConfigFileTest {
                 Duration.ofMinutes(5),
                 Duration.ofSeconds(30),
                 true,
-                new Grants(List.of("*"), List.of("till/{client}/", "shared/")),
+                new Grants(
+                    List.of("*"), List.of("till/{client}/", "shared/"), List.of("Sold", "web.*")),
                 SecureCookie.OVER_TLS_OR_FORWARDED,
                 List.of(),
                 Set.of("A".repeat(43))));

@@ -101,6 +101,40 @@ class TokenCommandTest {
   }
 
   @Test
+  void aGrantNamesTheTypesThatMayBeAppended() {
+    assertThat(
+            cli.run(
+                    "token",
+                    "register",
+                    "--public-key",
+                    jwk,
+                    "--append",
+                    "a/",
+                    "--append-type",
+                    "web.*")
+                .out())
+        .endsWith("appends to a/ only web.*\n");
+
+    Cli.Result nowhere = cli.run("token", "grant", "--client", clientId, "--append-type", "T");
+    assertThat(nowhere.exit()).isEqualTo(2);
+    assertThat(nowhere.err()).contains("--append-type goes with --append");
+  }
+
+  @Test
+  void aUserIsRevokedFoundAndLetInAgain() {
+    String user = "auth0|" + clientId;
+
+    assertThat(cli.run("token", "revoke", "--user", user).out())
+        .isEqualTo("revoked user " + user + " and 0 devices\n");
+    assertThat(cli.run("token", "list", "--user", user).out())
+        .contains("revoked", "user " + user)
+        .endsWith("1 client\n");
+    assertThat(cli.run("token", "register", "--user", user, "--read", "*").exit()).isEqualTo(2);
+    assertThat(cli.run("token", "register", "--user", user).exit()).isZero();
+    assertThat(cli.run("token", "list", "--user", user).out()).doesNotContain("revoked");
+  }
+
+  @Test
   void aTokenIsRevokedByItsId() {
     UUID token = UUID.randomUUID();
 

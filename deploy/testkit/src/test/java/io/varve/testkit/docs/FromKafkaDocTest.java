@@ -64,7 +64,7 @@ class FromKafkaDocTest {
     // snippet: consume
     SubscribeOptions shipped =
         SubscribeOptions.builder()
-            .filter(Filter.types("OrderShipped"))
+            .filter(Filter.types("OrderShipped").under("order-"))
             .afterPosition(committed) // the offset that you stored with what you made of it
             .build();
     try (SubscriptionStream items = client.follow(shipped)) {

@@ -7,6 +7,13 @@ const SYSTEM = '_varve/';
 
 const PREVIEW = 160;
 
+/** A name that loses its middle where there is no room: long names differ at their ends. */
+function cutInTheMiddle(name) {
+  const characters = [...name];
+  const cut = Math.max(0, characters.length - 10);
+  return [label(characters.slice(0, cut).join(''), 'name-start'), label(characters.slice(cut).join(''), 'name-end')];
+}
+
 /** Whether a source is the system's own: who may do what, and which tokens were given out. */
 export function isSystem(source) {
   return source.startsWith(SYSTEM);
@@ -49,7 +56,7 @@ export function eventRow(event, { showSource = true } = {}) {
     h('a', { class: 'event-position', href: `#/event/${event.position}`, 'aria-label': `Event ${event.position}: ${visible(event.type)} of ${visible(event.source)}` }, String(event.position)),
     time(event.recorded, 'event-time'),
     showSource
-      ? h('a', { class: 'event-source', href: link('source', { source: event.source }), title: visible(event.source) }, label(event.source))
+      ? h('a', { class: 'event-source', href: link('source', { source: event.source }), title: visible(event.source) }, cutInTheMiddle(event.source))
       : h('span', { class: 'event-source fine' }, `v${event.version}`),
     h('a', { class: 'event-type', href: link('log', { filter: only('types', event.type) }), title: `Only ${visible(event.type)}` }, label(event.type)),
     h('span', { class: 'event-labels' },

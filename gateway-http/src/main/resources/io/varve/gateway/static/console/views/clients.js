@@ -12,7 +12,7 @@ const PAGE = 50;
  * @property {string} registered
  * @property {string} [name]
  * @property {string} [user]
- * @property {{read: string[], append: string[]}} [grants]
+ * @property {{read: string[], append: string[], appendTypes?: string[]}} [grants]
  */
 
 /** @param {string[] | undefined} prefixes */
@@ -29,12 +29,32 @@ const button = (text, onclick) => h('button', { type: 'button', class: 'button',
  * @param {(grants: object) => unknown} save
  */
 function grantsForm(client, save) {
-  const inputs = [client.grants?.read, client.grants?.append].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
+  const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
   const hint = 'One prefix of sources a line; * for all.';
-  return [field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element, button('Save grants', () => {
-    const [read, append] = inputs.map((input) => input.value.split('\n').filter(Boolean));
-    return save({ read, append });
+  return [field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element,
+    field('Only these event types', inputs[2], 'One a line; web.* for all that begin so. None: any type.').element, button('Save grants', () => {
+    const [read, append, appendTypes] = inputs.map((input) => input.value.split('\n').filter(Boolean));
+    return save({ read, append, ...(appendTypes.length > 0 && { appendTypes }) });
   })];
+}
+
+/**
+ * A page of the clients that the query asks for. Records have no index by user: all are gone through.
+ *
+ * @param {import('../api.js').Api} api
+ * @param {URLSearchParams} query
+ * @param {AbortSignal} signal
+ */
+async function find(api, query, signal) {
+  const user = query.get('user');
+  const ask = { source: '_varve/identity', prefix: `client/${query.get('id') ?? ''}`, limit: user ? 1000 : PAGE };
+  /** @type {{key: string, data: Client}[]} */
+  const found = [];
+  for (let page = { events: found, more: true, lastKey: query.get('after') }; page.more && found.length < PAGE; ) {
+    page = await api.get('latest', { ...ask, afterKey: page.lastKey }, { signal });
+    found.push(...page.events.filter(({ data }) => !user || data.user?.includes(user)));
+  }
+  return found.slice(0, PAGE);
 }
 
 /** @param {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} context */
@@ -45,14 +65,14 @@ export function show({ api, query, signal, fail }) {
 
   const view = {
     /**
-     * @param {Client} client
+     * @param {{clientId: string} | {user: string}} whom
      * @param {'grant' | 'revoke'} what
      * @param {object} [grants]
      */
-    async change({ clientId }, what, grants) {
+    async change(whom, what, grants) {
       try {
-        await api.exchange('POST', `identity/${what}`, { query: { clientId }, body: grants && JSON.stringify(grants), signal });
-        toast(what === 'grant' ? 'The grants are saved.' : 'The client is revoked.');
+        await api.exchange('POST', `identity/${what}`, { query: whom, body: grants && JSON.stringify(grants), signal });
+        toast(what === 'grant' ? 'The grants are saved.' : `The ${'user' in whom ? 'user' : 'client'} is revoked.`);
         replace(editor);
         await view.load();
       } catch (error) {
@@ -62,24 +82,25 @@ export function show({ api, query, signal, fail }) {
 
     /** @param {Client} client */
     edit(client) {
+      const { clientId, user } = client;
       replace(editor, h('div', { class: 'card pad' }, h('p', {}, h('code', {}, label(client.clientId))),
-        client.user ? h('p', {}, 'Its grants follow from its user’s login.') : grantsForm(client, (grants) => view.change(client, 'grant', grants)),
-        ' ', button('Revoke this client', () => view.change(client, 'revoke'))));
+        client.user ? h('p', {}, 'Its grants follow from its user’s login.') : grantsForm(client, (grants) => view.change({ clientId }, 'grant', grants)),
+        ' ', button('Revoke this client', () => view.change({ clientId }, 'revoke')),
+        ' ', user && button('Revoke the user on all devices', () => view.change({ user }, 'revoke'))));
       editor.focus();
     },
 
     /** @param {{data: Client}} event */
     row: ({ data: client }) => [
       h('code', {}, label(client.clientId)), label(client.user ?? client.name ?? '–'),
-      inWords(client.grants?.read), inWords(client.grants?.append), time(client.registered),
+      inWords(client.grants?.read), [inWords(client.grants?.append), client.grants?.appendTypes && label(` (${client.grants.appendTypes.join(', ')})`)], time(client.registered),
       client.status === 'revoked' ? 'revoked' : button('Change', () => view.edit(client)),
     ],
 
     async load() {
       try {
-        const prefix = `client/${query.get('id') ?? ''}`;
-        const { events } = await api.get('latest', { source: '_varve/identity', prefix, afterKey: query.get('after'), limit: PAGE }, { signal });
-        const next = events.length === PAGE ? link('clients', { id: query.get('id'), after: events.at(-1).key }) : null;
+        const events = await find(api, query, signal);
+        const next = events.length === PAGE ? link('clients', { id: query.get('id'), user: query.get('user'), after: events.at(-1)?.key }) : null;
         replace(problem);
         replace(list, table(['Client', 'User or name', 'Reads', 'Appends to', 'Registered', 'Access'], events.map(view.row), 'No such client is registered.'),
           next && h('p', { class: 'pad' }, h('a', { href: next }, 'Next page')));
@@ -89,8 +110,8 @@ export function show({ api, query, signal, fail }) {
     },
   };
 
-  const search = h('input', { type: 'search', value: query.get('id') ?? '', spellcheck: 'false' });
-  search.addEventListener('change', () => location.assign(link('clients', { id: search.value.trim() })));
+  const [id, user] = ['id', 'user'].map((name) => h('input', { type: 'search', value: query.get(name) ?? '', spellcheck: 'false' }));
+  for (const input of [id, user]) input.addEventListener('change', () => location.assign(link('clients', { id: id.value.trim(), user: user.value.trim() })));
   view.load();
-  return { title: 'Clients', element: h('div', { class: 'client-list' }, field('Id begins with', search).element, problem, editor, list) };
+  return { title: 'Clients', element: h('div', { class: 'client-list' }, field('Id begins with', id).element, field('User contains', user).element, problem, editor, list) };
 }
