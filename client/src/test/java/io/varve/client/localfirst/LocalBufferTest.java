@@ -681,8 +681,8 @@ class LocalBufferTest {
         .isInstanceOf(ClientClosedException.class);
     assertThatThrownBy(() -> LocalBuffer.builder().gateway(URI.create("ftp://x/")))
         .hasMessageContaining("gateway: must be http://");
-    assertThatThrownBy(() -> LocalBuffer.builder().name("../x"))
-        .hasMessageContaining("name: 1 to 64");
+    assertThatThrownBy(() -> LocalBuffer.builder().name(""))
+        .hasMessageContaining("name: it is empty");
     assertThatThrownBy(() -> LocalBuffer.builder().open()).hasMessageContaining("gateway: name");
     KeyPairGenerator rsa = KeyPairGenerator.getInstance("RSA");
     rsa.initialize(1024);

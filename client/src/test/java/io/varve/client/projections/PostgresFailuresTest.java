@@ -96,7 +96,9 @@ class PostgresFailuresTest extends ProjectionTestBase {
                         && which.equals("commit")
                         && Thread.currentThread().getName().startsWith("varve-projection")
                         && random.nextInt(12) == 0
-                    ? FaultyDataSource.Fault.values()[1 + random.nextInt(2)]
+                    ? (random.nextBoolean()
+                        ? FaultyDataSource.Fault.BEFORE
+                        : FaultyDataSource.Fault.AFTER)
                     : FaultyDataSource.Fault.NONE);
     ProjectionRunner<Connection> runner =
         start(

@@ -22,7 +22,8 @@ final class History {
 
   History(VarveClient client, EventCodec codec) {
     this.client = client;
-    this.codec = codec;
+    // What has happened may be another program's doing, and more than this one can read.
+    this.codec = codec.lenient();
     this.commands = Commands.builder(client).codec(codec).build();
   }
 

@@ -3,7 +3,6 @@ package io.varve.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
-import io.varve.cli.SharedCluster;
 import io.varve.client.AppendRequest;
 import io.varve.client.Bytes;
 import io.varve.client.Event;
@@ -13,6 +12,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
+import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -21,14 +21,17 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever can be appended can be exported and imported again, byte for byte. */
-@ExtendWith(SharedCluster.class)
 class RoundTripTest {
+  /** Not a shared one: other tests read whole logs, and are not made for these events. */
+  @AutoClose private static TestCluster cluster;
+
   private static final List<String> PIECES =
       List.of(
           "a", " ", "\"", "\\", "\\n", "\n", "\r", "\t", "\2", "\033", "\177", "\u0085", "\u009b",
@@ -57,9 +60,15 @@ class RoundTripTest {
 
   @TempDir Path directory;
 
+  @BeforeAll
+  static void start(@TempDir Path data) {
+    cluster = TestCluster.whole(data, 1).start().awaitReady();
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void randomEventsComeBack(long seed, Cli cli) throws IOException {
+  void randomEventsComeBack(long seed) throws IOException {
+    Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
     Random random = new Random(seed);
     String prefix = "trip-" + UUID.randomUUID() + "/";
     List<NewEvent> events = Stream.generate(() -> event(random, prefix)).limit(300).toList();
