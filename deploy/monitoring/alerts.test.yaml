@@ -110,6 +110,19 @@ tests:
         exp_samples: [{labels: '{}', value: 1}]
   - interval: 1m
     input_series:
+      - {series: 'varve_authority_expiry_time_seconds{job="varve"}', values: 0+0x59 5000000+0x120}
+      - {series: 'varve_gateway_authority_expiry_time_seconds{job="varve-gateway"}', values: 9000000+0x59 5000000+0x120}
+      - {series: 'varve_gateway_certificate_expiry_time_seconds', values: 0+0x59 1000000+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveAuthorityEndsSoon, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveAuthorityEndsSoon",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 2}]
+      - expr: count(ALERTS{alertname="VarveCertificateEndsSoon",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
       - {series: 'varve_gateway_requests_total{status="200"}', values: 0+10x59 600+10x120}
       - {series: 'varve_gateway_requests_total{status="503"}', values: 0+0x59 0+5x120}
     alert_rule_test: [{eval_time: 59m, alertname: VarveGatewayErrors, exp_alerts: []}]

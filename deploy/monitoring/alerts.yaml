@@ -87,11 +87,18 @@ groups:
           summary: "There is no backup of the last 26 hours."
           runbook: docs/backup.md#when-something-goes-wrong
       - alert: VarveCertificateEndsSoon
-        expr: (varve_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
+        expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.instance }} has less than two weeks left."
+          runbook: docs/security.md#renew-certificates
+      - alert: VarveAuthorityEndsSoon
+        expr: (varve_authority_expiry_time_seconds > 0 or varve_gateway_authority_expiry_time_seconds > 0) - time() < 60 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An authority of {{ $labels.instance }} has less than two months left."
           runbook: docs/security.md#renew-certificates
       - alert: VarveGatewayErrors
         expr: sum(rate(varve_gateway_requests_total{status=~"5.."}[5m])) / sum(rate(varve_gateway_requests_total[5m])) > 0.05

@@ -79,6 +79,7 @@ public final class Gateway implements AutoCloseable {
         new Routes(cluster, router, config.admin(), config.clusterTls(), config.limits(), registry);
     try {
       Server server = server(config, router, routes, parts);
+      CertificateMetrics.register(registry, config);
       listen(server, config.listen());
       Gateway gateway = new Gateway(config, cluster, routes, parts, server);
       LOG.info("the gateway listens at {}", gateway.uri());

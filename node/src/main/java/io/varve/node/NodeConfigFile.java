@@ -101,6 +101,7 @@ final class NodeConfigFile {
           listen(file, "listen").orElseGet(() -> HostAndPort.parse(self.clientAddress()));
       Optional<HostAndPort> peerListen = listen(file, "peerListen");
       AdminOptions admin = admin(file);
+      String clientDomain = clientDomain(file);
       FoundingSettings founding;
       AppendLimits limits;
       try (ConfigSection section = file.section("founding")) {
@@ -126,7 +127,7 @@ final class NodeConfigFile {
             pipeline(overload, tuning, memory),
             routing(overload, memory),
             reads(overload, tuning),
-            api(overload, server, security, tuning),
+            api(overload, server, security, tuning, clientDomain),
             admin,
             raft(tuning, memory),
             tuning.bytes(
@@ -325,7 +326,11 @@ final class NodeConfigFile {
   }
 
   private static ApiOptions api(
-      ConfigSection overload, ConfigSection server, ConfigSection security, ConfigSection tuning) {
+      ConfigSection overload,
+      ConfigSection server,
+      ConfigSection security,
+      ConfigSection tuning,
+      String clientDomain) {
     ApiOptions defaults = ApiOptions.defaults();
     return new ApiOptions(
         defaults.maxMessageBytes(),
@@ -333,7 +338,17 @@ final class NodeConfigFile {
         defaults.blockingThreads(),
         tuning.duration("drain", defaults.drain(), Duration.ZERO, Duration.ofMinutes(10)),
         connections(overload, server),
-        gateways(security));
+        gateways(security),
+        clientDomain);
+  }
+
+  private static String clientDomain(ConfigSection file) {
+    String domain = file.text("clientDomain", "");
+    if (!domain.matches("([A-Za-z0-9-]{1,63}(\\.[A-Za-z0-9-]{1,63}){0,8})?")) {
+      throw file.refused(
+          "clientDomain", "must be a DNS name such as shop.svc, not '" + domain + "'");
+    }
+    return domain;
   }
 
   private static GatewayTokens gateways(ConfigSection section) {

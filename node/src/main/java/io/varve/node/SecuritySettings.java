@@ -20,10 +20,13 @@ final class SecuritySettings {
   static Security read(ConfigSection tls, ConfigSection security) {
     Optional<NodeTls> certificates = tls(tls);
     List<String> hashes = security.texts("administratorHashes", List.of());
+    List<String> given = security.texts("backupHashes", List.of());
+    List<String> backups = security.taken("backupHashes", () -> Security.hashes(given));
     Duration grace =
         security.duration(
             "tokenGrace", Security.none().tokenGrace(), Duration.ofSeconds(2), Duration.ofDays(1));
-    return security.taken("administratorHashes", () -> new Security(certificates, hashes, grace));
+    return security.taken(
+        "administratorHashes", () -> new Security(certificates, hashes, backups, grace));
   }
 
   private static Optional<NodeTls> tls(ConfigSection section) {

@@ -5,6 +5,7 @@ import io.varve.node.api.Admission;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.BackupService;
+import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.LogGate;
 import io.varve.node.backup.BackupLog;
 import io.varve.node.backup.StoreCopies;
@@ -22,6 +23,7 @@ import io.varve.node.routing.RoutingClock;
 import io.varve.node.scrub.Scrub;
 import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
+import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.validation.AppendValidator;
@@ -167,6 +169,10 @@ public final class VarveNode implements AutoCloseable {
               router,
               reads,
               cluster,
+              new ClientAddresses(
+                  config.api().clientDomain(),
+                  HostAndPort.parse(config.cluster().self().clientAddress()).host(),
+                  config.security().tls().map(NodeTls::own)),
               () -> OwnReport.of(cluster, operations, config.dataDirectory()),
               List.of(
                   cluster.peerService(),

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
+import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.LogGate;
 import io.varve.node.cluster.Administration;
 import io.varve.node.cluster.MemberConfig;
@@ -108,6 +109,7 @@ public final class LocalNode implements AutoCloseable {
             router,
             reads,
             new Alone(),
+            new ClientAddresses("", "", Optional.empty()),
             NodeReport::getDefaultInstance,
             List.of(),
             health.service(),

@@ -96,7 +96,7 @@ class NodeConfigOverridesTest {
     String wrong =
         switch (key.path()) {
           case "nodeId" -> "nobody";
-          case "tls.nodeNames" -> "no name";
+          case "tls.nodeNames", "clientDomain" -> "no name";
           case "dataDirectory" -> "\0";
           default -> "nonsense";
         };

@@ -173,7 +173,7 @@ class NodeConfigTest {
       delimiter = '|',
       textBlock =
           """
-          limts: {}                        | line 7: unknown key 'limts'; did you mean 'limits'? Known here: adminListen, clientAddress, dataDirectory, founding
+          limts: {}                        | line 7: unknown key 'limts'; did you mean 'limits'? Known here: adminListen, clientAddress, clientDomain
           limits: {events: 0}              | line 7: 'limits.events' must be from 1 to 4096, not '0'
           limits: {events: many}           | line 7: 'limits.events' must be a whole number from 1 to 4096, not 'many'
           limits: {payloadBytes: 1MB}      | line 7: 'limits.payloadBytes' must be a number of bytes, such as

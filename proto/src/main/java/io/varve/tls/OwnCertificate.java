@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
@@ -53,11 +52,6 @@ public final class OwnCertificate extends X509ExtendedKeyManager {
   /** The certificate, followed by those of its authorities that the file has. */
   public List<X509Certificate> chain() {
     return pair.get().chain();
-  }
-
-  /** When the certificate ends. */
-  public Instant expires() {
-    return chain().get(0).getNotAfter().toInstant();
   }
 
   private Pair named(String alias) {

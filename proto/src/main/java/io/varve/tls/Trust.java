@@ -74,6 +74,11 @@ public final class Trust extends X509ExtendedTrustManager {
     return new Trust(authorities, objection, listener);
   }
 
+  /** The authorities, as the file has them now. */
+  public List<X509Certificate> authorities() {
+    return List.of(authorities.get().getAcceptedIssuers());
+  }
+
   /** For the JDK's own clients. */
   public SSLContext context(Optional<OwnCertificate> own) {
     try {

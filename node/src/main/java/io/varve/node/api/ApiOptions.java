@@ -14,6 +14,7 @@ import java.time.Duration;
  * @param drain how long open calls may go on when the server stops
  * @param connections how connections are kept and bounded
  * @param gateways who may do what only gateways may
+ * @param clientDomain what clients are told behind the members' host names; empty = nothing
  */
 public record ApiOptions(
     int maxMessageBytes,
@@ -21,7 +22,8 @@ public record ApiOptions(
     int blockingThreads,
     Duration drain,
     ConnectionOptions connections,
-    GatewayTokens gateways) {
+    GatewayTokens gateways,
+    String clientDomain) {
 
   /** 16 MiB, 4,096 calls, 8 threads, 2 s; every caller counts as a gateway. */
   public static ApiOptions defaults() {
@@ -31,24 +33,43 @@ public record ApiOptions(
         8,
         Duration.ofSeconds(2),
         ConnectionOptions.defaults(),
-        GatewayTokens.none());
+        GatewayTokens.none(),
+        "");
   }
 
   /** These, with other patience when the server stops. */
   public ApiOptions withDrain(Duration newDrain) {
     return new ApiOptions(
-        maxMessageBytes, maxCallsPerConnection, blockingThreads, newDrain, connections, gateways);
+        maxMessageBytes,
+        maxCallsPerConnection,
+        blockingThreads,
+        newDrain,
+        connections,
+        gateways,
+        clientDomain);
   }
 
   /** These, with other connections. */
   public ApiOptions withConnections(ConnectionOptions newConnections) {
     return new ApiOptions(
-        maxMessageBytes, maxCallsPerConnection, blockingThreads, drain, newConnections, gateways);
+        maxMessageBytes,
+        maxCallsPerConnection,
+        blockingThreads,
+        drain,
+        newConnections,
+        gateways,
+        clientDomain);
   }
 
   /** These, with other tokens of gateways. */
   public ApiOptions withGateways(GatewayTokens tokens) {
     return new ApiOptions(
-        maxMessageBytes, maxCallsPerConnection, blockingThreads, drain, connections, tokens);
+        maxMessageBytes,
+        maxCallsPerConnection,
+        blockingThreads,
+        drain,
+        connections,
+        tokens,
+        clientDomain);
   }
 }

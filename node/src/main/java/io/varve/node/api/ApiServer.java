@@ -49,6 +49,7 @@ public final class ApiServer implements AutoCloseable {
    *
    * @param listen where; port 0 = any free one
    * @param cluster tells about the cluster, and changes it
+   * @param addresses how clients are told where the members are
    * @param self how this node is itself, for its operators; cheap
    * @param peerServices what peers call; may block a bounded time
    * @param health the health service
@@ -62,6 +63,7 @@ public final class ApiServer implements AutoCloseable {
       AppendRouter router,
       LogReads reads,
       Administration cluster,
+      ClientAddresses addresses,
       Supplier<NodeReport> self,
       List<BindableService> peerServices,
       BindableService health,
@@ -71,7 +73,7 @@ public final class ApiServer implements AutoCloseable {
     ExecutorService blocking = newBlockingThreads(options.blockingThreads());
     Statuses.load();
     Offload offload = new Offload(blocking);
-    ClusterHeaders headers = new ClusterHeaders(router, cluster);
+    ClusterHeaders headers = new ClusterHeaders(router, cluster, addresses);
     ConnectionOptions connections = options.connections();
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
     NettyServerBuilder builder = NettyServerBuilder.forAddress(listen);
@@ -101,7 +103,8 @@ public final class ApiServer implements AutoCloseable {
         .addService(
             ServerInterceptors.intercept(
                 WellFormed.of(
-                    new ClusterService(cluster, self, new ToLeader(router, cluster)).bindService()),
+                    new ClusterService(cluster, addresses, self, new ToLeader(router, cluster))
+                        .bindService()),
                 offload,
                 headers,
                 new GatewayCallers(options.gateways()),

@@ -33,8 +33,10 @@ final class ClusterHeaders implements ServerInterceptor {
 
   private final AppendRouter router;
   private final Administration cluster;
+  private final ClientAddresses addresses;
 
-  ClusterHeaders(AppendRouter router, Administration cluster) {
+  ClusterHeaders(AppendRouter router, Administration cluster, ClientAddresses addresses) {
+    this.addresses = addresses;
     this.router = router;
     this.cluster = cluster;
   }
@@ -61,13 +63,13 @@ final class ClusterHeaders implements ServerInterceptor {
 
   private void tell(Metadata metadata) {
     metadata.discardAll(MEMBERS);
-    metadata.put(MEMBERS, cluster.memberAddresses());
+    metadata.put(MEMBERS, addresses.told(cluster.memberAddresses()));
     router
         .leader()
         .ifPresent(
             leader -> {
               metadata.discardAll(LEADER);
-              metadata.put(LEADER, leader.address());
+              metadata.put(LEADER, addresses.told(leader.address()));
             });
   }
 }

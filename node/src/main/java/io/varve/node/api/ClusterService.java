@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
 
   private final Administration cluster;
+  private final ClientAddresses addresses;
   private final Supplier<NodeReport> self;
   private final ToLeader leader;
 
@@ -39,7 +40,12 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
    *
    * @param self how this node is itself, for its operators; cheap
    */
-  ClusterService(Administration cluster, Supplier<NodeReport> self, ToLeader leader) {
+  ClusterService(
+      Administration cluster,
+      ClientAddresses addresses,
+      Supplier<NodeReport> self,
+      ToLeader leader) {
+    this.addresses = addresses;
     this.cluster = cluster;
     this.self = self;
     this.leader = leader;
@@ -47,7 +53,16 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
 
   @Override
   public void describe(DescribeRequest request, StreamObserver<DescribeResponse> responses) {
-    answer(responses, () -> cluster.describe().toBuilder().setNode(self.get()).build());
+    answer(
+        responses,
+        () -> {
+          DescribeResponse.Builder described = cluster.describe().toBuilder().setNode(self.get());
+          described
+              .getMembersBuilderList()
+              .forEach(
+                  member -> member.setClientAddress(addresses.told(member.getClientAddress())));
+          return described.build();
+        });
   }
 
   @Override

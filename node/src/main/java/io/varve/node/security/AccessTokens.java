@@ -57,6 +57,9 @@ public final class AccessTokens {
     if (security.administratorHashes().contains(hash)) {
       return () -> Grant.CONFIGURED_ADMINISTRATOR;
     }
+    if (security.backupHashes().contains(hash)) {
+      return () -> Grant.CONFIGURED_BACKUP;
+    }
     if (gateways.include(secret)) {
       return () -> Grant.CONFIGURED_GATEWAY;
     }

@@ -19,6 +19,7 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes) {
   static final Grant CONFIGURED_ADMINISTRATOR =
       new Grant("(administrator)", Set.of(Right.ADMINISTER), List.of());
   static final Grant CONFIGURED_GATEWAY = new Grant("(gateway)", Set.of(Right.GATEWAY), List.of());
+  static final Grant CONFIGURED_BACKUP = new Grant("(backup)", Set.of(Right.BACKUP), List.of());
 
   private static final int MAX_PREFIXES = 64;
   private static final int MAX_PREFIX_BYTES = 512;
@@ -35,6 +36,10 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes) {
     }
     if (!prefixes.isEmpty() && rights.stream().anyMatch(right -> right.includes(Right.GATEWAY))) {
       throw new IllegalArgumentException("the rights gateway and administer take no prefixes");
+    }
+    if (!prefixes.isEmpty() && rights.contains(Right.BACKUP)) {
+      throw new IllegalArgumentException(
+          "the right backup takes no prefixes: a backup has all sources");
     }
     for (String prefix : prefixes) {
       if (prefix.isEmpty()

@@ -6,6 +6,7 @@ import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.CopyStoreRequest;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
@@ -17,6 +18,7 @@ import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.ListSourcesRequest;
+import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
@@ -47,6 +49,10 @@ public final class Permissions {
     } else if (request instanceof GetAppendRequest) {
       return right(grant, Right.APPEND, "");
     } else if (request instanceof ReadRequest read) {
+      if (grant.has(Right.BACKUP) && namesOwnSourcesOnly(read.getFilter())) {
+        // A backup keeps revocations beside its files.
+        return Optional.empty();
+      }
       return read.hasFilter()
           ? read(grant, read.getFilter())
           : read(grant, read.getSource(), "source");
@@ -70,10 +76,20 @@ public final class Permissions {
       return right(grant, Right.READ, "");
     } else if (request instanceof GetOriginRequest) {
       return right(grant, Right.GATEWAY, "");
+    } else if (request instanceof CopyStoreRequest || request instanceof NoteBackupRequest) {
+      return right(grant, Right.BACKUP, "");
     }
     return FOR_EVERY_TOKEN.contains(request.getClass())
         ? Optional.empty()
         : right(grant, Right.ADMINISTER, "");
+  }
+
+  private static boolean namesOwnSourcesOnly(Filter filter) {
+    return filter.getAnyOfCount() > 0
+        && !filter.hasBroad()
+        && !filter.hasPrefixed()
+        && filter.getAnyOfList().stream()
+            .allMatch(item -> item.getSource().startsWith(GatewayTokens.RESERVED_SOURCES));
   }
 
   private static Optional<Error> append(Grant grant, Append append) {

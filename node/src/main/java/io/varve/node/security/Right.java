@@ -11,6 +11,8 @@ public enum Right {
   APPEND,
   /** To read, to append, to set origins, and to keep the records of gateways' clients. */
   GATEWAY,
+  /** To copy the store, and to read Varve's own sources. Released nodes refuse a token with it. */
+  BACKUP,
   /** Everything: also tokens, members and backups. */
   ADMINISTER;
 
@@ -31,10 +33,14 @@ public enum Right {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "'" + word + "' is none of the rights read, append, gateway, administer"));
+                    "'"
+                        + word
+                        + "' is none of the rights read, append, gateway, backup, administer"));
   }
 
   boolean includes(Right other) {
-    return this == other || this == ADMINISTER || (this == GATEWAY && other != ADMINISTER);
+    return this == other
+        || this == ADMINISTER
+        || (this == GATEWAY && (other == READ || other == APPEND));
   }
 }

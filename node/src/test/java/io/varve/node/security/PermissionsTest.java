@@ -61,6 +61,13 @@ class PermissionsTest {
           gateway | | CopyStore | begin {} | -
           gateway | | AddMember | id: "n4" | -
           administer | | CopyStore | begin {} |
+          backup | | CopyStore | begin {} |
+          backup | | NoteBackup | head: 1 |
+          backup | | Read | filter {any_of {source: "_varve/access"}} |
+          backup | | Read | filter {any_of {source: "_varve/access"} any_of {types: "T"}} | -
+          backup | | Read | source: "a" | -
+          backup | | Append | append {events {source: "_varve/access"}} | -
+          backup | | RemoveMember | id: "n3" | -
           administer | | Append | append {events {source: "_varve/administration"}} | append.events[0].source
           """)
   void aRequestNeedsItsRightAndItsSources(
@@ -97,12 +104,17 @@ class PermissionsTest {
   @Test
   void tokensNeedTlsAndAHash() {
     String secret = AccessToken.newSecret();
-    assertThatThrownBy(() -> new Security(Optional.empty(), List.of(secret), Duration.ZERO))
+    assertThatThrownBy(
+            () -> new Security(Optional.empty(), List.of(secret), List.of(), Duration.ZERO))
         .hasMessageContaining("SHA-256")
         .hasMessageNotContaining(secret);
     assertThatThrownBy(
             () ->
-                new Security(Optional.empty(), List.of(AccessToken.hashOf(secret)), Duration.ZERO))
+                new Security(
+                    Optional.empty(),
+                    List.of(AccessToken.hashOf(secret)),
+                    List.of(),
+                    Duration.ZERO))
         .hasMessageContaining("tokens need tls");
   }
 }

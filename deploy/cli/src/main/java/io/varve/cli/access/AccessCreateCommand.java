@@ -43,7 +43,7 @@ public final class AccessCreateCommand extends ClientCommand {
       required = true,
       split = ",",
       paramLabel = "RIGHT",
-      description = "Of read, append, gateway, administer.")
+      description = "Of read, append, gateway, backup, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(

@@ -19,10 +19,12 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.command.Version;
+import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -162,14 +165,8 @@ public final class BackupCommand extends ClientCommand {
   }
 
   private CopiedStore running(VarveClient client, String last) {
-    List<String> addresses =
-        from != null
-            ? List.of(from)
-            : BackupNodes.order(client.describe(), last).stream()
-                .map(Member::clientAddress)
-                .toList();
     VarveException failure = new UnavailableException("no node can hand out its store now", null);
-    for (String address : addresses) {
+    for (String address : from != null ? List.of(from) : addresses(client.describe(), last)) {
       try {
         return NodeStore.begin(NodeCalls.channel(client, address), local);
       } catch (VarveException e) {
@@ -180,6 +177,13 @@ public final class BackupCommand extends ClientCommand {
       }
     }
     throw failure;
+  }
+
+  /** Where to ask for a store, best first. Behind a tunnel only the target can be reached. */
+  private List<String> addresses(ClusterDescription cluster, String last) {
+    return MemberNames.unknown(cluster).isPresent()
+        ? Stream.of(globals.target(console.environment()).split(",")).map(String::strip).toList()
+        : BackupNodes.order(cluster, last).stream().map(Member::clientAddress).toList();
   }
 
   private ExitCode back(

@@ -2,6 +2,7 @@ package io.varve.cli.bench;
 
 import io.varve.cli.command.Console;
 import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.load.AppendBench;
 import io.varve.cli.load.LoadResult;
@@ -192,7 +193,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
 
   /** A client of one follower; of the leader if there is none. */
   private VarveClient atAFollower(VarveClient client) {
-    ClusterDescription cluster = client.describe();
+    ClusterDescription cluster = MemberNames.require(client.describe(), "");
     ClusterDescription.Member node =
         cluster.members().stream()
             .filter(ClusterDescription.Member::reachable)

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -88,6 +89,14 @@ public final class CertsCommand implements Callable<Integer> {
         },
         "%s certificates in %s. To be the administrator in this shell: . %s"
             .formatted(outcome, out, out.resolve("administrator.sh")));
+    Stream.concat(nodeHosts.stream(), gatewayHosts.stream())
+        .filter(host -> host.matches("\\*\\.[^.]*"))
+        .forEach(
+            host ->
+                output.remark(
+                    "varve: OpenSSL and Node.js match no name against '"
+                        + host
+                        + "', since a single label follows the '*': name each host too"));
     output.flush();
     return ExitCode.DONE.code();
   }

@@ -1,5 +1,6 @@
 package io.varve.cli.doctor;
 
+import io.varve.cli.command.MemberNames;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.Event;
@@ -76,7 +77,15 @@ public record Survey(
             .filter(address -> !silent.containsKey(address))
             .forEach(others::add);
       }
-      hear(others, question, threads, nodes, silent);
+      Optional<String> unknown =
+          nodes.values().stream()
+              .findFirst()
+              .flatMap(sight -> MemberNames.unknown(sight.cluster()));
+      if (unknown.isPresent()) {
+        others.forEach(address -> silent.put(address, unknown.get() + "; " + MemberNames.ADVICE));
+      } else {
+        hear(others, question, threads, nodes, silent);
+      }
       Survey survey = new Survey(nodes, silent, Optional.empty());
       return new Survey(nodes, silent, survey.best().flatMap(best -> halfway(best, connect)));
     } finally {

@@ -5,6 +5,7 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.text.TextTable;
@@ -142,7 +143,9 @@ public final class VerifyCommand extends ClientCommand {
       if (nodes != null) {
         nodes.forEach(address -> asked.add(new Node("", address, only(address))));
       } else {
-        for (ClusterDescription.Member member : client.describe().members()) {
+        ClusterDescription cluster =
+            MemberNames.require(client.describe(), "name a tunnel to each node with --nodes");
+        for (ClusterDescription.Member member : cluster.members()) {
           String address = member.clientAddress();
           asked.add(new Node(member.id(), address, only(address)));
         }

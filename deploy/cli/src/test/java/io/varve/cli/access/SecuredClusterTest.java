@@ -53,6 +53,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.ZipInputStream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
@@ -66,6 +68,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SecuredClusterTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final List<String> NODE = List.of("varve-node", "127.0.0.1");
+  private static final String BACKUP = AccessToken.newSecret();
 
   @TempDir static Path directory;
   private static SecuredNodes cluster;
@@ -73,7 +76,9 @@ class SecuredClusterTest {
 
   @BeforeAll
   static void start() throws Exception {
-    cluster = new SecuredNodes(directory);
+    cluster =
+        new SecuredNodes(
+            directory, ports -> Map.of("VARVE_SECURITY_BACKUP_HASHES", AccessToken.hashOf(BACKUP)));
     administrator = cluster.client(cluster.administrator).build();
     Authority.open(cluster.secrets.resolve("authority.p12"))
         .issue(cluster.secrets.resolve("expired"), "old", NODE, Duration.ofDays(3), 1);
@@ -367,6 +372,37 @@ class SecuredClusterTest {
   }
 
   @Test
+  void theRightToBackUpAllowsThatAndNothingElse() throws Exception {
+    for (String token : List.of(BACKUP, token("nightly --rights backup"))) {
+      long noted = administrator.version("_varve/backups");
+      Cli job = cluster.cli().with("VARVE_TOKEN", token);
+
+      Cli.Result made =
+          job.run("backup", directory.resolve("nightly").toString(), "--deadline", "60");
+
+      assertThat(made.exit()).as(made.toString()).isZero();
+      assertThat(administrator.version("_varve/backups")).isEqualTo(noted + 1);
+      assertRefused(cluster.client(token), PermissionDeniedException.class, "lacks the right");
+      assertThat(job.run("access", "create", "more", "--rights", "administer").exit()).isNotZero();
+      assertThat(job.run("cluster", "remove", "n3").err()).contains("lacks the right 'administer'");
+    }
+  }
+
+  @Test
+  void metricsSayWhenCertificateAndAuthorityEnd() throws Exception {
+    assertThat(daysLeft(metrics(), "varve_certificate")).isBetween(363L, 365L);
+    assertThat(daysLeft(metrics(), "varve_authority")).isBetween(3_648L, 3_650L);
+  }
+
+  private static long daysLeft(String metrics, String prefix) {
+    Matcher sample =
+        Pattern.compile("(?m)^" + prefix + "_expiry_time_seconds (.+)$").matcher(metrics);
+    assertThat(sample.find()).as(prefix).isTrue();
+    Instant end = Instant.ofEpochSecond((long) Double.parseDouble(sample.group(1)));
+    return Duration.between(Instant.now(), end).toDays();
+  }
+
+  @Test
   void probesNeedNoTlsAndMetricsDo() throws Exception {
     String admin = "http://" + cluster.nodes.ports().adminAddress(0);
     assertThat(get(cluster.trusting(), admin + "/live").statusCode()).isEqualTo(200);
@@ -403,6 +439,9 @@ class SecuredClusterTest {
       String stats = "https://" + address + "/v1/stats";
       Eventually.holds(
           () -> get(cluster.showing("client"), stats).body().contains("\"id\":\"n1\""));
+      String figures = get(cluster.showing("client"), "https://" + address + "/metrics").body();
+      assertThat(daysLeft(figures, "varve_gateway_certificate")).isBetween(363L, 365L);
+      assertThat(daysLeft(figures, "varve_gateway_authority")).isBetween(3_648L, 3_650L);
       assertThatThrownBy(() -> get(cluster.trusting(), stats)).isInstanceOf(IOException.class);
       assertThatThrownBy(() -> get(cluster.showing("foreign"), stats))
           .isInstanceOf(IOException.class);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
+import io.varve.cli.demo.DemoPorts;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,11 @@ public final class SecuredNodes implements AutoCloseable {
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
   public SecuredNodes(Path directory) throws IOException {
+    this(directory, ports -> Map.of());
+  }
+
+  /** With more variables for each node. */
+  SecuredNodes(Path directory, Function<DemoPorts, Map<String, String>> more) throws IOException {
     logged.list = new CopyOnWriteArrayList<>();
     logged.start();
     root.addAppender(logged);
@@ -48,12 +55,15 @@ public final class SecuredNodes implements AutoCloseable {
                     secrets + "/node/tls.key",
                     "VARVE_TLS_TRUSTED_CERTIFICATES",
                     secrets + "/node/ca.crt"));
-    nodes.startAll();
+    nodes.with(more.apply(nodes.ports())).startAll();
   }
 
   void makeCertificates() {
-    Cli.Result made =
-        new Cli().run("certs", "--out", secrets.toString(), "--host", "*.varve-nodes");
+    makeCertificates("*.varve-nodes");
+  }
+
+  void makeCertificates(String hosts) {
+    Cli.Result made = new Cli().run("certs", "--out", secrets.toString(), "--host", hosts);
     assertThat(made.exit()).as(made.toString()).isZero();
   }
 

@@ -1,0 +1,91 @@
+package io.varve.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Varve;
+import io.varve.cli.demo.DemoPorts;
+import io.varve.client.ClusterDescription;
+import io.varve.client.VarveClient;
+import io.varve.testing.Eventually;
+import io.varve.testing.Programs;
+import io.varve.testing.processes.QuickJava;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster with a {@code clientDomain}, and a command line that knows none of its names. */
+class FromOutsideTest {
+  @TempDir Path directory;
+
+  private static Map<String, String> byName(DemoPorts ports) {
+    String members =
+        IntStream.range(0, 3)
+            .mapToObj(
+                node ->
+                    "{id: n%d, clientAddress: '%s', peerAddress: '%s'}"
+                        .formatted(
+                            node + 1,
+                            ports.clientAddress(node).replace("127.0.0.1", "localhost"),
+                            ports.peerAddress(node)))
+            .collect(Collectors.joining(",", "[", "]"));
+    return Map.of("VARVE_MEMBERS", members, "VARVE_CLIENT_DOMAIN", "shop.svc");
+  }
+
+  @Test
+  void longNamesAreToldOnceTheCertificateHasThemAndEveryCommandCopesWithoutThem() throws Exception {
+    try (SecuredNodes cluster = new SecuredNodes(directory, FromOutsideTest::byName);
+        VarveClient client = cluster.client(cluster.administrator).learnAddresses(false).build()) {
+      assertThat(client.describe().members())
+          .allMatch(member -> member.clientAddress().startsWith("localhost:"));
+      assertThat(cluster.log())
+          .contains("until this node's certificate has the name localhost.shop.svc");
+
+      cluster.makeCertificates("*.shop.svc");
+
+      ClusterDescription told =
+          Eventually.value(
+              client::describe,
+              now ->
+                  now.members().stream()
+                          .allMatch(
+                              member -> member.clientAddress().startsWith("localhost.shop.svc:"))
+                      && now.members().stream()
+                          .anyMatch(member -> member.role() == ClusterDescription.Role.FOLLOWER));
+      int follower =
+          told.members().stream()
+              .map(ClusterDescription.Member::role)
+              .toList()
+              .indexOf(ClusterDescription.Role.FOLLOWER);
+      Map<String, String> tunnel = new HashMap<>(cluster.variables("administrator.sh"));
+      tunnel.put("VARVE_TARGET", cluster.nodes.address(follower));
+
+      assertThat(outside(tunnel, "append --source s --type T")).contains("appended at", "exit 0");
+      assertThat(outside(tunnel, "backup " + directory.resolve("backups")))
+          .contains("is complete", "exit 0");
+      assertThat(outside(tunnel, "verify"))
+          .contains("do not resolve on this machine", "--nodes", "exit 4");
+      assertThat(outside(tunnel, "doctor"))
+          .contains("do not resolve on this machine", "kubectl exec");
+    }
+  }
+
+  /** Runs a command in a process for which no name resolves; returns what it said, and its code. */
+  private String outside(Map<String, String> variables, String words) throws IOException {
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 localhost\n");
+    List<String> command =
+        new ArrayList<>(List.of("bash", "-c", "env \"$@\" 2>&1; echo exit $?", "-"));
+    variables.forEach((name, value) -> command.add(name + "=" + value));
+    command.addAll(QuickJava.command(List.of("-Djdk.net.hosts.file=" + hosts)));
+    command.add(Varve.class.getName());
+    command.addAll(List.of((words + " --deadline 60").split(" ")));
+    return Programs.run(command);
+  }
+}

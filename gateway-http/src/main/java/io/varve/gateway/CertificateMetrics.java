@@ -1,0 +1,42 @@
+package io.varve.gateway;
+
+import com.codahale.metrics.MetricRegistry;
+import io.varve.client.TlsOptions;
+import io.varve.tls.Expiry;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** When the certificates end that a gateway shows to clients and nodes, and its authorities. */
+final class CertificateMetrics {
+  private CertificateMetrics() {}
+
+  static void register(MetricRegistry registry, GatewayConfig config) {
+    List<OwnCertificate> own = new ArrayList<>();
+    List<Trust> trusted = new ArrayList<>();
+    config
+        .tls()
+        .ifPresent(tls -> own.add(new OwnCertificate(tls.certificateChain(), tls.privateKey())));
+    config
+        .clusterTls()
+        .ifPresent(
+            tls ->
+                tls.certificateChain()
+                    .ifPresent(
+                        chain ->
+                            own.add(new OwnCertificate(chain, tls.privateKey().orElseThrow()))));
+    Stream.of(
+            config.tls().flatMap(TlsFiles::trustedCertificates),
+            config.clusterTls().flatMap(TlsOptions::trustedCertificates))
+        .filter(Optional::isPresent)
+        .forEach(file -> trusted.add(Trust.of(file)));
+    registry.registerGauge(
+        "varve_gateway_certificate_expiry_time_seconds", () -> Expiry.ofCertificates(own.stream()));
+    registry.registerGauge(
+        "varve_gateway_authority_expiry_time_seconds",
+        () -> Expiry.ofAuthorities(own.stream(), trusted.stream()));
+  }
+}

@@ -1,0 +1,90 @@
+package io.varve.node.api;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The members' addresses as clients are told them: with a domain behind the host names, for clients
+ * that do not search it. Among themselves the nodes keep the short names, so the domain can come
+ * and go in a running cluster. Thread-safe.
+ */
+public final class ClientAddresses {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientAddresses.class);
+
+  /** The host of HOST:PORT, unless it is an IP address. */
+  private static final Pattern HOST_NAME =
+      Pattern.compile("(?<=^|[ ,])[\\w.-]*[A-Za-z][\\w.-]*(?=:\\d+(?:,|$))");
+
+  private static final int MAX_REMEMBERED = 64;
+
+  /** What was found for one certificate. */
+  private record Fit(X509Certificate certificate, boolean fits) {}
+
+  private final String domain;
+  private final String ownHost;
+  private final Optional<OwnCertificate> own;
+
+  /** Every answer names the leader and the members. */
+  private final LoadingCache<String, String> lengthened =
+      CacheBuilder.newBuilder().maximumSize(MAX_REMEMBERED).build(CacheLoader.from(this::lengthen));
+
+  private volatile @Nullable Fit fit;
+
+  /**
+   * For one node.
+   *
+   * @param domain empty = none
+   * @param ownHost of this node's client address
+   * @param own while it lacks this node's long name, clients would refuse that name, and are told
+   *     the short ones
+   */
+  public ClientAddresses(String domain, String ownHost, Optional<OwnCertificate> own) {
+    this.domain = domain;
+    this.ownHost = ownHost;
+    this.own = own;
+  }
+
+  /** A text with each HOST:PORT in it as clients are told it; blanks or commas stand between. */
+  String told(String addresses) {
+    return domain.isEmpty() || !certificateFits() ? addresses : lengthened.getUnchecked(addresses);
+  }
+
+  private String lengthen(String addresses) {
+    return HOST_NAME.matcher(addresses).replaceAll(host -> withDomain(host.group()));
+  }
+
+  private String withDomain(String host) {
+    return host.endsWith("." + domain) ? host : host + "." + domain;
+  }
+
+  private boolean certificateFits() {
+    if (own.isEmpty()) {
+      return true;
+    }
+    X509Certificate certificate = own.get().chain().get(0);
+    Fit known = fit;
+    if (known == null || !known.certificate().equals(certificate)) {
+      String name = withDomain(ownHost);
+      String wildcard = "*" + name.substring(name.indexOf('.'));
+      known =
+          new Fit(
+              certificate,
+              Trust.names(certificate).stream()
+                  .anyMatch(one -> one.equalsIgnoreCase(name) || one.equalsIgnoreCase(wildcard)));
+      fit = known;
+      if (!known.fits()) {
+        LOG.warn("clientDomain is not used until this node's certificate has the name {}", name);
+      }
+    }
+    return known.fits();
+  }
+}

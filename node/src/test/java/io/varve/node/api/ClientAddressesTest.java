@@ -1,0 +1,28 @@
+package io.varve.node.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which addresses get the domain. */
+class ClientAddressesTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a-0.nodes:4520                 | a-0.nodes.shop.svc:4520
+          7 a:1,2b.c:2                   | 7 a.shop.svc:1,2b.c.shop.svc:2
+          a.shop.svc:1,a.myshop.svc:1    | a.shop.svc:1,a.myshop.svc.shop.svc:1
+          0 10.0.0.1:4520,[fd00::a:1]:45 | 0 10.0.0.1:4520,[fd00::a:1]:45
+          ''                             | ''
+          """)
+  void hostNamesGetItOnceAndAddressesNever(String configured, String told) {
+    assertThat(new ClientAddresses("shop.svc", "a", Optional.empty()).told(configured))
+        .isEqualTo(told);
+    assertThat(new ClientAddresses("", "a", Optional.empty()).told(configured))
+        .isEqualTo(configured);
+  }
+}
