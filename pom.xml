@@ -92,7 +92,7 @@
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- The tags of the tests that run; each other tier has a profile below. See docs/testing.md. -->
-    <varve.test.tags>!(system | faults | lint) | smoke</varve.test.tags>
+    <varve.test.tags>!(system | faults | kubernetes | lint) | smoke</varve.test.tags>
     <!--
       How many test classes of a module run at the same time: so many JVMs with so many threads each. Most tests wait most of the
       time. Threads are cheaper, because every JVM loads and compiles the same classes again.
@@ -696,7 +696,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- The few tests of those two tiers that CI runs. -->
+      <!-- The manual's pages on a Kubernetes that you name: docs/testing.md. -->
+      <id>kubernetes</id>
+      <properties>
+        <varve.test.tags>kubernetes</varve.test.tags>
+        <varve.test.timeout>60 m</varve.test.timeout>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The few tests of the tiers "system" and "faults" that CI runs. -->
       <id>sample</id>
       <properties>
         <varve.test.tags>sample</varve.test.tags>

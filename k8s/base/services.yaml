@@ -14,7 +14,7 @@ spec:
       targetPort: grpc
 ---
 # For the nodes among themselves: gives each pod its name. A node must be found before it is ready, as
-# it becomes ready by finding the others.
+# it becomes ready by finding the others. Local reads go here while there is no majority.
 apiVersion: v1
 kind: Service
 metadata:

@@ -10,7 +10,6 @@ spec:
   # All at once: a new cluster is founded when every member has answered. Updates go one by one all the same,
   # each waiting until the one before is ready.
   podManagementPolicy: Parallel
-  # Clients find a pod at its new address before the next one goes.
   minReadySeconds: 10
   updateStrategy:
     type: RollingUpdate
@@ -50,26 +49,6 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-      initContainers:
-        # A node listens at its own name, which the cluster's DNS knows a moment after the pod's start.
-        - name: await-name
-          image: varve
-          command:
-            - bash
-            - -c
-            - until getent hosts "$HOSTNAME.varve-nodes"; do sleep 1; done
-          securityContext: &restricted
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop:
-                - ALL
-          resources:
-            requests:
-              cpu: 10m
-              memory: 16Mi
-            limits:
-              memory: 64Mi
       containers:
         - name: varve
           image: varve
@@ -82,11 +61,21 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            # Clients are told names that resolve in every namespace.
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
+            - name: VARVE_CLIENT_DOMAIN
+              value: $(POD_NAMESPACE).svc
             # Of pods that are none of the configured members.
             - name: VARVE_CLIENT_ADDRESS
               value: $(VARVE_NODE_ID).varve-nodes:4520
             - name: VARVE_PEER_ADDRESS
               value: $(VARVE_NODE_ID).varve-nodes:4521
+            # For "varve" in a shell in the pod.
+            - name: VARVE_TARGET
+              value: varve-0.varve-nodes:4520,varve-1.varve-nodes:4520,varve-2.varve-nodes:4520
             # With this secret only gateways may set origins (docs/identity.md).
             - name: VARVE_SECURITY_GATEWAY_TOKENS
               valueFrom:
@@ -108,18 +97,22 @@ spec:
               path: /live
               port: admin
             periodSeconds: 2
-            failureThreshold: 60
+            timeoutSeconds: 5
+            failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /live
               port: admin
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 3
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               path: /ready
               port: admin
+            # Holds the next pod of a rolling restart back until a DNS that caches for 30 s has forgotten this one's
+            # former address. minReadySeconds does that for a Parallel set only from Kubernetes 1.34 on.
+            initialDelaySeconds: 35
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
@@ -128,7 +121,12 @@ spec:
             preStop:
               exec:
                 command: [sleep, "5"]
-          securityContext: *restricted
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop:
+                - ALL
           # A node divides what the limit lets it take: "Memory" in docs/configuration.md.
           resources:
             requests:

@@ -33,6 +33,7 @@ spec:
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -57,14 +58,15 @@ spec:
               path: /live
               port: http
             periodSeconds: 2
-            failureThreshold: 60
+            timeoutSeconds: 5
+            failureThreshold: 300
           livenessProbe:
             httpGet:
               path: /live
               port: http
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 3
+            failureThreshold: 6
           # Ready from the first answer of a node until it stops, also while the cluster has no majority.
           readinessProbe:
             httpGet:
@@ -107,6 +109,7 @@ spec:
         - name: keys
           secret:
             secretName: varve-gateway-keys
+            defaultMode: 0440
         - name: tmp
           emptyDir:
             sizeLimit: 16Mi

@@ -24,7 +24,7 @@ spec:
             - name: VARVE_CLUSTER_PRIVATE_KEY
               value: /etc/varve-tls/tls.key
             - name: VARVE_CLUSTER_TRUSTED_CERTIFICATES
-              value: /etc/varve-tls/ca.crt
+              value: /etc/varve-trust/ca.crt
             - name: VARVE_CLUSTER_TOKEN
               valueFrom:
                 secretKeyRef:
@@ -53,10 +53,22 @@ spec:
             - name: tls
               mountPath: /etc/varve-tls
               readOnly: true
+            - name: trust
+              mountPath: /etc/varve-trust
+              readOnly: true
       volumes:
         - name: tls
           secret:
             secretName: varve-gateway-tls
+        # The authorities: those of the ConfigMap varve-trust if there is one, since the later of two files counts.
+        - name: trust
+          projected:
+            sources:
+              - secret:
+                  name: varve-gateway-tls
+                  optional: true
+                  items: [{key: ca.crt, path: ca.crt}]
+              - configMap: {name: varve-trust, optional: true}
 ---
 apiVersion: v1
 kind: Service

@@ -20,7 +20,7 @@ spec:
             - name: VARVE_TLS_PRIVATE_KEY
               value: /etc/varve-tls/tls.key
             - name: VARVE_TLS_TRUSTED_CERTIFICATES
-              value: /etc/varve-tls/ca.crt
+              value: /etc/varve-trust/ca.crt
             - name: VARVE_SECURITY_ADMINISTRATOR_HASHES
               valueFrom:
                 secretKeyRef:
@@ -33,11 +33,15 @@ spec:
                   name: varve-access
                   key: VARVE_SECURITY_GATEWAY_TOKENS
                   optional: false
+            - name: VARVE_SECURITY_BACKUP_HASHES
+              valueFrom:
+                secretKeyRef:
+                  name: varve-access
+                  key: VARVE_SECURITY_BACKUP_HASHES
+                  optional: true
             # For "varve" in a shell in the pod.
-            - name: VARVE_TARGET
-              value: varve-0.varve-nodes:4520,varve-1.varve-nodes:4520,varve-2.varve-nodes:4520
             - name: VARVE_TLS_CA
-              value: /etc/varve-tls/ca.crt
+              value: /etc/varve-trust/ca.crt
             - name: VARVE_TLS_CERT
               value: /etc/varve-tls/tls.crt
             - name: VARVE_TLS_KEY
@@ -53,7 +57,19 @@ spec:
             - name: tls
               mountPath: /etc/varve-tls
               readOnly: true
+            - name: trust
+              mountPath: /etc/varve-trust
+              readOnly: true
       volumes:
         - name: tls
           secret:
             secretName: varve-tls
+        # The authorities: those of the ConfigMap varve-trust if there is one, since the later of two files counts.
+        - name: trust
+          projected:
+            sources:
+              - secret:
+                  name: varve-tls
+                  optional: true
+                  items: [{key: ca.crt, path: ca.crt}]
+              - configMap: {name: varve-trust, optional: true}

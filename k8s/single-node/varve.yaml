@@ -1,5 +1,6 @@
 dataDirectory: /var/lib/varve/data
 listen: 0.0.0.0:4520
+peerListen: 0.0.0.0:4521
 adminListen: 0.0.0.0:4522
 members:
   - id: varve-0

@@ -58,4 +58,11 @@ class AlertRulesTest {
         .isNotEmpty()
         .allMatch(manual::contains);
   }
+
+  @Test
+  void theChartHasTheSameRules() {
+    assertThat(Checkout.file("k8s/chart/alerts.yaml"))
+        .as("a chart can read only its own files: copy it anew")
+        .hasSameTextualContentAs(RULES);
+  }
 }

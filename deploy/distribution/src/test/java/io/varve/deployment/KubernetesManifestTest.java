@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.NodeConfig;
+import io.varve.node.cluster.HostAndPort;
 import io.varve.node.cluster.Joining;
 import io.varve.node.cluster.MemberConfig;
 import java.io.IOException;
@@ -45,7 +46,7 @@ class KubernetesManifestTest {
   /** In a copy of the repository's manifests, where the manual has the reader put it. */
   @Test
   void theManualsOverlayNamesTheImageOfAllPods() throws IOException, InterruptedException {
-    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kubernetes.md")));
+    Matcher overlay = OVERLAY.matcher(Files.readString(ROOT.resolve("docs/kustomize.md")));
     assertThat(overlay.find()).isTrue();
     try (Stream<Path> files = Files.walk(ROOT.resolve("k8s"))) {
       for (Path file : files.toList()) {
@@ -89,6 +90,8 @@ class KubernetesManifestTest {
       assertThat(config.members().get(pod).clientAddress()).isEqualTo(id + "." + service + ":4520");
       assertThat(config.members().get(pod).peerAddress()).isEqualTo(id + "." + service + ":4521");
       assertThat(config.listen().text()).isEqualTo("0.0.0.0:4520");
+      // Its own name may still lead to the former pod's address.
+      assertThat(config.peerListen()).map(HostAndPort::text).contains("0.0.0.0:4521");
     }
     assertThat(container().path("env").get(0).path("name").asText()).isEqualTo("VARVE_NODE_ID");
     assertThat(container().at("/env/0/valueFrom/fieldRef/fieldPath").asText())
@@ -103,7 +106,11 @@ class KubernetesManifestTest {
       if (variable.has("value")) {
         environment.put(
             variable.path("name").asText(),
-            variable.path("value").asText().replace("$(VARVE_NODE_ID)", "varve-3"));
+            variable
+                .path("value")
+                .asText()
+                .replace("$(VARVE_NODE_ID)", "varve-3")
+                .replace("$(POD_NAMESPACE)", "shop"));
       }
     }
     Path file = Files.writeString(directory.resolve("varve.yaml"), configText());
@@ -112,6 +119,7 @@ class KubernetesManifestTest {
         NodeConfig.load(
             file, NodeConfig.overrides().environment(environment).set("nodeId=varve-3"));
 
+    assertThat(config.api().clientDomain()).isEqualTo("shop.svc");
     Joining joining = config.joining().orElseThrow();
     assertThat(joining.self())
         .isEqualTo(
@@ -190,12 +198,10 @@ class KubernetesManifestTest {
   @Test
   void nothingRunsWithMoreRightsThanItNeeds() {
     assertThat(pod().at("/securityContext/runAsNonRoot").asBoolean()).isTrue();
-    for (String containers : List.of("/initContainers/0", "/containers/0")) {
-      JsonNode context = pod().at(containers + "/securityContext");
-      assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
-      assertThat(context.path("readOnlyRootFilesystem").asBoolean()).isTrue();
-      assertThat(context.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
-    }
+    JsonNode context = container().path("securityContext");
+    assertThat(context.path("allowPrivilegeEscalation").asBoolean(true)).isFalse();
+    assertThat(context.path("readOnlyRootFilesystem").asBoolean()).isTrue();
+    assertThat(context.at("/capabilities/drop/0").asText()).isEqualTo("ALL");
     assertThat(pod().path("automountServiceAccountToken").asBoolean(true)).isFalse();
     assertThat(pod().path("enableServiceLinks").asBoolean(true)).isFalse();
   }

@@ -1,62 +1,344 @@
 package io.varve.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.faults.CallersProcess;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.testing.Checkout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Executes the manifests, by the lines of docs/kubernetes.md, on {@link KubernetesStandIn}: no call
- * fails or takes 5 s during a rolling restart, a drained machine and a lost volume.
+ * Follows docs/kubernetes.md and docs/kustomize.md on a real Kubernetes, while a service calls and
+ * no call may fail. It drains one machine and kills another: docs/testing.md.
  */
-@Timeout(1_200)
-@Tag("system")
+@Tag("kubernetes")
 class KubernetesPageIT {
-  @TempDir Path directory;
+  private static final String PAGE = "kubernetes.md";
+  private static final String KUSTOMIZE = "kustomize.md";
+  private static final String RELEASED = "f9b5774";
 
-  @Test
-  void aServiceNoticesNoRestartNoDrainAndNoLostVolume() throws Exception {
-    List<String> page = Workplace.blocks("kubernetes.md", "sh");
-    try (Workplace place = new Workplace(directory);
-        KubernetesStandIn cluster = new KubernetesStandIn(place)) {
-      Files.writeString(
-          Files.createDirectory(directory.resolve("mine")).resolve("kustomization.yaml"),
-          Workplace.blocks("kubernetes.md", "yaml").get(0));
-      List<String> printed = page.get(0).lines().map(cluster::type).toList();
-      try (CallersProcess service =
-          place.service(
-              cluster.network(), "varve:4520", "secrets/client", printed.get(printed.size() - 1))) {
-        page.stream().skip(1).flatMap(String::lines).forEach(cluster::type);
-        service.assertUndisturbed();
-      }
-      cluster.type("kubectl rollout status deployment/varve-gateway");
-      assertThat(Engine.docker("logs", cluster.network() + "-varve-1"))
-          .as("its volume was lost")
-          .contains("it joins as a listener");
-    }
+  private static final String UPGRADE = "helm upgrade varve k8s/chart --reset-then-reuse-values ";
+  private static final String IN_A_NODE = "kubectl exec varve-0 -- varve ";
+
+  /** All pods may share two cores. */
+  private static final String SMALL =
+      "{resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 768Mi}}, env: [{name: VARVE_JAVA_OPTS, value: '"
+          + Workplace.FRUGAL_JVM
+          + "'}]";
+
+  private final String image = Operator.property("image");
+
+  @AutoClose private Operator operator;
+
+  @BeforeEach
+  void sitDown(@TempDir Path directory) {
+    operator = new Operator(directory);
+  }
+
+  private String follow(String page, String heading, int block) throws IOException {
+    return operator.step(Operator.section(page, heading).get(block));
   }
 
   @Test
-  void oneNodeServesAloneAndAFieldThatIsNotImplementedFails() {
-    try (Workplace place = new Workplace(directory);
-        KubernetesStandIn cluster = new KubernetesStandIn(place)) {
-      cluster.type("kubectl apply --kustomize k8s/single-node");
-      cluster.type("kubectl rollout status statefulset/varve");
-      assertThat(cluster.type("kubectl exec varve-0 -- varve append --source s --type T"))
-          .contains("appended at position 1");
-      assertThat(Engine.docker("logs", cluster.network() + "-varve-0"))
-          .contains("THIS NODE ASKS FOR NO TOKENS");
+  void theChartIsInstalledRunAndRestored() throws Exception {
+    Files.writeString(
+        operator.directory.resolve("varve.yaml"),
+        Workplace.blocks(PAGE, "yaml").get(0).replace("registry.example.com/varve:1", image)
+            + "nodes: "
+            + SMALL
+            + "}\ngateways: "
+            + SMALL
+            + ", config: {identity: {selfRegistration: true, read: notes/, append: notes/}}}\n");
+    assertThat(follow(PAGE, "Install", 0)).contains("equal: all 3 nodes");
+    follow(PAGE, "Connect a service", 0);
+    String token = follow(PAGE, "Connect a service", 1);
+    operator.type(
+        "kubectl create namespace shop-callers; kubectl label namespace shop-callers varve.io/client=true");
 
-      place.run("sed -i '/enableServiceLinks/a\\      hostPID: true' k8s/base/statefulset.yaml");
-      assertThatThrownBy(() -> cluster.type("kubectl apply --kustomize k8s/single-node"))
-          .hasMessageContaining("/template/spec/hostPID");
+    try (ServicePod service =
+        new ServicePod(
+            operator,
+            "shop-callers",
+            image,
+            "varve.shop.svc:4520,varve-nodes.shop.svc:4520",
+            token)) {
+      useTheTunnel();
+      pushAndStream();
+      installASecondRelease();
+      follow(PAGE, "Restart or upgrade", 0);
+      drain(leaderAwayFrom(service));
+      changeTheAuthority(service);
+      kill(leaderAwayFrom(service));
+      pushAndStream();
+      scale();
+      assertThat(operator.type("kubectl get pods --output 'jsonpath={..restartCount}'"))
+          .matches("[0 ]+");
+      service.assertUndisturbed();
     }
+    backUp();
+    String history = history();
+    loseTheMajority();
+    operator.loseAllButTheBackups();
+    follow(PAGE, "Restore", 0);
+    assertThat(history()).isEqualTo(history);
+    assertThat(operator.step(IN_A_NODE + "append --source hello --type Said --expected-version 1"))
+        .contains("appended");
+  }
+
+  private void useTheTunnel() throws Exception {
+    String block = Operator.section(PAGE, "From your own machine").get(0);
+    String administrator = block.substring(0, block.indexOf("./varve"));
+    try (AutoCloseable tunnel = operator.forward("service/varve", 4520)) {
+      assertThat(operator.step(block))
+          .contains("appended at", operator.named("varve-2.varve-nodes.shop.svc:4520"));
+      for (String command :
+          List.of(
+              "read --source hello",
+              "cluster transfer-leader",
+              "access list",
+              "token list",
+              "export --source hello",
+              "backup mine")) {
+        operator.step(administrator + "./varve " + command);
+      }
+      for (String command : List.of("verify", "doctor")) {
+        assertThat(operator.step(administrator + "./varve " + command + " || true"))
+            .contains("kubectl exec");
+      }
+    }
+  }
+
+  /** By curl, so that OpenSSL judges the certificate. */
+  private void pushAndStream() throws Exception {
+    String note = UUID.randomUUID().toString();
+    try (AutoCloseable tunnel = operator.forward("deployment/varve-gateway", 4580)) {
+      operator.step(
+          """
+          token=$(./varve token get --http https://localhost:4580 --tls-ca client/ca.crt --key device.jwk 2>/dev/null)
+          call=(curl -sS --fail --cacert client/ca.crt --connect-to ::localhost:4580 -H "Authorization: Bearer $token")
+          "${call[@]}" --no-buffer 'https://varve-gateway.shop.svc/v1/stream?source=notes/1' >stream &
+          trap "kill $!" EXIT
+          "${call[@]}" https://varve-gateway.shop.svc/v1/push -H 'Content-Type: application/json' \\
+            -d '{"bufferId": "%1$s", "events": [{"clientSeq": 1, "source": "notes/1", "type": "Noted", "data": "%1$s"}]}'
+          timeout 60 bash -c 'until grep -q %1$s stream; do sleep 0.2; done'
+          """
+              .formatted(note));
+    }
+  }
+
+  private void installASecondRelease() {
+    operator.step(
+        "helm install other k8s/chart --values varve.yaml --set nodes.replicas=1,gateways.replicas=0 --wait --timeout 10m");
+
+    assertThat(
+            operator.step(
+                "kubectl exec other-0 -- varve append --source s --type T --target other:4520"))
+        .contains("appended at position 1");
+    assertThat(
+            operator
+                .type(
+                    "kubectl get endpointslices --selector kubernetes.io/service-name=varve --output 'jsonpath={..targetRef.name}'")
+                .split(" "))
+        .containsExactlyInAnyOrder("varve-0", "varve-1", "varve-2");
+    assertThat(operator.type("kubectl get pdb other varve --output 'jsonpath={..expectedPods}'"))
+        .isEqualTo("1 3");
+    assertThat(
+            operator.attempt("helm upgrade other k8s/chart --reuse-values --set nodes.replicas=3"))
+        .contains("cannot change from or to 1");
+    operator.type("helm uninstall other --wait");
+  }
+
+  /** The pod that leads, on another machine than the service. */
+  private String leaderAwayFrom(ServicePod service) throws IOException {
+    while (true) {
+      String leader =
+          new ObjectMapper()
+              .readTree(operator.type(IN_A_NODE + "cluster describe --json"))
+              .required("leaderId")
+              .asText();
+      if (!operator.machineOf(leader).equals(service.machine())) {
+        return leader;
+      }
+      operator.type(IN_A_NODE + "cluster transfer-leader");
+    }
+  }
+
+  private void drain(String pod) throws IOException {
+    String machine = operator.machineOf(pod);
+    operator.afterwards("kubectl uncordon " + machine);
+    assertThat(
+            operator.step(
+                Operator.section(PAGE, "Take a machine out").get(0).replace("machine-1", machine)))
+        .contains("pod/" + pod + " evicted");
+  }
+
+  private void changeTheAuthority(ServicePod service) throws IOException {
+    operator.type("cp -r client former");
+    assertThat(operator.attempt(UPGRADE + "--set 'tls.authorities={second}'"))
+        .contains("nobody trusts the authority 'second' yet");
+    for (int step = 0; step < 3; step++) {
+      follow(PAGE, "Change the authority", step);
+      awaitFiles("varve", "varve-tls");
+      awaitFiles("varve-gateway", "varve-gateway-tls");
+      follow(PAGE, "Connect a service", 0);
+      service.renewCertificate();
+      operator.step("helm test varve");
+    }
+    assertThat(operator.attempt("openssl verify -CAfile client/ca.crt former/tls.crt"))
+        .contains("unable to get local issuer");
+  }
+
+  /** Waits until pods have the trust and the certificate that the cluster has for them. */
+  private void awaitFiles(String name, String secret) {
+    String pods = "--selector app.kubernetes.io/name=" + name;
+    // A kubelet looks at once when its pod changes.
+    operator.type("kubectl annotate pods --overwrite " + pods + " looked=" + UUID.randomUUID());
+    operator.await(
+        """
+        kubectl get configmap varve-trust --output 'go-template={{index .data "ca.crt"}}' >wanted
+        kubectl get secret %s --output 'go-template={{index .data "tls.crt" | base64decode}}' >>wanted
+        kubectl get pods %s --output name |
+          xargs -I POD sh -c 'kubectl exec POD -- cat /etc/varve-trust/ca.crt /etc/varve-tls/tls.crt | cmp - wanted'"""
+            .formatted(secret, pods));
+  }
+
+  private void kill(String pod) throws IOException {
+    String machine = operator.machineOf(pod);
+    String uid = "kubectl get pod " + pod + " --output jsonpath={.metadata.uid}";
+    String before = operator.type(uid);
+    String revive =
+        "docker start %1$s; kubectl taint node %1$s node.kubernetes.io/out-of-service- || true; kubectl wait node/%1$s --for condition=Ready --timeout 5m"
+            .formatted(machine);
+    operator.afterwards(revive);
+    operator.step("docker kill " + machine);
+    operator.step("kubectl wait node/" + machine + " --for condition=Ready=Unknown --timeout 5m");
+    operator.step(Operator.section(PAGE, "A machine is dead").get(0).replace("machine-1", machine));
+    operator.await("now=$(" + uid + ") && [ $now != " + before + " ]");
+    assertThat(
+            operator.step(
+                Operator.section(PAGE, "A volume is lost").get(0).replace("varve-1", pod)))
+        .contains("equal: all 3 nodes");
+    operator.step(revive + "; kubectl rollout status deployment/varve-gateway");
+  }
+
+  private void scale() throws IOException {
+    operator.step(UPGRADE + "--set gateways.replicas=0");
+    for (int nodes : List.of(5, 3, 5)) {
+      follow(PAGE, "Scale", nodes == 5 ? 0 : 1);
+      assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
+          .contains("equal: all " + nodes + " nodes");
+      assertThat(
+              operator
+                  .type(IN_A_NODE + "cluster describe")
+                  .lines()
+                  .filter(line -> line.matches("varve-\\d .*\\b(leader|follower)\\b.*")))
+          .hasSize(nodes);
+    }
+    follow(PAGE, "Scale", 1);
+  }
+
+  private void backUp() throws IOException {
+    operator.claimBackups("");
+    Files.writeString(
+        operator.directory.resolve("varve.yaml"),
+        Workplace.blocks(PAGE, "yaml").get(1),
+        StandardOpenOption.APPEND);
+    follow(PAGE, "Back up", 0);
+  }
+
+  /** A digest of the users' events. */
+  private String history() {
+    String digest =
+        operator.type(
+            IN_A_NODE
+                + "read --json --deadline 60 >events; grep -v '\"source\":\"_varve/' events | cksum");
+    assertThat(digest).doesNotEndWith(" 0");
+    return digest;
+  }
+
+  private void loseTheMajority() throws IOException {
+    operator.step(
+        "kubectl scale statefulset varve --replicas 1; kubectl wait pod/varve-0 --for condition=Ready=False --timeout 5m");
+    operator.await(
+        "[ $(kubectl get pods --selector app.kubernetes.io/name=varve --output name | wc -l) = 1 ]");
+    assertThat(follow(PAGE, "No majority", 0)).isNotEmpty();
+  }
+
+  @Test
+  void aClusterOfTheReleasedKustomizeFilesIsUpgradedAndRestored() throws Exception {
+    String released = Operator.property("releasedImage");
+    operator.enter("shop");
+    operator.type(
+        "mv k8s next; git -C '%s' archive %s k8s | tar --extract"
+            .formatted(Checkout.ROOT, RELEASED));
+    overlay("mine", released, "production");
+    operator.step(
+        "./varve certs --out secrets --host 'varve,*.varve-nodes'; cp -r secrets/client .");
+    follow(KUSTOMIZE, "Install", 1);
+    String token =
+        operator.type(
+            "kubectl exec varve-0 --container varve -- varve access create orders --rights read,append");
+
+    try (ServicePod service = new ServicePod(operator, "shop", released, "varve:4520", token)) {
+      operator.type("rm -r k8s; mv next k8s");
+      overlay("mine", image, "production");
+      follow(KUSTOMIZE, "Upgrade", 0);
+      assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
+          .contains("equal: all 3 nodes", "varve-0.varve-nodes:4520");
+
+      follow(KUSTOMIZE, "Install", 0);
+      follow(KUSTOMIZE, "Upgrade", 1);
+      operator.type("./varve certs --out new; cp new/node/ca.crt new-ca.crt");
+      follow(KUSTOMIZE, "Change the authority", 0);
+      awaitFiles("varve", "varve-tls");
+      awaitFiles("varve-gateway", "varve-gateway-tls");
+      operator.await(IN_A_NODE + "verify | grep varve-0.varve-nodes.shop.svc:4520");
+      service.assertUndisturbed();
+    }
+
+    operator.claimBackups("");
+    overlay("mine", image, "production", "backup");
+    follow(KUSTOMIZE, "Back up and restore", 0);
+    operator.step(
+        "kubectl create job now --from cronjob/varve-backup; kubectl wait job/now --for condition=Complete --timeout 5m");
+    String history = history();
+    operator.loseAllButTheBackups();
+    overlay("restoring", image, "restore");
+    follow(KUSTOMIZE, "Back up and restore", 1);
+    overlay("mine", image, "production");
+    follow(KUSTOMIZE, "Install", 1);
+    assertThat(history()).isEqualTo(history);
+  }
+
+  private void overlay(String name, String of, String... resources) throws IOException {
+    String patch =
+        """
+          - target: {kind: %s}
+            patch: |
+              {apiVersion: apps/v1, kind: %1$s, metadata: {name: any}, spec: {template: {spec: {containers: [%s, name: %s}]}}}}
+        """;
+    Files.writeString(
+        Files.createDirectories(operator.directory.resolve(name)).resolve("kustomization.yaml"),
+        Workplace.blocks(KUSTOMIZE, "yaml")
+                .get(0)
+                .replace(
+                    "../k8s/production",
+                    Stream.of(resources).map("../k8s/"::concat).collect(Collectors.joining(", ")))
+                .replace("registry.example.com/varve", of.substring(0, of.lastIndexOf(':')))
+                .replace("\"1\"", '"' + of.substring(of.lastIndexOf(':') + 1) + '"')
+            + "patches:\n"
+            + patch.formatted("StatefulSet", SMALL, "varve")
+            + patch.formatted("Deployment", SMALL, "gateway"));
   }
 }

@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
+import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
+import io.kubernetes.client.openapi.JSON;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What {@code kubectl kustomize} makes of a directory, for tests.
+ * What {@code kubectl kustomize} or {@code helm template} prints, for tests.
  *
  * @param objects the objects, in the order they are printed
  */
@@ -50,9 +54,27 @@ public record Manifest(List<JsonNode> objects) {
   /** The objects of a text in YAML. */
   static Manifest parse(String yaml) {
     try {
-      return new Manifest(YAML.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll());
+      return new Manifest(
+          YAML.readerFor(JsonNode.class).<JsonNode>readValues(yaml).readAll().stream()
+              .filter(JsonNode::isObject)
+              .toList());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Reads an object by Kubernetes' own models, which refuse a field that they do not have. */
+  static void requireKnown(JsonNode object) throws Exception {
+    String kind = object.path("kind").asText();
+    Class<?> operators =
+        Map.of("ServiceMonitor", ServiceMonitor.class, "PrometheusRule", PrometheusRule.class)
+            .get(kind);
+    if (operators != null) {
+      assertThat(new ObjectMapper().treeToValue(object, operators).toString())
+          .doesNotContainPattern("additionalProperties=\\{[^}]");
+    } else {
+      Class<?> model = Class.forName("io.kubernetes.client.openapi.models.V1" + kind);
+      assertThat(JSON.getGson().fromJson(object.toString(), model)).isNotNull();
     }
   }
 

@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
-import io.kubernetes.client.openapi.JSON;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Checkout;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -26,33 +24,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 class OverlaysTest {
 
   static Stream<Path> directories() {
-    return FileTrees.children(Checkout.file("k8s")).stream().map(Path::getFileName);
-  }
-
-  private static void parse(JsonNode object) throws Exception {
-    String kind = object.path("kind").asText();
-    if (kind.equals("ServiceMonitor")) {
-      var monitor = new ObjectMapper().treeToValue(object, ServiceMonitor.class);
-      assertThat(monitor.toString()).doesNotContainPattern("additionalProperties=\\{[^}]");
-    } else {
-      assertThat(
-              JSON.getGson()
-                  .fromJson(
-                      object.toString(),
-                      Class.forName("io.kubernetes.client.openapi.models.V1" + kind)))
-          .isNotNull();
-    }
+    return FileTrees.children(Checkout.file("k8s")).stream()
+        .filter(directory -> Files.exists(directory.resolve("kustomization.yaml")))
+        .map(Path::getFileName);
   }
 
   @ParameterizedTest
   @MethodSource("directories")
   void everyObjectIsOneThatKubernetesKnows(Path directory) throws Exception {
     for (JsonNode object : Manifest.rendered("kubectl kustomize k8s/" + directory).objects()) {
-      parse(object);
+      Manifest.requireKnown(object);
       ObjectNode misspelt = object.deepCopy();
       ((ObjectNode) misspelt.findParents("name").get(misspelt.findParents("name").size() - 1))
           .put("nmae", "x");
-      assertThatThrownBy(() -> parse(misspelt)).hasMessageContaining("nmae");
+      assertThatThrownBy(() -> Manifest.requireKnown(misspelt)).hasMessageContaining("nmae");
     }
   }
 

@@ -35,7 +35,6 @@ final class Workplace implements AutoCloseable {
         """
         mkdir deploy
         cp -r '%1$s'/deploy/{compose,compose.yaml,monitoring} deploy
-        cp -r '%1$s/k8s' .
         ln -s '%1$s/deploy/target/varve/varve' .
         printf 'FROM %2$s\\nENV VARVE_JAVA_OPTS=%3$s' | docker build --tag %4$s -
         """
@@ -71,15 +70,7 @@ final class Workplace implements AutoCloseable {
                 "--env=VARVE_TOKEN=" + token,
                 "--volume=" + directory.resolve(certificate) + ":/tls:ro",
                 "--entrypoint=java"));
-    List<String> classPath =
-        Stream.of(
-                CallersProcess.class,
-                Eventually.class,
-                Assertions.class,
-                Awaitility.class,
-                org.hamcrest.Matcher.class)
-            .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
-            .toList();
+    List<String> classPath = callersClassPath();
     classPath.forEach(entry -> command.add("--volume=" + entry + ":" + entry + ":ro"));
     command.addAll(
         List.of(
@@ -93,6 +84,18 @@ final class Workplace implements AutoCloseable {
             target,
             "/tls"));
     return new CallersProcess(command, directory.resolve("service.log"));
+  }
+
+  /** What {@link CallersProcess} needs beside the image's jars. */
+  static List<String> callersClassPath() {
+    return Stream.of(
+            CallersProcess.class,
+            Eventually.class,
+            Assertions.class,
+            Awaitility.class,
+            org.hamcrest.Matcher.class)
+        .map(type -> type.getProtectionDomain().getCodeSource().getLocation().getPath())
+        .toList();
   }
 
   @Override

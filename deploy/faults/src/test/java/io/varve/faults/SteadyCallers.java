@@ -30,7 +30,8 @@ import java.util.function.Supplier;
  */
 final class SteadyCallers implements AutoCloseable {
   private static final int WRITERS = 8;
-  private static final Duration SLOWEST_CALL = Duration.ofSeconds(5);
+  private static final Duration SLOWEST_CALL =
+      Duration.ofSeconds(Long.getLong("varve.callers.slowestSeconds", 5));
 
   /** Between two appends of a writer: the nodes share the machine with their callers. */
   private static final Duration PAUSE = Duration.ofMillis(50);

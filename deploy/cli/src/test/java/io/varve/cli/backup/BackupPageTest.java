@@ -3,20 +3,14 @@ package io.varve.cli.backup;
 import static io.varve.testing.Markdown.blocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
 import io.varve.testing.Checkout;
 import io.varve.testing.nodes.TestCluster;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -71,24 +65,5 @@ class BackupPageTest {
                 .lines()
                 .filter(line -> line.contains("varve-backup")))
         .isEmpty();
-  }
-
-  @Test
-  void theCronJobRunsABackup(Cli cli) throws IOException {
-    JsonNode job = new ObjectMapper(new YAMLFactory()).readTree(blocks(PAGE, "yaml").get(0));
-    JsonNode pod = job.at("/spec/jobTemplate/spec/template/spec");
-    JsonNode container = pod.at("/containers/0");
-    assertThat(container.at("/env/0/name").asText()).isEqualTo("VARVE_TARGET");
-    assertThat(container.at("/volumeMounts/0/name")).isEqualTo(pod.at("/volumes/0/name"));
-    String mount = container.at("/volumeMounts/0/mountPath").asText();
-
-    String[] arguments =
-        StreamSupport.stream(container.get("args").spliterator(), false)
-            .map(argument -> argument.asText().replace(mount, directory.toString()))
-            .toArray(String[]::new);
-    Cli.Result result = cli.run(arguments);
-
-    assertThat(result.exit()).as(result.toString()).isZero();
-    assertThat(directory.resolve("varve/backups")).isNotEmptyDirectory();
   }
 }

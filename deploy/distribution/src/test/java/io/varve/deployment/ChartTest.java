@@ -1,0 +1,257 @@
+package io.varve.deployment;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
+import io.varve.cli.servers.GatewayConfigFile;
+import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.identity.SigningKeys;
+import io.varve.node.NodeConfig;
+import io.varve.node.cluster.MemberConfig;
+import io.varve.node.memory.MemoryBudget;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.ProgramRun;
+import io.varve.testing.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What {@code helm template} makes of the chart, and that the Kustomize files say the same. */
+@Tag("system")
+class ChartTest {
+  private static final ObjectMapper YAML = new ObjectMapper(new YAMLFactory());
+
+  private static final String GIVEN = "tls.mode=given,tokens.generate=false";
+  private static final String PLAIN =
+      "tls.mode=none,tokens.generate=false,networkPolicies=false,spreadOverZones=false,"
+          + "nodes.resources.requests.cpu=500m,nodes.resources.requests.memory=2Gi,nodes.resources.limits.memory=3Gi,"
+          + "gateways.resources.requests.cpu=250m,gateways.resources.requests.memory=1Gi";
+  private static final String VOLUME =
+      ",backup.volume.persistentVolumeClaim.claimName=varve-backups";
+  private static final String EVERYTHING =
+      "monitoring.enabled=true,monitoring.labels.release=stack,monitoring.alertLabels.team=data,"
+          + "ingress.host=varve.example.com,ingress.className=nginx,ingress.tlsSecret=public,"
+          + "backup.target=s3://b/p,backup.secret=keys,backup.serviceAccountName=role,restore.from=s3://b/p,"
+          + "imagePullSecrets={registry},nodes.storage.className=fast,nodes.nodeSelector.disk=ssd,"
+          + "nodes.config.founding.dedupWindow=2000000,gateways.config.identity.audience=shop,"
+          + "logins[0].issuer=https://login.example.com,logins[0].audience=shop,logins[0].read=public/";
+
+  @TempDir Path directory;
+
+  private static String template(String release, String values) {
+    return "helm template " + release + " k8s/chart --namespace shop --set image=varve," + values;
+  }
+
+  private static Manifest chart(String release, String values) throws Exception {
+    return Manifest.rendered(template(release, values));
+  }
+
+  static Stream<Arguments> directories() {
+    return Stream.of(
+        Arguments.of("base gateway", PLAIN),
+        Arguments.of("single-node", PLAIN + ",nodes.replicas=1,gateways.replicas=0"),
+        Arguments.of("production backup", GIVEN + ",backup.target=/backups/varve" + VOLUME),
+        Arguments.of("production restore", GIVEN + ",restore.from=/backups/varve" + VOLUME),
+        Arguments.of("monitoring", GIVEN + ",monitoring.enabled=true,monitoring.alerts=false"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("directories")
+  void theKustomizeFilesMakeTheSameObjects(String directories, String values) throws Exception {
+    List<JsonNode> kustomized = new ArrayList<>();
+    for (String name : directories.split(" ", -1)) {
+      kustomized.addAll(Manifest.rendered("kubectl kustomize k8s/" + name).objects());
+    }
+
+    assertThat(essence(kustomized))
+        .containsExactlyInAnyOrderElementsOf(
+            essence(chart("varve", values + " --skip-tests").objects()));
+  }
+
+  /** Every value by its path, without what each tool adds for itself. */
+  private static List<String> essence(List<JsonNode> objects) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (JsonNode object : objects) {
+      flatten(
+          object.path("kind").asText() + " " + object.at("/metadata/name").asText(), object, lines);
+    }
+    Pattern ofHelm =
+        Pattern.compile(
+            ".*/(app.kubernetes.io/(instance|part-of|managed-by)|helm.sh/.*|varve.io/(config|founders)) = .*");
+    return lines.stream()
+        .filter(ofHelm.asMatchPredicate().negate())
+        // Kustomize puts a hash behind the name of a ConfigMap.
+        .map(line -> line.replaceAll("(varve(-gateway)?)-[2456789bcdfghkmt]{10}\\b", "$1"))
+        .toList();
+  }
+
+  private static void flatten(String path, JsonNode node, List<String> lines) throws IOException {
+    if (node.isObject()) {
+      for (Map.Entry<String, JsonNode> field : node.properties()) {
+        flatten(path + "/" + field.getKey(), field.getValue(), lines);
+      }
+    } else if (node.isArray()) {
+      for (int i = 0; i < node.size(); i++) {
+        flatten(
+            path + "/" + node.get(i).path("name").asText(Integer.toString(i)), node.get(i), lines);
+      }
+    } else if (path.endsWith(".yaml")) {
+      flatten(path, YAML.readTree(node.asText()), lines);
+    } else {
+      lines.add(path + " = " + node);
+    }
+  }
+
+  @Test
+  void withEveryPartItsObjectsAreKnownAndTheProgramsTakeTheirFiles() throws Exception {
+    Manifest all = chart("orders", EVERYTHING);
+    for (JsonNode object : all.objects()) {
+      Manifest.requireKnown(object);
+    }
+
+    NodeConfig node =
+        NodeConfig.load(
+            write(all, "ConfigMap", "orders", "varve.yaml"),
+            NodeConfig.overrides().set("nodeId=orders-2"));
+    GatewayConfig gateway =
+        GatewayConfigFile.load(
+            write(all, "ConfigMap", "orders-gateway", "gateway.yaml"),
+            GatewayConfigFile.overrides(),
+            MemoryBudget.ofGateway(2L << 30));
+
+    assertThat(node.founding().dedupWindow()).isEqualTo(2_000_000);
+    assertThat(gateway.targets())
+        .isEqualTo(node.members().stream().map(MemberConfig::clientAddress).toList());
+    assertThat(gateway.identity().audience()).isEqualTo("shop");
+    assertThat(gateway.identity().issuers()).hasSize(1);
+    assertThat(
+            SigningKeys.open(write(all, "Secret", "orders-gateway-keys", "keys.json"), false).ids())
+        .hasSize(1);
+    assertThat(all.only("Ingress").findValuesAsText("path")).contains("/v1").doesNotContain("/");
+  }
+
+  private Path write(Manifest manifest, String kind, String name, String key) throws IOException {
+    JsonNode value = manifest.named(kind, name).path("data").required(key);
+    return Files.write(
+        directory.resolve(name + "-" + key),
+        kind.equals("Secret") ? value.binaryValue() : value.asText().getBytes(UTF_8));
+  }
+
+  @Test
+  void twoReleasesShareNoNameAndSelectNoneOfEachOthersPods() throws Exception {
+    Manifest one = chart("one", EVERYTHING);
+    Manifest other = chart("other", EVERYTHING);
+
+    assertThat(one.objects())
+        .allMatch(object -> object.at("/metadata/name").asText().matches("(data-)?one(-.*)?"));
+    assertThat(
+            one.objects().stream()
+                .flatMap(object -> object.findValuesAsText("app.kubernetes.io/name").stream()))
+        .containsOnly("one", "one-gateway");
+    assertThat(one.only("StatefulSet").toString()).contains("one-node.shop");
+    assertThat(other.only("StatefulSet").toString()).contains("other-node.shop");
+  }
+
+  @Test
+  void opensslTakesTheNodesCertificateByEveryName() throws Exception {
+    Manifest made = chart("varve", "tls.extraNames={db.example.com}");
+    Path authority = write(made, "ConfigMap", "varve-trust", "ca.crt");
+    Path certificate = write(made, "Secret", "varve-tls", "tls.crt");
+
+    for (String name :
+        List.of(
+            "varve",
+            "varve.shop.svc",
+            "varve-nodes.shop.svc",
+            "varve-6.varve-nodes",
+            "varve-0.varve-nodes.shop.svc",
+            "varve-0.varve-nodes.shop.svc.cluster.local",
+            "localhost",
+            "db.example.com")) {
+      assertThat(
+              Programs.run(
+                  List.of(
+                      "openssl",
+                      "verify",
+                      "-x509_strict",
+                      "-purpose",
+                      "sslserver",
+                      "-verify_hostname",
+                      name,
+                      "-CAfile",
+                      authority.toString(),
+                      certificate.toString())))
+          .contains("OK");
+    }
+  }
+
+  @Test
+  void certManagerIsAskedForTheSecretsThatPodsMount() throws Exception {
+    Manifest made = chart("varve", "tls.mode=certManager,tls.issuerRef.name=mine,tls.trust=bundle");
+
+    assertThat(made.ofKind("Certificate"))
+        .extracting(certificate -> certificate.at("/spec/secretName").asText())
+        .containsExactlyInAnyOrder("varve-tls", "varve-gateway-tls", "varve-client-tls");
+    assertThat(made.named("Certificate", "varve-tls").at("/spec/dnsNames/0").asText())
+        .isEqualTo("varve-node.shop");
+    assertThat(made.only("StatefulSet").findValue("sources"))
+        .hasToString("[{\"configMap\":{\"name\":\"bundle\"}}]");
+  }
+
+  @Test
+  void theAlertsAreNarrowedToTheRelease() throws Exception {
+    JsonNode rules = chart("orders", EVERYTHING).only("PrometheusRule");
+    Path file =
+        Files.writeString(
+            directory.resolve("rules.yaml"), YAML.writeValueAsString(rules.get("spec")));
+
+    assertThat(Programs.run(List.of("promtool", "check", "rules", file.toString())))
+        .contains("SUCCESS");
+    assertThat(rules.at("/metadata/labels/release").asText()).isEqualTo("stack");
+    String own = Pattern.quote("{namespace=\"shop\",job=~\"orders|orders-gateway\"");
+    assertThat(rules.at("/spec/groups/0/rules"))
+        .isNotEmpty()
+        .allSatisfy(
+            rule -> {
+              assertThat(rule.at("/labels/team").asText()).isEqualTo("data");
+              assertThat(rule.get("expr").asText())
+                  .containsPattern(own)
+                  .doesNotContainPattern("\\b(varve_\\w++|up)(?!" + own + ")");
+            });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "varve, image=, image is required",
+    "varve, nodes.replicas=4, replicas",
+    "varve, nodes.replica=5, replica",
+    "varve, nodes.config.members=x, members",
+    "varve, backup.target=/mnt/x, target",
+    "varve, restore.from=/backups/x, backup.volume must say",
+    "varve, tls.mode=certManager, needs tls.issuerRef.name",
+    "1st.db, nodes.replicas=3, beginning with a letter"
+  })
+  void whatCannotWorkIsRefusedByName(String release, String value, String words) throws Exception {
+    ProgramRun run =
+        ProgramRun.of(Checkout.ROOT, Eventually.PATIENCE, template(release, value).split(" "));
+
+    assertThat(run.exit()).isOne();
+    assertThat(run.output()).contains(words);
+  }
+}

@@ -1,0 +1,174 @@
+package io.varve.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
+import io.varve.testing.Programs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * Somebody who types the manual's commands against the Kubernetes that a property names, in
+ * namespaces of their own. What a page calls {@code shop} gets a random name.
+ */
+final class Operator implements AutoCloseable {
+  static final Duration PATIENCE = Duration.ofMinutes(10);
+
+  final Path directory;
+  private final String namespace = "varve-test-" + UUID.randomUUID().toString().substring(0, 8);
+  private final Deque<AutoCloseable> afterwards = new ArrayDeque<>();
+
+  Operator(Path directory) {
+    this.directory = directory;
+    // A copy, since the pages change the current namespace.
+    type(
+        """
+        kubectl --kubeconfig '%1$s' config view --flatten --minify >given && mv given kubeconfig
+        chmod 600 kubeconfig
+        cp -r '%2$s/k8s' .
+        ln -s '%2$s/deploy/target/varve/varve' .
+        """
+            .formatted(property("config"), Checkout.ROOT));
+    afterwards("kubectl delete namespace shop shop-callers shop-again --ignore-not-found");
+  }
+
+  /** One of the properties {@code varve.kubernetes.…}, which have no defaults. */
+  static String property(String name) {
+    String value = System.getProperty("varve.kubernetes." + name, "");
+    assertThat(value).as("-Dvarve.kubernetes.%s: see docs/testing.md", name).isNotEmpty();
+    return value;
+  }
+
+  /** The blocks of shell commands in one section of a page. */
+  static List<String> section(String page, String heading) throws IOException {
+    return Markdown.blocks(Checkout.file("docs/" + page), heading, "sh");
+  }
+
+  /** With the name that {@code shop} has in this run. */
+  String named(String text) {
+    return text.replaceAll("\\bshop\\b", namespace);
+  }
+
+  List<String> shell(String script) {
+    return List.of(
+        "bash",
+        "-ec",
+        "cd '%s'; set -o pipefail; export KUBECONFIG=$PWD/kubeconfig\n%s"
+            .formatted(directory, named(script)));
+  }
+
+  /** Runs a script that must succeed; returns what it printed. */
+  String type(String script) {
+    return Programs.run(shell("exec </dev/null\n" + script)).strip();
+  }
+
+  /** The same, and logs it with the time that it took. */
+  String step(String script) {
+    long start = System.nanoTime();
+    System.out.printf("%s $ %s%n", Instant.now(), script.strip());
+    String printed = type(script);
+    System.out.printf(
+        "%s%n(%d s)%n", printed, Duration.ofNanos(System.nanoTime() - start).toSeconds());
+    return printed;
+  }
+
+  /** Runs a script that may fail; returns what it printed, then "exit" and its code. */
+  String attempt(String script) {
+    return type("set +e; (" + script + "); echo exit $?");
+  }
+
+  /** Waits until a script succeeds. */
+  void await(String script) {
+    Eventually.holds(
+        script, PATIENCE, () -> attempt(script + " || { sleep 2; false; }").endsWith("exit 0"));
+  }
+
+  /** Runs a script at the end, before those that were given earlier. */
+  void afterwards(String script) {
+    afterwards.push(() -> type(script));
+  }
+
+  /** Makes a namespace with the strictest Pod Security, and goes there. */
+  void enter(String name) {
+    type(
+        """
+        kubectl create namespace %1$s
+        kubectl label namespace %1$s pod-security.kubernetes.io/enforce=restricted
+        kubectl config set-context --current --namespace %1$s
+        """
+            .formatted(name));
+  }
+
+  /** Opens a tunnel, until it is closed. */
+  AutoCloseable forward(String to, int port) throws IOException {
+    Path log = directory.resolve("tunnel-" + port);
+    Process tunnel =
+        new ProcessBuilder(shell("exec kubectl port-forward " + to + " " + port))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    afterwards.push(tunnel::destroy);
+    Eventually.holds(() -> Files.readString(log).contains("Forwarding from"));
+    return () -> tunnel.destroyForcibly().waitFor();
+  }
+
+  /** The machine that a pod runs on. */
+  String machineOf(String pod) {
+    return type("kubectl get pod " + pod + " --output jsonpath={.spec.nodeName}");
+  }
+
+  /** Makes the claim for backups, on a given volume; empty = on a new one. */
+  void claimBackups(String volume) {
+    type(
+        """
+        kubectl create --filename - <<END
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: varve-backups}
+        spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, volumeName: "%s"}
+        END
+        """
+            .formatted(volume));
+  }
+
+  /** Deletes the namespace, and enters a new one that has nothing but the backups. */
+  void loseAllButTheBackups() {
+    String volume = type("kubectl get pvc varve-backups --output jsonpath={.spec.volumeName}");
+    String patch = "kubectl patch pv " + volume + " --patch ";
+    String policy = patch + "'{spec: {persistentVolumeReclaimPolicy: %s}}'";
+    String before =
+        type(
+            "kubectl get pv "
+                + volume
+                + " --output jsonpath={.spec.persistentVolumeReclaimPolicy}");
+    type(policy.formatted("Retain"));
+    afterwards(policy.formatted(before));
+    step("kubectl delete namespace shop");
+    type(patch + "'{spec: {claimRef: null}}'");
+    enter("shop-again");
+    claimBackups(volume);
+  }
+
+  /** Prints how the pods are, and undoes what was done to the cluster. */
+  @Override
+  public void close() throws Exception {
+    System.out.println(
+        attempt(
+            """
+            kubectl get pods --output wide
+            for pod in $(kubectl get pods --output name); do echo "== $pod"; kubectl logs --tail 25 $pod; done
+            """));
+    for (AutoCloseable step : afterwards) {
+      step.close();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.varve.deployment;
+
+import io.varve.faults.CallersProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A service in a pod, which appends, reads back and follows until it is asked how that went. */
+final class ServicePod implements AutoCloseable {
+  private final Operator operator;
+  private final String kubectl;
+  private final CallersProcess callers;
+
+  /**
+   * Starts it with the certificate in the operator's directory {@code client}.
+   *
+   * @param image whose Java client it uses
+   */
+  ServicePod(Operator operator, String namespace, String image, String target, String token)
+      throws IOException {
+    this.operator = operator;
+    this.kubectl = "kubectl --namespace " + namespace;
+    operator.type(
+        """
+        %1$s create --filename - <<END
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: service, labels: {varve.io/client: "true"}}
+        spec:
+          terminationGracePeriodSeconds: 0
+          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: service
+              image: %2$s
+              command: [sleep, infinity]
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+        END
+        %1$s wait pod/service --for condition=Ready --timeout 5m
+        """
+            .formatted(kubectl, image));
+    List<String> classPath = new ArrayList<>(List.of("/opt/varve/lib/*"));
+    for (String entry : Workplace.callersClassPath()) {
+      classPath.add("/tmp/" + classPath.size() + "-" + Path.of(entry).getFileName());
+      operator.type(
+          "%s cp '%s' service:%s".formatted(kubectl, entry, classPath.get(classPath.size() - 1)));
+    }
+    renewCertificate();
+    // The client's deadline decides what has failed: how long a call takes depends on the machine.
+    String java =
+        "exec %s exec --stdin service -- env VARVE_TOKEN=%s java %s -XX:+UseSerialGC -Xmx128m -Dvarve.callers.slowestSeconds=60 -Djava.library.path=/opt/varve/lib/native -cp '%s' %s %s /tmp/client"
+            .formatted(
+                kubectl,
+                token,
+                Workplace.FRUGAL_JVM,
+                String.join(":", classPath),
+                CallersProcess.class.getName(),
+                target);
+    callers = new CallersProcess(operator.shell(java), operator.directory.resolve("service.log"));
+  }
+
+  /** Gives it the files that the operator has now. */
+  void renewCertificate() {
+    operator.type(
+        "tar --create client | "
+            + kubectl
+            + " exec --stdin service -- tar --extract --directory /tmp");
+  }
+
+  String machine() {
+    return operator.type(kubectl + " get pod service --output jsonpath={.spec.nodeName}");
+  }
+
+  /** Stops it, and fails if a call has failed or an event was missed. */
+  void assertUndisturbed() throws IOException {
+    callers.assertUndisturbed();
+  }
+
+  @Override
+  public void close() throws IOException {
+    callers.close();
+  }
+}

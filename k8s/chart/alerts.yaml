@@ -1,0 +1,109 @@
+# For one cluster, whose nodes are the job "varve" and whose gateways the job "varve-gateway".
+groups:
+  - name: varve
+    rules:
+      - alert: VarveNoLeader
+        expr: absent(varve_raft_leader_known == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No node knows a leader, so nothing can be appended."
+          runbook: docs/runbook.md#no-leader
+      - alert: VarveProcessDown
+        expr: up{job=~"varve|varve-gateway"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not answer."
+          runbook: docs/runbook.md#a-node-does-not-start
+      - alert: VarveNodeNotReady
+        expr: varve_node_ready == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} runs, but does not serve."
+          runbook: docs/runbook.md#a-node-is-not-ready
+      - alert: VarvePeerSilent
+        expr: varve_raft_peer_silence_seconds > 30
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader does not hear from {{ $labels.peer }}."
+          runbook: docs/runbook.md#a-node-is-not-ready
+      - alert: VarveLeaderChangesOften
+        expr: max(changes(varve_raft_term[15m])) > 4
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "There were more than four elections in 15 minutes."
+          runbook: docs/runbook.md#appends-are-slow
+      - alert: VarveDiskNearlyFull
+        expr: varve_data_free_bytes / varve_data_size_bytes < 0.15
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is more than 85 % full."
+          runbook: docs/runbook.md#a-disk-is-full
+      - alert: VarveDiskFullInADay
+        expr: predict_linear(varve_data_free_bytes[6h], 86400) < 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "At this rate the disk of {{ $labels.instance }} is full within a day."
+          runbook: docs/runbook.md#a-disk-is-full
+      - alert: VarveDiskDamaged
+        expr: increase(varve_scrub_damaged_files_total[1h]) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has found damaged files."
+          runbook: docs/runbook.md#a-disk-is-lost-or-damaged
+      - alert: VarveAppendsSlow
+        expr: histogram_quantile(0.99, sum by (le) (rate(varve_append_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "One append in a hundred takes more than half a second."
+          runbook: docs/runbook.md#appends-are-slow
+      - alert: VarveSubscriberBehind
+        expr: varve_subscriber_lag_positions > 10000
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.subscriber }} does not catch up."
+          runbook: docs/runbook.md#subscriptions-lag
+      - alert: VarveClocksDiffer
+        expr: abs(varve_peer_clock_offset_seconds) > 0.5
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clocks of {{ $labels.instance }} and {{ $labels.peer }} differ."
+          runbook: docs/runbook.md#clocks-differ
+      - alert: VarveBackupOld
+        expr: time() - max(varve_backup_last_success_time_seconds) > 26 * 3600
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "There is no backup of the last 26 hours."
+          runbook: docs/backup.md#when-something-goes-wrong
+      - alert: VarveCertificateEndsSoon
+        expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} has less than two weeks left."
+          runbook: docs/security.md#renew-certificates
+      - alert: VarveAuthorityEndsSoon
+        expr: (varve_authority_expiry_time_seconds > 0 or varve_gateway_authority_expiry_time_seconds > 0) - time() < 60 * 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An authority of {{ $labels.instance }} has less than two months left."
+          runbook: docs/security.md#renew-certificates
+      - alert: VarveGatewayErrors
+        expr: sum(rate(varve_gateway_requests_total{status=~"5.."}[5m])) / sum(rate(varve_gateway_requests_total[5m])) > 0.05
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Gateways fail more than one request in twenty."
+          runbook: docs/runbook.md#begin-here

@@ -1,0 +1,67 @@
+{{/* Labels of an object; takes the context and the name that selectors go by. */}}
+{{- define "varve.labels" -}}
+app.kubernetes.io/name: {{ index . 1 }}
+{{ include "varve.releaseLabels" (first .) }}
+{{- end }}
+
+{{- define "varve.releaseLabels" -}}
+app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/part-of: varve
+app.kubernetes.io/managed-by: {{ .Release.Service }}
+{{- end }}
+
+{{/* "true", or empty. */}}
+{{- define "varve.secured" }}{{ if ne .Values.tls.mode "none" }}true{{ end }}{{ end }}
+
+{{/* How many members found the cluster. Further pods join them, so that their number changes no configuration. */}}
+{{- define "varve.founders" }}{{ min 3 .Values.nodes.replicas }}{{ end }}
+
+{{/* The first pods' addresses, with commas between; takes the context, their number, a scheme and a port. */}}
+{{- define "varve.addresses" }}
+{{- $name := (first .).Release.Name }}
+{{- range $pod := until (int (index . 1)) }}{{ if $pod }},{{ end }}{{ index $ 2 }}{{ $name }}-{{ $pod }}.{{ $name }}-nodes:{{ index $ 3 }}{{ end }}
+{{- end }}
+
+{{- define "varve.targets" }}{{ include "varve.addresses" (list . (include "varve.founders" .) "" 4520) }}{{ end }}
+
+{{- define "varve.members" }}
+{{- range $pod := until (int (include "varve.founders" .)) }}
+{{- $id := printf "%s-%d" $.Release.Name $pod }}
+- {id: {{ $id }}, clientAddress: "{{ $id }}.{{ $.Release.Name }}-nodes:4520", peerAddress: "{{ $id }}.{{ $.Release.Name }}-nodes:4521"}
+{{- end }}
+{{- end }}
+
+{{/* Of its own for each installation: under a shared authority, one cluster's nodes would be another's administrators. */}}
+{{- define "varve.nodeName" }}
+{{- .Values.tls.nodeName | default (ternary "varve-node" (printf "%s-node.%s" .Release.Name .Release.Namespace) (eq .Values.tls.mode "given")) }}
+{{- end }}
+
+{{/* The DNS names of the three certificates, by their secrets. */}}
+{{- define "varve.certificateNames" }}
+{{- $name := .Release.Name }}
+{{- $domains := list (print "." .Release.Namespace) (print "." .Release.Namespace ".svc") (print "." .Release.Namespace ".svc." .Values.clusterDomain) }}
+{{ $name }}-tls:
+  - {{ include "varve.nodeName" . }}
+  - localhost
+  {{- range prepend $domains "" }}
+  - {{ $name }}{{ . }}
+  - {{ $name }}-nodes{{ . }}
+  {{- end }}
+  {{- range $domains }}
+  - "*.{{ $name }}-nodes{{ . }}"
+  {{- end }}
+  {{- /* One by one: OpenSSL and Node.js take no wildcard that a single label follows. */}}
+  {{- range until 7 }}
+  - {{ $name }}-{{ . }}.{{ $name }}-nodes
+  {{- end }}
+  {{- range .Values.tls.extraNames }}
+  - {{ quote . }}
+  {{- end }}
+{{ $name }}-gateway-tls:
+  {{- range prepend $domains "" }}
+  - {{ $name }}-gateway{{ . }}
+  {{- end }}
+  - localhost
+{{ $name }}-client-tls:
+  - {{ $name }}-client
+{{- end }}

@@ -1,0 +1,47 @@
+{{- if .Values.backup.target }}
+{{- $name := .Release.Name }}
+{{- $backup := .Values.backup }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ $name }}-backup
+  labels: {{- include "varve.releaseLabels" . | nindent 4 }}
+spec:
+  schedule: {{ quote $backup.schedule }}
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      template:
+        metadata:
+          labels: {varve.io/client: "true"}
+        spec:
+          restartPolicy: Never
+          {{- include "varve.pod" . | nindent 10 }}
+          {{- include "varve.placement" .Values.nodes | indent 10 }}
+          {{- with $backup.serviceAccountName }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
+          containers:
+            - name: backup
+              {{- include "varve.container" . | nindent 14 }}
+              args: {{ concat (list "backup" $backup.target "--keep-days" (toString $backup.keepDays) "--deadline" "60") $backup.flags | toJson }}
+              env:
+                {{- include "varve.commandLine" . | nindent 16 }}
+                {{- if include "varve.secured" . }}
+                - {name: VARVE_TOKEN, valueFrom: {secretKeyRef: {name: {{ $name }}-backup-access, key: VARVE_TOKEN}}}
+                {{- else }}
+                {{- include "varve.plainToken" (list . "VARVE_TOKEN" "token") | nindent 16 }}
+                {{- end }}
+              {{- include "varve.backupAccess" . | nindent 14 }}
+              volumeMounts:
+                {{- include "varve.mounts" . | nindent 16 }}
+                {{- if $backup.volume }}
+                - {name: backups, mountPath: /backups}
+                {{- end }}
+          volumes:
+            {{- include "varve.volumes" (list . (print $name "-client-tls")) | nindent 12 }}
+            {{- with $backup.volume }}
+            - {{ merge (dict "name" "backups") . | toJson }}
+            {{- end }}
+{{- end }}
