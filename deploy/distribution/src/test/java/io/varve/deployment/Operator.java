@@ -144,7 +144,7 @@ final class Operator implements AutoCloseable {
   void loseAllButTheBackups() {
     String volume = type("kubectl get pvc varve-backups --output jsonpath={.spec.volumeName}");
     String patch = "kubectl patch pv " + volume + " --patch ";
-    String policy = patch + "'{spec: {persistentVolumeReclaimPolicy: %s}}'";
+    String policy = patch + "'{\"spec\": {\"persistentVolumeReclaimPolicy\": \"%s\"}}'";
     String before =
         type(
             "kubectl get pv "
@@ -153,7 +153,7 @@ final class Operator implements AutoCloseable {
     type(policy.formatted("Retain"));
     afterwards(policy.formatted(before));
     step("kubectl delete namespace shop");
-    type(patch + "'{spec: {claimRef: null}}'");
+    type(patch + "'{\"spec\": {\"claimRef\": null}}'");
     enter("shop-again");
     claimBackups(volume);
   }
