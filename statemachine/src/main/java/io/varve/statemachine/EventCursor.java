@@ -1,7 +1,5 @@
 package io.varve.statemachine;
 
-import com.google.protobuf.ByteString;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -12,16 +10,6 @@ public interface EventCursor extends AutoCloseable {
 
   /** The next event, or empty when there is none up to {@link #head()}. Empty stays empty. */
   Optional<StoredEvent> next();
-
-  /**
-   * The next events as encoded {@code RecordedEvent} messages, at half the cost of {@link #next}.
-   * Only a cursor over the whole log gives any; if there are none, ask {@code next}.
-   *
-   * @param mostBytes no further event once they have so many
-   */
-  default List<ByteString> nextEncoded(int mostEvents, int mostBytes) {
-    return List.of();
-  }
 
   /**
    * Looks for the next event for some milliseconds at most. For those who have other things to do:

@@ -42,8 +42,8 @@ public interface LogReader {
    */
   SourcePage.ListedSource newest(String source);
 
-  /** The event at a position, or empty beyond the head. */
-  Optional<StoredEvent> event(long position);
+  /** The event at a position, or why there is none. */
+  Lookup event(long position);
 
   /** The position of a source's event with the given version, or empty if it has none. */
   Optional<Long> position(String source, long version);

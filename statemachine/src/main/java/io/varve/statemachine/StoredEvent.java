@@ -1,54 +1,368 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
+import io.varve.proto.v1.RecordedEvent;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An event as the log holds it. Labels that were not set are empty strings.
+ * An event as the log stores it: a view of its record's bytes, and the only reader of their layout
+ * ({@code docs/storage-format.md}). Labels that were not set are empty strings. Immutable.
  *
- * @param position its place in the log, from 1
- * @param source the event source
- * @param version the source's version with this event, from 1
- * @param type the event type
- * @param sourceType the source type label
- * @param streamType the stream type label
- * @param streamId the stream id label
- * @param tags tags, in the order handed in
- * @param key the key; the unit of last write wins
- * @param tombstone whether it removes its key
- * @param data the payload
- * @param contentType the payload's media type
- * @param metadata the application's metadata
- * @param occurred when it happened, by the caller's clock
- * @param recordedMicros when the log recorded it, microseconds since 1970-01-01T00:00:00Z
- * @param id the application's own event id
- * @param clientId who wrote a local-first event: the client
- * @param bufferId who wrote a local-first event: that client's buffer
- * @param clientSequence its number in that buffer, from 1; 0 = not local-first
+ * <p>Two are equal if their records are, whatever their salts.
  */
-public record StoredEvent(
-    long position,
-    String source,
-    long version,
-    String type,
-    String sourceType,
-    String streamType,
-    String streamId,
-    List<String> tags,
-    String key,
-    boolean tombstone,
-    ByteString data,
-    String contentType,
-    ByteString metadata,
-    Optional<Timestamp> occurred,
-    long recordedMicros,
-    String id,
-    String clientId,
-    String bufferId,
-    long clientSequence) {
-  public StoredEvent {
-    tags = List.copyOf(tags);
+public final class StoredEvent implements Lookup {
+
+  /** The first byte of every record. */
+  public static final int FORMAT = 1;
+
+  /** How long the salt is that stands between header and payload. */
+  public static final int SALT_BYTES = 16;
+
+  /** Stands in place of a local-first event's number. */
+  public static final int NO_ORIGIN = 0;
+
+  /** The bits of a record's flags. */
+  public static final int TOMBSTONE = 1;
+
+  public static final int OCCURRED = 2;
+
+  // The record's strings, in its order, with their numbers in the API's message. The tags stand
+  // before the key, and the last two only in a local-first event.
+  private static final int SOURCE = 0;
+  private static final int TYPE = 1;
+  private static final int SOURCE_TYPE = 2;
+  private static final int STREAM_TYPE = 3;
+  private static final int STREAM_ID = 4;
+  private static final int KEY = 5;
+  private static final int CONTENT_TYPE = 6;
+  private static final int ID = 7;
+  private static final int METADATA = 8;
+  private static final int CLIENT_ID = 9;
+  private static final int BUFFER_ID = 10;
+  private static final int[] FIELD_NUMBERS = {
+    RecordedEvent.SOURCE_FIELD_NUMBER,
+    RecordedEvent.TYPE_FIELD_NUMBER,
+    RecordedEvent.SOURCE_TYPE_FIELD_NUMBER,
+    RecordedEvent.STREAM_TYPE_FIELD_NUMBER,
+    RecordedEvent.STREAM_ID_FIELD_NUMBER,
+    RecordedEvent.KEY_FIELD_NUMBER,
+    RecordedEvent.CONTENT_TYPE_FIELD_NUMBER,
+    RecordedEvent.ID_FIELD_NUMBER,
+    RecordedEvent.METADATA_FIELD_NUMBER,
+    RecordedEvent.CLIENT_ID_FIELD_NUMBER,
+    RecordedEvent.BUFFER_ID_FIELD_NUMBER
+  };
+  private static final int FIRST_TAG = FIELD_NUMBERS.length;
+
+  /** What field numbers and times add to a message at most, beside one byte for each tag. */
+  private static final int MESSAGE_OVERHEAD = 64;
+
+  private final byte[] record;
+  private final long position;
+  private final long version;
+  private final long recordedMicros;
+  private final int flags;
+  private final Optional<Timestamp> occurred;
+  private final long clientSequence;
+
+  // Where the part is that the caller handed in, and where the salt begins.
+  private final int handedInStart;
+  private final int handedInEnd;
+  private final int headerLength;
+
+  /** Offset and length of each string, then of each tag. */
+  private final int[] spans;
+
+  // Decoded when first asked for. Threads may race: they come to the same.
+  private @Nullable String @Nullable [] texts;
+  private @Nullable ByteString message;
+
+  private StoredEvent(byte[] record) throws IOException {
+    this.record = record;
+    CodedInputStream in = CodedInputStream.newInstance(record);
+    int format = Byte.toUnsignedInt(in.readRawByte());
+    if (format != FORMAT) {
+      throw new StoreException("an event record has format " + format + ", not " + FORMAT);
+    }
+    position = in.readRawVarint64();
+    version = in.readRawVarint64();
+    recordedMicros = in.readRawVarint64();
+    handedInStart = in.getTotalBytesRead();
+    flags = in.readRawByte();
+    occurred =
+        (flags & OCCURRED) == 0
+            ? Optional.empty()
+            : Optional.of(
+                Timestamp.newBuilder()
+                    .setSeconds(in.readSInt64())
+                    .setNanos((int) in.readSInt64())
+                    .build());
+    int[] found = new int[2 * FIRST_TAG];
+    skip(in, found, SOURCE, KEY);
+    int tags = in.readRawVarint32();
+    if (tags < 0 || tags > record.length) {
+      throw new IOException("it counts " + tags + " tags");
+    }
+    spans = tags == 0 ? found : Arrays.copyOf(found, 2 * (FIRST_TAG + tags));
+    skip(in, spans, FIRST_TAG, FIRST_TAG + tags);
+    skip(in, spans, KEY, CLIENT_ID);
+    handedInEnd = in.getTotalBytesRead();
+    clientSequence = in.readRawVarint64();
+    if (clientSequence != NO_ORIGIN) {
+      skip(in, spans, CLIENT_ID, FIRST_TAG);
+    }
+    headerLength = in.getTotalBytesRead();
+    in.skipRawBytes(SALT_BYTES);
+  }
+
+  private static void skip(CodedInputStream in, int[] spans, int from, int to) throws IOException {
+    for (int field = from; field < to; field++) {
+      int length = in.readRawVarint32();
+      spans[2 * field] = in.getTotalBytesRead();
+      spans[2 * field + 1] = length;
+      in.skipRawBytes(length);
+    }
+  }
+
+  /**
+   * The event in a record, which must not change afterwards.
+   *
+   * @throws StoreException if it is cut, or of an unknown format
+   */
+  public static StoredEvent of(byte[] record) {
+    try {
+      return new StoredEvent(record);
+    } catch (IOException e) {
+      throw new StoreException("an event record ends too early, or is malformed", e);
+    }
+  }
+
+  /** The same of a record that was stored under a position, which it must name itself. */
+  public static StoredEvent at(long position, byte[] record) {
+    StoredEvent event = of(record);
+    if (event.position != position) {
+      throw new StoreException(
+          "the event at position " + position + " says it stands at " + event.position);
+    }
+    return event;
+  }
+
+  /** Its place in the log, from 1. */
+  public long position() {
+    return position;
+  }
+
+  /** Its source's version with this event, from 1. */
+  public long version() {
+    return version;
+  }
+
+  /** When the log recorded it, in microseconds since 1970. */
+  public long recordedMicros() {
+    return recordedMicros;
+  }
+
+  public String source() {
+    return text(SOURCE);
+  }
+
+  public String type() {
+    return text(TYPE);
+  }
+
+  public String sourceType() {
+    return text(SOURCE_TYPE);
+  }
+
+  public String streamType() {
+    return text(STREAM_TYPE);
+  }
+
+  public String streamId() {
+    return text(STREAM_ID);
+  }
+
+  public String key() {
+    return text(KEY);
+  }
+
+  public String contentType() {
+    return text(CONTENT_TYPE);
+  }
+
+  public String id() {
+    return text(ID);
+  }
+
+  public String clientId() {
+    return text(CLIENT_ID);
+  }
+
+  public String bufferId() {
+    return text(BUFFER_ID);
+  }
+
+  /** Its number in its client's buffer, from 1; {@link #NO_ORIGIN} if it is not local-first. */
+  public long clientSequence() {
+    return clientSequence;
+  }
+
+  /** In the order in which they were handed in. */
+  public List<String> tags() {
+    return new AbstractList<>() {
+      @Override
+      public String get(int index) {
+        return text(FIRST_TAG + Objects.checkIndex(index, size()));
+      }
+
+      @Override
+      public int size() {
+        return spans.length / 2 - FIRST_TAG;
+      }
+    };
+  }
+
+  public boolean tombstone() {
+    return (flags & TOMBSTONE) != 0;
+  }
+
+  /** When it happened, by the caller's clock. */
+  public Optional<Timestamp> occurred() {
+    return occurred;
+  }
+
+  public ByteString metadata() {
+    return bytes(spans[2 * METADATA], spans[2 * METADATA + 1]);
+  }
+
+  public ByteString data() {
+    return bytes(dataStart(), record.length - dataStart());
+  }
+
+  /** The record up to the salt, which the chain hash covers as it is. */
+  public ByteString header() {
+    return bytes(0, headerLength);
+  }
+
+  public ByteString salt() {
+    return bytes(headerLength, SALT_BYTES);
+  }
+
+  /** The part of the header that the caller handed in: from the flags to the metadata. */
+  public ByteString handedIn() {
+    return bytes(handedInStart, handedInEnd - handedInStart);
+  }
+
+  /** How many bytes its record has. */
+  public int size() {
+    return record.length;
+  }
+
+  /** The encoded {@code RecordedEvent}. No string is decoded for it, which would cost the most. */
+  public ByteString message() {
+    ByteString known = message;
+    if (known == null) {
+      byte[] bytes = new byte[record.length + MESSAGE_OVERHEAD + spans.length / 2];
+      CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+      try {
+        write(out);
+      } catch (IOException e) {
+        throw new IllegalStateException("the message is larger than its bound", e);
+      }
+      known = UnsafeByteOperations.unsafeWrap(bytes, 0, out.getTotalBytesWritten());
+      message = known;
+    }
+    return known;
+  }
+
+  private void write(CodedOutputStream out) throws IOException {
+    out.writeUInt64(RecordedEvent.POSITION_FIELD_NUMBER, position);
+    out.writeUInt64(RecordedEvent.VERSION_FIELD_NUMBER, version);
+    out.writeMessage(
+        RecordedEvent.RECORDED_FIELD_NUMBER,
+        Timestamp.newBuilder()
+            .setSeconds(recordedMicros / 1_000_000)
+            .setNanos((int) (recordedMicros % 1_000_000 * 1_000))
+            .build());
+    if (tombstone()) {
+      out.writeBool(RecordedEvent.TOMBSTONE_FIELD_NUMBER, true);
+    }
+    if (occurred.isPresent()) {
+      out.writeMessage(RecordedEvent.OCCURRED_FIELD_NUMBER, occurred.get());
+    }
+    if (clientSequence != NO_ORIGIN) {
+      out.writeUInt64(RecordedEvent.CLIENT_SEQUENCE_FIELD_NUMBER, clientSequence);
+    }
+    for (int field = 0; field < spans.length / 2; field++) {
+      if (field >= FIRST_TAG || spans[2 * field + 1] > 0) {
+        int number = field < FIRST_TAG ? FIELD_NUMBERS[field] : RecordedEvent.TAGS_FIELD_NUMBER;
+        out.writeByteArray(number, record, spans[2 * field], spans[2 * field + 1]);
+      }
+    }
+    if (dataStart() < record.length) {
+      out.writeByteArray(
+          RecordedEvent.DATA_FIELD_NUMBER, record, dataStart(), record.length - dataStart());
+    }
+  }
+
+  /** The same message, decoded. */
+  public RecordedEvent toMessage() {
+    try {
+      return RecordedEvent.parseFrom(message());
+    } catch (InvalidProtocolBufferException e) {
+      throw new StoreException("the event at position " + position + " is malformed", e);
+    }
+  }
+
+  private int dataStart() {
+    return headerLength + SALT_BYTES;
+  }
+
+  private ByteString bytes(int offset, int length) {
+    return length == 0 ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(record, offset, length);
+  }
+
+  private String text(int field) {
+    @Nullable String[] known = texts;
+    if (known == null) {
+      known = new String[spans.length / 2];
+      texts = known;
+    }
+    String text = known[field];
+    if (text == null) {
+      text = new String(record, spans[2 * field], spans[2 * field + 1], StandardCharsets.UTF_8);
+      known[field] = text;
+    }
+    return text;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof StoredEvent event
+        && header().equals(event.header())
+        && data().equals(event.data());
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(position);
+  }
+
+  @Override
+  public String toString() {
+    return TextFormat.printer().emittingSingleLine(true).printToString(toMessage());
   }
 }

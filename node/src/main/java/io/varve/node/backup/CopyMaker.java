@@ -1,7 +1,6 @@
 package io.varve.node.backup;
 
 import io.varve.node.cluster.Salvage;
-import io.varve.node.wire.Events;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.StoreCopy;
@@ -46,7 +45,7 @@ final class CopyMaker {
                   for (Optional<StoredEvent> next = events.next();
                       next.isPresent();
                       next = events.next()) {
-                    copy.addSalvagedEvents(Events.message(next.get()));
+                    copy.addSalvagedEvents(next.get().toMessage());
                   }
                 }
               }

@@ -101,13 +101,13 @@ final class BatchReads {
         if (events.isFull()) {
           return events.bytes();
         }
-        events.add(Events.message(next.get()));
+        events.add(next.get());
       }
       answer.setEvents(
           ReadResponse.newBuilder()
               .setLogIdentity(logIdentity.get())
               .setHead(cursor.head())
-              .addAllEvents(events.events()));
+              .setUnknownFields(Events.asField(ReadResponse.EVENTS_FIELD_NUMBER, events.events())));
     }
     return events.bytes();
   }

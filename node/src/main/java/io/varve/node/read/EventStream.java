@@ -3,8 +3,8 @@ package io.varve.node.read;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
-import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -179,7 +179,7 @@ abstract class EventStream<T> extends Serial {
   static final class Batch {
     private final int maxEvents;
     private final int maxBytes;
-    private final List<RecordedEvent> events = new ArrayList<>();
+    private final List<StoredEvent> events = new ArrayList<>();
     private int bytes;
 
     Batch(int maxEvents, int maxBytes) {
@@ -187,9 +187,9 @@ abstract class EventStream<T> extends Serial {
       this.maxBytes = maxBytes;
     }
 
-    void add(RecordedEvent event) {
+    void add(StoredEvent event) {
       events.add(event);
-      bytes += event.getSerializedSize();
+      bytes += event.message().size();
     }
 
     boolean isFull() {
@@ -204,7 +204,7 @@ abstract class EventStream<T> extends Serial {
       return events.isEmpty();
     }
 
-    List<RecordedEvent> events() {
+    List<StoredEvent> events() {
       return events;
     }
   }

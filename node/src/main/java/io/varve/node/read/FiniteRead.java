@@ -111,7 +111,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
         if (range.selection().leavesOut(event.get())) {
           leftOut++;
         } else {
-          batch.add(Events.message(event.get()));
+          batch.add(event.get());
           left--;
         }
         lookedAt = event.get().position();
@@ -123,7 +123,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
           ReadResponse.newBuilder()
               .setLogIdentity(logIdentity.get())
               .setHead(head)
-              .addAllEvents(batch.events());
+              .setUnknownFields(Events.asField(ReadResponse.EVENTS_FIELD_NUMBER, batch.events()));
       if (leftOut > 0 || searching) {
         response.setLookedAt(lookedAt);
       }

@@ -62,8 +62,9 @@ final class PageReads {
             .setAsOf(request.getAsOf() == 0 ? head : request.getAsOf())
             .setMore(page.lastKey().isPresent())
             .setLastKey(page.lastKey().orElse(""));
-    page.events().forEach(event -> response.addEvents(Events.message(event)));
-    return response.build();
+    return response
+        .setUnknownFields(Events.asField(ReadLatestResponse.EVENTS_FIELD_NUMBER, page.events()))
+        .build();
   }
 
   /** Refuses a malformed request. */

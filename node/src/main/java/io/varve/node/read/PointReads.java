@@ -18,7 +18,6 @@ import io.varve.proto.v1.GetSourceResponse;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -48,7 +47,7 @@ final class PointReads {
       long recorded = reader.recordedMicros();
       if (reader.head() != head) {
         // The time belongs to a newer head: take it from the event itself.
-        recorded = reader.event(head).map(StoredEvent::recordedMicros).orElse(recorded);
+        recorded = reader.event(head).orThrow().recordedMicros();
       }
       response.setRecorded(Timestamps.ofMicros(recorded));
     }

@@ -5,6 +5,7 @@ import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.node.wire.Events;
+import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.LogReader;
@@ -98,13 +99,13 @@ final class ReadMetrics {
 
   /** A read sent something. */
   void sent(ReadResponse message) {
-    read.inc(message.getEventsCount());
+    read.inc(Events.count(message, ReadResponse.EVENTS_FIELD_NUMBER));
   }
 
   /** A subscription sent something. */
   void sent(SubscribeResponse message) {
     if (message.hasBatch()) {
-      subscribed.inc(Events.count(message.getBatch()));
+      subscribed.inc(Events.count(message.getBatch(), EventBatch.EVENTS_FIELD_NUMBER));
     }
   }
 }

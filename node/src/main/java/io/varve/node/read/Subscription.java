@@ -94,7 +94,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
       catchUp(cursor);
       return true;
     }
-    Optional<List<TailWindow.Recent>> recent = window.after(upTo, options.batchEvents());
+    Optional<List<StoredEvent>> recent = window.after(upTo, options.batchEvents());
     if (recent.isEmpty()) {
       toldCaughtUp = false;
       hold(selection.open(reader, upTo + 1, Direction.FORWARD));
@@ -108,14 +108,6 @@ final class Subscription extends EventStream<SubscribeResponse> {
   }
 
   private void catchUp(EventCursor cursor) {
-    if (selection instanceof Selection.WholeLog) {
-      List<ByteString> encoded = cursor.nextEncoded(options.batchEvents(), options.batchBytes());
-      if (!encoded.isEmpty()) {
-        upTo += encoded.size();
-        tell(notice().setBatch(Events.batchOfEncoded(encoded)).build());
-        return;
-      }
-    }
     Batch batch = batch();
     boolean exhausted = false;
     int leftOut = 0;
@@ -130,7 +122,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
         if (selection.leavesOut(next.get())) {
           leftOut++;
         } else {
-          batch.add(Events.message(next.get()));
+          batch.add(next.get());
         }
         upTo = next.get().position();
       }
@@ -143,16 +135,16 @@ final class Subscription extends EventStream<SubscribeResponse> {
     send(batch);
   }
 
-  private void follow(List<TailWindow.Recent> recent) {
+  private void follow(List<StoredEvent> recent) {
     Batch batch = batch();
-    for (TailWindow.Recent candidate : recent) {
+    for (StoredEvent candidate : recent) {
       if (batch.isFull()) {
         break;
       }
-      if (selection.includes(candidate.event())) {
-        batch.add(candidate.message());
+      if (selection.includes(candidate)) {
+        batch.add(candidate);
       }
-      upTo = candidate.event().position();
+      upTo = candidate.position();
     }
     send(batch);
   }
@@ -173,9 +165,14 @@ final class Subscription extends EventStream<SubscribeResponse> {
   private void send(Batch batch) {
     if (!batch.isEmpty()) {
       SubscribeResponse message =
-          notice().setBatch(EventBatch.newBuilder().addAllEvents(batch.events())).build();
+          notice()
+              .setBatch(
+                  EventBatch.newBuilder()
+                      .setUnknownFields(
+                          Events.asField(EventBatch.EVENTS_FIELD_NUMBER, batch.events())))
+              .build();
       tell(message);
-      told = batch.events().get(batch.events().size() - 1).getPosition();
+      told = batch.events().get(batch.events().size() - 1).position();
     } else if (upTo - told >= options.checkpointPositions()) {
       checkpoint();
     }

@@ -1,7 +1,5 @@
 package io.varve.node.read;
 
-import io.varve.node.wire.Events;
-import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -18,15 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class TailWindow {
 
-  /** A recent event, as stored and as sent. */
-  record Recent(StoredEvent event, RecordedEvent message) {}
-
   private final LogReader reader;
   private final int maxEvents;
   private final long maxBytes;
 
   /** Each event at its position modulo the length: positions have no gaps. */
-  private final @Nullable Recent[] ring;
+  private final @Nullable StoredEvent[] ring;
 
   private int count;
   private long bytes;
@@ -40,7 +35,7 @@ final class TailWindow {
     this.reader = reader;
     this.maxEvents = maxEvents;
     this.maxBytes = maxBytes;
-    this.ring = new Recent[maxEvents];
+    this.ring = new StoredEvent[maxEvents];
   }
 
   /** How many events were read from the store for all who follow the tail. */
@@ -54,13 +49,13 @@ final class TailWindow {
    * @param max at most this many, from the oldest on
    * @return empty if they do not all lie in the window: then they must come from the store
    */
-  synchronized Optional<List<Recent>> after(long position, int max) {
+  synchronized Optional<List<StoredEvent>> after(long position, int max) {
     extend();
     if (position < last - count) {
       return Optional.empty();
     }
     int found = (int) Math.min(max, Math.max(0, last - position));
-    List<Recent> events = new ArrayList<>(found);
+    List<StoredEvent> events = new ArrayList<>(found);
     for (long next = position + 1; events.size() < found; next++) {
       events.add(at(next));
     }
@@ -93,15 +88,14 @@ final class TailWindow {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // written under the lock, read without
   private void add(StoredEvent event) {
-    RecordedEvent message = Events.message(event);
     if (count == maxEvents) {
       removeOldest();
     }
     last = event.position();
-    ring[slot(last)] = new Recent(event, message);
+    ring[slot(last)] = event;
     count++;
     eventsRead++;
-    bytes += message.getSerializedSize();
+    bytes += event.message().size();
     while (bytes > maxBytes && count > 1) {
       removeOldest();
     }
@@ -109,12 +103,12 @@ final class TailWindow {
 
   private void removeOldest() {
     long oldest = last - count + 1;
-    bytes -= at(oldest).message().getSerializedSize();
+    bytes -= at(oldest).message().size();
     ring[slot(oldest)] = null;
     count--;
   }
 
-  private Recent at(long position) {
+  private StoredEvent at(long position) {
     return Objects.requireNonNull(ring[slot(position)]);
   }
 

@@ -14,18 +14,13 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.LocalNode;
 import io.varve.node.Requests;
 import io.varve.node.Stream;
-import io.varve.node.wire.Events;
 import io.varve.proto.features.Feature;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
-import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadBatchResponse;
-import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SmallAnswer;
-import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogReader;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -197,28 +192,5 @@ class BatchesApiTest {
     assertThatThrownBy(
             () -> node.stub().withDeadlineAfter(300, TimeUnit.MILLISECONDS).readBatch(mixed))
         .hasMessageMatching("(UNAVAILABLE|DEADLINE_EXCEEDED).*");
-  }
-
-  @Test
-  void eventsThatAreSentAsTheyAreStoredAreTheSameEvents() throws IOException {
-    node.stub()
-        .append(
-            request(
-                TextFormat.parse(
-                    """
-        origin {client_id: 'c' buffer_id: 'b' first_sequence: 1}
-        events {source: 'K\\303\\266ln' type: 'T' source_type: 'st' stream_type: 'mt' stream_id: 'mi' tags: ['x', 'y'] key: 'k'
-                data: 'd' content_type: 'c/t' metadata: 'm' id: 'i' occurred {seconds: -5 nanos: 7}}
-        events {source: 'a' type: 'T' key: 'k' tombstone: true occurred {}}
-        """,
-                    Append.class)));
-    fill(1);
-
-    try (EventCursor cursor = node.raft.reader().log(1, LogReader.Direction.FORWARD)) {
-      EventBatch sent = Events.batchOfEncoded(cursor.nextEncoded(10, 1_000));
-      assertThat(Events.count(sent)).isEqualTo(3);
-      assertThat(EventBatch.parseFrom(sent.toByteString()).getEventsList())
-          .isEqualTo(node.stub().read(ReadRequest.getDefaultInstance()).next().getEventsList());
-    }
   }
 }

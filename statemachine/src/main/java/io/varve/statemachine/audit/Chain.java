@@ -23,11 +23,11 @@ final class Chain {
   }
 
   void append(EventRow row) {
-    sha256.update(row.salt().asReadOnlyByteBuffer());
-    sha256.update(row.payload().asReadOnlyByteBuffer());
+    sha256.update(row.event().salt().asReadOnlyByteBuffer());
+    sha256.update(row.event().data().asReadOnlyByteBuffer());
     byte[] content = sha256.digest();
     sha256.update(hash);
-    sha256.update(row.header().asReadOnlyByteBuffer());
+    sha256.update(row.event().header().asReadOnlyByteBuffer());
     hash = sha256.digest(content);
   }
 

@@ -197,7 +197,7 @@ final class IndexAudit {
     if (events.stream().mapToLong(StoredEvent::recordedMicros).distinct().count() != 1) {
       problems.add(at + "its events have several recorded times");
     }
-    encoded.encode(events.stream().map(StoreContents::handedIn).toList());
+    encoded.encodeStored(events);
     if (encoded.digestHigh() != row.digestHigh() || encoded.digestLow() != row.digestLow()) {
       problems.add(at + "the digest is not that of its events");
     }

@@ -6,10 +6,10 @@ import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Lookup;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreStatistics;
-import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.dedup.AppendIndex;
 import io.varve.statemachine.dedup.OriginalAnswer;
 import io.varve.statemachine.store.AppendRow;
@@ -74,8 +74,8 @@ final class CoreReader implements LogReader {
   }
 
   @Override
-  public Optional<StoredEvent> event(long position) {
-    return position < 1 || position > head() ? Optional.empty() : log.event(position);
+  public Lookup event(long position) {
+    return position < 1 || position > head() ? Lookup.Missing.OUTSIDE_THE_LOG : log.event(position);
   }
 
   @Override
@@ -92,7 +92,7 @@ final class CoreReader implements LogReader {
       return Optional.empty();
     }
     Optional<AppendRow> row = log.remembered(first);
-    return row.map(r -> OriginalAnswer.to(r, p -> log.event(p).orElseThrow()));
+    return row.map(r -> OriginalAnswer.to(r, log::event));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Lookup;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreDiskException;
@@ -145,7 +146,7 @@ final class SwitchingReader implements LogReader, AutoCloseable {
   }
 
   @Override
-  public Optional<StoredEvent> event(long position) {
+  public Lookup event(long position) {
     return read(reader -> reader.event(position));
   }
 
@@ -278,11 +279,6 @@ final class SwitchingReader implements LogReader, AutoCloseable {
     @Override
     public Optional<StoredEvent> next() {
       return telling(generation, cursor::next);
-    }
-
-    @Override
-    public List<ByteString> nextEncoded(int mostEvents, int mostBytes) {
-      return telling(generation, () -> cursor.nextEncoded(mostEvents, mostBytes));
     }
 
     @Override

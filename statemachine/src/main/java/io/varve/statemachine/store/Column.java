@@ -3,6 +3,8 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
@@ -33,6 +35,22 @@ abstract class Column {
   final byte @Nullable [] get(byte[] key) {
     try {
       return db.get(handle, key);
+    } catch (RocksDBException e) {
+      throw failed(e);
+    }
+  }
+
+  final byte @Nullable [] get(ReadOptions options, byte[] key) {
+    try {
+      return db.get(handle, options, key);
+    } catch (RocksDBException e) {
+      throw failed(e);
+    }
+  }
+
+  final List<byte @Nullable []> getAll(ReadOptions options, List<byte[]> keys) {
+    try {
+      return db.multiGetAsList(options, Collections.nCopies(keys.size(), handle), keys);
     } catch (RocksDBException e) {
       throw failed(e);
     }

@@ -57,10 +57,9 @@ public final class CommittedLog {
         });
   }
 
-  /** The event at a position, if there is one. */
-  public Optional<StoredEvent> event(long position) {
-    return reading(
-        () -> Optional.ofNullable(store.events().find(position)).map(EventCodec::decode));
+  /** The event at a position, 1 to the head. */
+  public StoredEvent event(long position) {
+    return reading(() -> store.events().get(position));
   }
 
   /** What is remembered of the append whose first event is at a position. */
@@ -142,7 +141,7 @@ public final class CommittedLog {
           long high = head;
           while (low < high) {
             long middle = low + (high - low + 1) / 2;
-            if (EventCodec.recordedMicros(store.events().get(middle)) <= recordedMicros) {
+            if (store.events().get(middle).recordedMicros() <= recordedMicros) {
               low = middle;
             } else {
               high = middle - 1;
@@ -185,7 +184,7 @@ public final class CommittedLog {
                 throw new StoreException("there is no event at position " + at);
               }
               byte[] record = events.value();
-              chain.append(record, 0, EventCodec.headerLength(record), record.length);
+              chain.append(record, 0, StoredEvent.at(at, record).header().size(), record.length);
               events.next();
             }
           }

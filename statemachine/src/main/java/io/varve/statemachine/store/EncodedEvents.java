@@ -1,9 +1,14 @@
 package io.varve.statemachine.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The canonical bytes of an append's events as the caller handed them in: per event the caller's
@@ -14,9 +19,6 @@ public final class EncodedEvents {
 
   /** A buffer that a large append made grow beyond this is not kept. */
   private static final int KEPT_BYTES = 1 << 20;
-
-  private static final int FLAG_TOMBSTONE = 1;
-  private static final int FLAG_OCCURRED = 2;
 
   private final Sha256 sha256 = new Sha256();
   private final byte[] digest = new byte[ChainHash.BYTES];
@@ -30,19 +32,30 @@ public final class EncodedEvents {
 
   /** Encodes these events in place of those before. */
   public void encode(List<NewEvent> events) {
+    encode(events, this::writeHeaderPart, NewEvent::getData);
+  }
+
+  /** The same of events as they were stored. */
+  public void encodeStored(List<StoredEvent> events) {
+    encode(events, event -> out.write(event.handedIn()), StoredEvent::data);
+  }
+
+  private <E> void encode(
+      List<E> events, Consumer<E> writeHeaderPart, Function<E, ByteString> data) {
     if (out.array().length > KEPT_BYTES) {
       out = new ByteWriter(4 << 10);
     }
     out.clear();
     ensure(events.size());
     for (int i = 0; i < events.size(); i++) {
-      NewEvent event = events.get(i);
+      E event = events.get(i);
+      ByteString payload = data.apply(event);
       headerStarts[i] = out.size();
-      writeHeaderPart(event);
+      writeHeaderPart.accept(event);
       headerEnds[i] = out.size();
-      out.writeVarint(event.getData().size());
+      out.writeVarint(payload.size());
       payloadStarts[i] = out.size();
-      out.write(event.getData());
+      out.write(payload);
       payloadEnds[i] = out.size();
     }
     digested = false;
@@ -77,21 +90,18 @@ public final class EncodedEvents {
     return payloadEnds[index] - payloadStarts[index];
   }
 
-  /** Whether bytes of an array are an event's part of the header; as many must be there. */
-  boolean isHeader(int index, byte[] bytes, int offset) {
-    return Arrays.equals(
-        out.array(),
-        headerStarts[index],
-        headerEnds[index],
-        bytes,
-        offset,
-        offset + headerLength(index));
-  }
-
-  /** Whether bytes of an array are an event's payload. */
-  boolean isPayload(int index, byte[] bytes, int offset, int length) {
-    return Arrays.equals(
-        out.array(), payloadStarts[index], payloadEnds[index], bytes, offset, offset + length);
+  /** Whether a stored event holds just what the caller of an encoded one handed in. */
+  boolean isIn(StoredEvent stored, int index) {
+    return stored
+            .handedIn()
+            .equals(
+                UnsafeByteOperations.unsafeWrap(
+                    out.array(), headerStarts[index], headerLength(index)))
+        && stored
+            .data()
+            .equals(
+                UnsafeByteOperations.unsafeWrap(
+                    out.array(), payloadStarts[index], payloadLength(index)));
   }
 
   void writeHeader(int index, ByteWriter target) {
@@ -104,7 +114,8 @@ public final class EncodedEvents {
 
   private void writeHeaderPart(NewEvent event) {
     boolean occurred = event.hasOccurred();
-    out.writeByte((event.getTombstone() ? FLAG_TOMBSTONE : 0) | (occurred ? FLAG_OCCURRED : 0));
+    out.writeByte(
+        (event.getTombstone() ? StoredEvent.TOMBSTONE : 0) | (occurred ? StoredEvent.OCCURRED : 0));
     if (occurred) {
       Timestamp time = event.getOccurred();
       out.writeSignedVarint(time.getSeconds());
@@ -123,14 +134,6 @@ public final class EncodedEvents {
     out.writeString(event.getContentType());
     out.writeString(event.getId());
     out.writeBytes(event.getMetadata());
-  }
-
-  static boolean isTombstone(int flags) {
-    return (flags & FLAG_TOMBSTONE) != 0;
-  }
-
-  static boolean hasOccurred(int flags) {
-    return (flags & FLAG_OCCURRED) != 0;
   }
 
   private void ensure(int events) {

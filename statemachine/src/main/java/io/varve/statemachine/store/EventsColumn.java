@@ -1,8 +1,11 @@
 package io.varve.statemachine.store;
 
 import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoredEvent;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 
 /** {@code events}: position → event record. The log itself; keys only grow. */
@@ -24,13 +27,29 @@ final class EventsColumn extends Column {
     return get(key(position));
   }
 
-  /** The record at a position that must be there. */
-  byte[] get(long position) {
-    byte[] record = find(position);
+  /** The event at a position that must be there. */
+  StoredEvent get(long position) {
+    return at(position, find(position));
+  }
+
+  /** The same, as some options see it. */
+  StoredEvent get(long position, ReadOptions options) {
+    return at(position, get(options, key(position)));
+  }
+
+  /**
+   * The records at some positions, in one call. One is null if the options' limit of bytes was
+   * reached, or if it cannot be read: {@link #get} then says which.
+   */
+  List<byte @Nullable []> findAll(List<Long> positions, ReadOptions options) {
+    return getAll(options, positions.stream().map(EventsColumn::key).toList());
+  }
+
+  private static StoredEvent at(long position, byte @Nullable [] record) {
     if (record == null) {
       throw new StoreException("there is no event at position " + position);
     }
-    return record;
+    return StoredEvent.at(position, record);
   }
 
   static byte[] key(long position) {

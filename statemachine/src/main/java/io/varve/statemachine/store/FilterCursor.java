@@ -17,7 +17,6 @@ final class FilterCursor extends StoreCursor {
   private static final int STEPS_AT_A_TIME = 20_000;
 
   private final Direction direction;
-  private final EventsColumn events;
   private final CommittedIndex index;
   private final FilterWalk matches;
 
@@ -30,7 +29,6 @@ final class FilterCursor extends StoreCursor {
   FilterCursor(LogStore store, long head, Filter filter, long fromPosition, Direction direction) {
     super(store, head);
     this.direction = direction;
-    this.events = store.events();
     this.index = new CommittedIndex(store, head, direction);
     List<List<Walk>> items = new ArrayList<>(filter.getAnyOfCount());
     for (FilterItem item : filter.getAnyOfList()) {
@@ -45,6 +43,10 @@ final class FilterCursor extends StoreCursor {
 
   @Override
   boolean search() {
+    return events().hasNext() || searchOn();
+  }
+
+  private boolean searchOn() {
     if (!found && position >= 1 && position <= head()) {
       found = matches.seek(position);
       position = matches.position();
@@ -62,13 +64,18 @@ final class FilterCursor extends StoreCursor {
     while (!search()) {
       // A caller that asks for no more than the next event waits for it.
     }
-    found = false;
-    if (position < 1 || position > head()) {
-      return Optional.empty();
+    return events().next(this::nextMatch);
+  }
+
+  /** The next match if it is found quickly; else 0. */
+  private long nextMatch() {
+    if (!searchOn() || position < 1 || position > head()) {
+      return 0;
     }
+    found = false;
     long match = position;
     position = direction == Direction.FORWARD ? match + 1 : match - 1;
-    return Optional.of(EventCodec.decode(events.get(match)));
+    return match;
   }
 
   @Override

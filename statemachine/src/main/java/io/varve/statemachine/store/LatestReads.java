@@ -45,7 +45,7 @@ final class LatestReads {
       }
       keys++;
       lastKey = LatestColumn.key(rows.key());
-      StoredEvent event = EventCodec.decode(events.get(Keys.first(rows.value())));
+      StoredEvent event = events.get(Keys.first(rows.value()));
       if (!event.tombstone()) {
         page.add(event);
         bytes += (long) event.data().size() + event.metadata().size();

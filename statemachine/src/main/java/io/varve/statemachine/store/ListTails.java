@@ -59,7 +59,7 @@ final class ListTails {
       for (events.seek(EventsColumn.key(listed + 1)); Column.isValid(events); events.next()) {
         byte[] record = events.value();
         bytes += record.length;
-        StoredEvent event = EventCodec.decode(record);
+        StoredEvent event = StoredEvent.of(record);
         long source = sources.computeIfAbsent(event.source(), store.sources()::number);
         store.bySource().add(source, event.version(), event.position());
         for (Label label : labels(event)) {

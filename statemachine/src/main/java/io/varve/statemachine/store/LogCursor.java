@@ -1,11 +1,8 @@
 package io.varve.statemachine.store;
 
-import com.google.protobuf.ByteString;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
@@ -14,8 +11,7 @@ import org.rocksdb.RocksIterator;
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
-  private final LogStore store;
-  private @Nullable RocksIterator events;
+  private @Nullable RocksIterator rows;
 
   /** The position of the event that comes next. */
   private long position;
@@ -25,7 +21,6 @@ final class LogCursor extends StoreCursor {
   LogCursor(LogStore store, long head, long fromPosition, Direction direction) {
     super(store, head);
     this.direction = direction;
-    this.store = store;
     this.position =
         direction == Direction.FORWARD
             ? Math.max(1, fromPosition)
@@ -38,53 +33,35 @@ final class LogCursor extends StoreCursor {
       return Optional.empty();
     }
 
-    StoredEvent event = EventCodec.decode(record());
-    EventCodec.requirePosition(position, event.position());
+    StoredEvent event = read();
     position += direction == Direction.FORWARD ? 1 : -1;
     return Optional.of(event);
   }
 
-  @Override
-  public List<ByteString> nextEncoded(int mostEvents, int mostBytes) {
-    requireOpen();
-    List<ByteString> messages = new ArrayList<>();
-    for (int bytes = 0;
-        messages.size() < mostEvents
-            && bytes < mostBytes
-            && position >= 1
-            && position <= head(); ) {
-      ByteString message = EventMessage.of(record(), position);
-      messages.add(message);
-      bytes += message.size();
-      position += direction == Direction.FORWARD ? 1 : -1;
-    }
-    return messages;
-  }
-
-  private byte[] record() {
+  private StoredEvent read() {
     if (!started) {
       // Many want one event only, for which an iterator costs several times as much.
       started = true;
-      return store.events().get(position);
+      return events().get(position);
     }
-    if (events == null) {
-      events = store.events().iterator(store.scanReads());
-      events.seek(EventsColumn.key(position));
+    if (rows == null) {
+      rows = events().scan();
+      rows.seek(EventsColumn.key(position));
     } else if (direction == Direction.FORWARD) {
-      events.next();
+      rows.next();
     } else {
-      events.prev();
+      rows.prev();
     }
-    if (!Column.isValid(events)) {
+    if (!Column.isValid(rows)) {
       throw new StoreException("there is no event at position " + position);
     }
-    return events.value();
+    return StoredEvent.at(position, rows.value());
   }
 
   @Override
   void closeReads() {
-    if (events != null) {
-      events.close();
+    if (rows != null) {
+      rows.close();
     }
   }
 }

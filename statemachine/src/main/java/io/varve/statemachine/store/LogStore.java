@@ -39,6 +39,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Snapshot;
 import org.rocksdb.Statistics;
 import org.rocksdb.StatsLevel;
 import org.rocksdb.Status;
@@ -437,6 +438,15 @@ public final class LogStore implements AutoCloseable {
   /** For reading whole column families. */
   ReadOptions wholeReads() {
     return wholeReads;
+  }
+
+  /** The state as it is now, until it is {@linkplain #release(Snapshot) released}. */
+  Snapshot snapshot() {
+    return db.getSnapshot();
+  }
+
+  void release(Snapshot snapshot) {
+    db.releaseSnapshot(snapshot);
   }
 
   /** Applies a batch, all of it or nothing; durable after the next flush. */

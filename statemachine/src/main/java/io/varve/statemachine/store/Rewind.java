@@ -46,7 +46,7 @@ final class Rewind {
   private void run() {
     StoreState before = store.state();
     ByteString chainHash = new CommittedLog(store).chainHash(position);
-    long recorded = EventCodec.recordedMicros(store.events().get(position));
+    long recorded = store.events().get(position).recordedMicros();
     // Both are numbered in the order in which they begin in the log.
     long nextSource = firstNew(before.nextSource(), source -> versions.find(source, 1));
     long nextLabel;
@@ -204,7 +204,7 @@ final class Rewind {
       long version = versions.version(source, position);
       for (; version > 0 && !keys.isEmpty(); version--) {
         long at = versions.position(source, version);
-        String key = EventCodec.decode(store.events().get(at)).key();
+        String key = store.events().get(at).key();
         if (keys.remove(key)) {
           store.latest().put(batch, source, key, at);
         }

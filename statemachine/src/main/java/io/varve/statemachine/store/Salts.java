@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Arrays;
 final class Salts {
 
   /** How long a salt is. */
-  static final int BYTES = 16;
+  static final int BYTES = StoredEvent.SALT_BYTES;
 
   private final Sha256 sha256 = new Sha256();
   private final byte[] hash = new byte[ChainHash.BYTES];

@@ -8,7 +8,6 @@ import java.util.Optional;
 final class SourceCursor extends StoreCursor {
 
   private final Direction direction;
-  private final EventsColumn events;
   private final VersionReads versions;
   private final long source;
 
@@ -24,7 +23,6 @@ final class SourceCursor extends StoreCursor {
   SourceCursor(LogStore store, long head, long source, long fromVersion, Direction direction) {
     super(store, head);
     this.direction = direction;
-    this.events = store.events();
     this.versions = new VersionReads(store);
     this.source = source;
     this.version = fromVersion;
@@ -32,17 +30,21 @@ final class SourceCursor extends StoreCursor {
 
   @Override
   Optional<StoredEvent> advance() {
+    return events().next(this::nextPosition);
+  }
+
+  private long nextPosition() {
     boolean forward = direction == Direction.FORWARD;
     if (newest < 0) {
       newest = versions.version(source, head());
       version = forward ? Math.max(1, version) : Math.min(version, newest);
     }
     if (version < 1 || version > newest) {
-      return Optional.empty();
+      return 0;
     }
     long position = versions.position(source, version);
     version += forward ? 1 : -1;
-    return Optional.of(EventCodec.decode(events.get(position)));
+    return position;
   }
 
   @Override

@@ -110,7 +110,7 @@ public final class StagedLog implements LogView, AutoCloseable {
     recordedMicros = recorded;
     List<SourceEntry> touched = new ArrayList<>(1);
     for (int i = 0; i < events.size(); i++) {
-      append(events.get(i), encoded, i, EventCodec.NO_ORIGIN, NOBODY, first, touched);
+      append(events.get(i), encoded, i, StoredEvent.NO_ORIGIN, NOBODY, first, touched);
     }
     return appended(first, touched);
   }
@@ -238,12 +238,14 @@ public final class StagedLog implements LogView, AutoCloseable {
 
   /** Whether the event at a position, 1 to the head, is just what an encoded one would be there. */
   public boolean holds(long position, EncodedEvents encoded, int index) {
-    return EventCodec.holds(record(position), encoded, index);
+    return encoded.isIn(event(position), index);
   }
 
   /** The event at a position, 1 to the head. */
   public StoredEvent event(long position) {
-    return EventCodec.decode(record(position));
+    return stagedEvents.contains(position)
+        ? StoredEvent.at(position, stagedEvents.record(position, batch))
+        : store.events().get(position);
   }
 
   /** Puts everything into the store, as of an applied entry, and returns where it stands then. */
@@ -298,18 +300,13 @@ public final class StagedLog implements LogView, AutoCloseable {
 
   @Override
   public ConflictingEvent describe(long position) {
-    return EventCodec.describe(record(position));
+    StoredEvent event = event(position);
+    return new ConflictingEvent(position, event.source(), event.type());
   }
 
   @Override
   public LogIndex backward() {
     return backward;
-  }
-
-  private byte[] record(long position) {
-    return stagedEvents.contains(position)
-        ? stagedEvents.record(position, batch)
-        : store.events().get(position);
   }
 
   private final class BackwardIndex implements LogIndex {

@@ -1,7 +1,6 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
@@ -261,11 +260,6 @@ public final class StoreContents implements AutoCloseable {
     return store.meta().chainHash(position);
   }
 
-  /** The event as its caller handed it in. */
-  public static NewEvent handedIn(StoredEvent event) {
-    return EventCodec.handedIn(event);
-  }
-
   @Override
   public void close() {
     if (lists != null) {
@@ -336,24 +330,12 @@ public final class StoreContents implements AutoCloseable {
    * One event record.
    *
    * @param position the position its key names
-   * @param header the canonical header, which the chain hash covers
-   * @param salt the salt
-   * @param payload the payload
    * @param event what the record says when decoded
    */
-  public record EventRow(
-      long position, ByteString header, ByteString salt, ByteString payload, StoredEvent event) {
+  public record EventRow(long position, StoredEvent event) {
 
     private static EventRow of(long position, byte[] record) {
-      StoredEvent event = EventCodec.decode(record);
-      int headerLength = EventCodec.headerLength(record);
-      int payloadStart = headerLength + Salts.BYTES;
-      return new EventRow(
-          position,
-          ByteString.copyFrom(record, 0, headerLength),
-          ByteString.copyFrom(record, headerLength, Salts.BYTES),
-          ByteString.copyFrom(record, payloadStart, record.length - payloadStart),
-          event);
+      return new EventRow(position, StoredEvent.of(record));
     }
   }
 

@@ -7,13 +7,13 @@ import java.util.Optional;
 /**
  * A cursor over a store, which it keeps open until it is closed itself.
  *
- * <p>No RocksDB snapshot is needed for a fixed view: what a cursor reads is only ever added to,
- * with rising positions, so that the head at its opening bounds it.
+ * <p>It sees one state: events through a snapshot, and lists up to the head at its opening.
  */
 abstract class StoreCursor implements EventCursor {
 
   private final LogStore store;
   private final long head;
+  private final EventFetch events;
   private boolean ended;
   private boolean closed;
 
@@ -21,6 +21,11 @@ abstract class StoreCursor implements EventCursor {
   StoreCursor(LogStore store, long head) {
     this.store = store;
     this.head = head;
+    this.events = new EventFetch(store);
+  }
+
+  final EventFetch events() {
+    return events;
   }
 
   /** The next event; empty at the end, and then not asked again. */
@@ -66,7 +71,7 @@ abstract class StoreCursor implements EventCursor {
   public final void close() {
     if (!closed) {
       closed = true;
-      try {
+      try (events) {
         closeReads();
       } finally {
         store.release();

@@ -6,36 +6,25 @@ import static io.varve.statemachine.core.TestLog.tags;
 import static io.varve.statemachine.core.TestLog.types;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.StoredEvent;
-import java.util.List;
-import java.util.Optional;
+import io.varve.statemachine.TestRecords;
 import org.junit.jupiter.api.Test;
 
 class FilterMatcherTest {
 
   private static final StoredEvent EVENT =
-      new StoredEvent(
-          1,
-          "s",
-          1,
-          "T",
-          "st",
-          "mt",
-          "mi",
-          List.of("a", "b"),
-          "",
-          false,
-          ByteString.EMPTY,
-          "",
-          ByteString.EMPTY,
-          Optional.empty(),
-          0,
-          "",
-          "",
-          "",
-          0);
+      TestRecords.of(
+          RecordedEvent.newBuilder()
+              .setSource("s")
+              .setType("T")
+              .setSourceType("st")
+              .setStreamType("mt")
+              .setStreamId("mi")
+              .addTags("a")
+              .addTags("b")
+              .build());
 
   @Test
   void everyNamedLabelMustMatch() {

@@ -105,7 +105,7 @@ class FormatLevelTest {
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
       assertEquals(BROUGHT + 5, recorded(land(log, 2, BROUGHT + 5, append(event("a", "A")))));
-      assertEquals(BROUGHT + 5, log.reader().event(3).orElseThrow().recordedMicros());
+      assertEquals(BROUGHT + 5, log.reader().event(3).orThrow().recordedMicros());
       assertEquals(2, log.reader().positionAt(BROUGHT + 4));
 
       Refused early = (Refused) land(log, 2, BROUGHT + 4, append(event("a", "A")));

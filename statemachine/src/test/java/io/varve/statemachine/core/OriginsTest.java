@@ -61,11 +61,11 @@ class OriginsTest {
                 TestLog.RECORDED,
                 false,
                 List.of(2L, 3L, 4L)));
-    StoredEvent last = log.reader().event(4).orElseThrow();
+    StoredEvent last = log.reader().event(4).orThrow();
     assertThat(last.clientId()).isEqualTo("client");
     assertThat(last.bufferId()).isEqualTo("buffer");
     assertThat(last.clientSequence()).isEqualTo(3);
-    assertThat(log.reader().event(1).orElseThrow().clientSequence()).isZero();
+    assertThat(log.reader().event(1).orThrow().clientSequence()).isZero();
     assertThat(log.reader().lastSequence("client", "buffer")).isEqualTo(3);
   }
 
@@ -80,7 +80,7 @@ class OriginsTest {
     assertThat(landed)
         .isEqualTo(
             new Appended(4, 4, List.of(new SourceVersion("b", 1)), LATER, false, List.of(2L, 4L)));
-    assertThat(log.reader().event(4).orElseThrow().clientSequence()).isEqualTo(3);
+    assertThat(log.reader().event(4).orThrow().clientSequence()).isEqualTo(3);
   }
 
   @Test
@@ -172,7 +172,7 @@ class OriginsTest {
                 TestLog.RECORDED,
                 false,
                 List.of(0L, 1L, 0L, 2L)));
-    assertThat(log.reader().event(2).orElseThrow().clientSequence()).isEqualTo(4);
+    assertThat(log.reader().event(2).orThrow().clientSequence()).isEqualTo(4);
     log.reopen();
     assertThat(log.appended(run(1, List.of(1L, 3L), event("a", "Two"), event("a", "Four"))))
         .isEqualTo(new Appended(0, 0, List.of(), TestLog.RECORDED, true, List.of(0L, 1L, 0L, 2L)));

@@ -245,9 +245,10 @@ class PageReadsTest {
     try (StoreContents contents = StoreContents.open(store, problem -> {})) {
       contents.forEachEvent(
           event -> {
-            byte[] content = sha.digest(event.salt().concat(event.payload()).toByteArray());
+            byte[] content =
+                sha.digest(event.event().salt().concat(event.event().data()).toByteArray());
             sha.update(hashes.get(hashes.size() - 1).toByteArray());
-            sha.update(event.header().toByteArray());
+            sha.update(event.event().header().toByteArray());
             hashes.add(ByteString.copyFrom(sha.digest(content)));
           });
     }

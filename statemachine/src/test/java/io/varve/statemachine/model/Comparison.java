@@ -11,6 +11,7 @@ import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TestRecords;
 import io.varve.statemachine.model.Plan.Appends;
 import io.varve.statemachine.model.Plan.Entry;
 import java.util.ArrayList;
@@ -383,26 +384,7 @@ final class Comparison {
       return new Appended(
           a.firstPosition(), a.lastPosition(), a.versions(), 0, a.replayed(), a.originPositions());
     } else if (answer instanceof StoredEvent e) {
-      return new StoredEvent(
-          e.position(),
-          e.source(),
-          e.version(),
-          e.type(),
-          e.sourceType(),
-          e.streamType(),
-          e.streamId(),
-          e.tags(),
-          e.key(),
-          e.tombstone(),
-          e.data(),
-          e.contentType(),
-          e.metadata(),
-          e.occurred(),
-          0,
-          e.id(),
-          e.clientId(),
-          e.bufferId(),
-          e.clientSequence());
+      return TestRecords.of(e.toMessage().toBuilder().clearRecorded().build());
     }
     return answer;
   }

@@ -22,6 +22,7 @@ import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.Outcome.SourceVersion;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TestRecords;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -557,26 +558,12 @@ class LogModel {
       long recordedMicros,
       Origin origin,
       Iterator<Long> sequences) {
-    return new StoredEvent(
-        position,
-        event.getSource(),
-        version,
-        event.getType(),
-        event.getSourceType(),
-        event.getStreamType(),
-        event.getStreamId(),
-        event.getTagsList(),
-        event.getKey(),
-        event.getTombstone(),
-        event.getData(),
-        event.getContentType(),
-        event.getMetadata(),
-        event.hasOccurred() ? Optional.of(event.getOccurred()) : Optional.empty(),
-        recordedMicros,
-        event.getId(),
-        origin.getClientId(),
-        origin.getBufferId(),
-        sequences.next());
+    return TestRecords.of(
+        TestRecords.recorded(event, position, version, recordedMicros)
+            .setClientId(origin.getClientId())
+            .setBufferId(origin.getBufferId())
+            .setClientSequence(sequences.next())
+            .build());
   }
 
   // ---- What can be asked

@@ -7,6 +7,7 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Lookup;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
@@ -62,8 +63,12 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public Optional<StoredEvent> event(long position) {
-    return model.events().stream().filter(event -> event.position() == position).findFirst();
+  public Lookup event(long position) {
+    return model.events().stream()
+        .filter(event -> event.position() == position)
+        .map(Lookup.class::cast)
+        .findFirst()
+        .orElse(Lookup.Missing.OUTSIDE_THE_LOG);
   }
 
   @Override

@@ -60,7 +60,10 @@ final class Reads {
     answers.put("dedup window", reader.dedupWindow());
     List<StoredEvent> events = new ArrayList<>();
     for (long position = 0; position <= head + 1; position++) {
-      Optional<StoredEvent> event = reader.event(position);
+      Optional<StoredEvent> event =
+          reader.event(position) instanceof StoredEvent found
+              ? Optional.of(found)
+              : Optional.empty();
       answers.put("event " + position, event);
       event.ifPresent(events::add);
     }

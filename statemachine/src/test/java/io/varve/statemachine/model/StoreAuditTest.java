@@ -168,9 +168,7 @@ class StoreAuditTest {
         EventCursor source =
             core.reader()
                 .source(
-                    core.reader().event(1).orElseThrow().source(),
-                    1,
-                    LogReader.Direction.FORWARD)) {
+                    core.reader().event(1).orThrow().source(), 1, LogReader.Direction.FORWARD)) {
       assertThat(source.next()).isPresent();
       assertThatThrownBy(source::next).hasMessageContaining("has no version 2");
     }

@@ -10,6 +10,7 @@ import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.core.BitFlip;
 import io.varve.statemachine.core.LogCore;
 import java.io.IOException;
@@ -247,7 +248,7 @@ class LiveStoreTest {
       assertThatThrownBy(() -> store.reader().event(1)).isInstanceOf(CorruptStoreException.class);
       Entries.fill(store.core(), 60);
       store.showIfAsFar();
-      assertThat(store.reader().event(1)).isPresent();
+      assertThat(store.reader().event(1)).isInstanceOf(StoredEvent.class);
       assertThat(store.generations()).containsExactly("3");
     }
   }

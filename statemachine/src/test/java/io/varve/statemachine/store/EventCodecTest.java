@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome.ConflictingEvent;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TestRecords;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class EventCodecTest {
@@ -73,62 +72,63 @@ class EventCodecTest {
     byte[] salt = Arrays.copyOf(sha256.digest(new byte[] {0, 0, 0, 0, 0, 0, 1, 44}), 16);
     String expected = FULL_HEADER + HexFormat.of().formatHex(salt) + "7b7d";
     assertThat(HexFormat.of().formatHex(record)).isEqualTo(expected);
-    assertThat(EventCodec.headerLength(record)).isEqualTo(FULL_HEADER.length() / 2);
+    assertThat(StoredEvent.of(record).header().size()).isEqualTo(FULL_HEADER.length() / 2);
   }
 
   @Test
-  void readsBackEveryField() {
-    assertThat(EventCodec.decode(record(FULL, 300, 2, 1_000_000)))
-        .isEqualTo(
-            new StoredEvent(
-                300,
-                "s",
-                2,
-                "T",
-                "st",
-                "mt",
-                "mi",
-                List.of("x:1", "é"),
-                "k",
-                true,
-                FULL.getData(),
-                "ct",
-                FULL.getMetadata(),
-                Optional.of(FULL.getOccurred()),
-                1_000_000,
-                "id",
-                "",
-                "",
-                0));
+  void readsBackEveryFieldThatAnEventCanHave() {
+    StoredEvent event = StoredEvent.of(record(FULL, 300, 2, 1_000_000));
+
+    assertThat(FULL.getAllFields().keySet())
+        .containsExactlyElementsOf(NewEvent.getDescriptor().getFields());
+    assertThat(event.toMessage()).isEqualTo(TestRecords.recorded(FULL, 300, 2, 1_000_000).build());
+    assertThat(
+            List.of(
+                event.source(),
+                event.type(),
+                event.sourceType(),
+                event.streamType(),
+                event.streamId(),
+                event.key(),
+                event.contentType(),
+                event.id()))
+        .containsExactly("s", "T", "st", "mt", "mi", "k", "ct", "id");
+    assertThat(event.tags()).containsExactly("x:1", "é");
+    assertThat(event.metadata()).isEqualTo(FULL.getMetadata());
+    assertThat(event.occurred()).contains(FULL.getOccurred());
+    assertThat(event.tombstone()).isTrue();
   }
 
   @Test
   void readsBackWhatIsNotSet() {
-    byte[] record = record(BARE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+    long most = Long.MAX_VALUE;
+    byte[] record = record(BARE, most, most, most);
 
-    assertThat(EventCodec.decode(record))
+    assertThat(StoredEvent.of(record).toMessage())
+        .isEqualTo(TestRecords.recorded(BARE, most, most, most).build());
+    assertThat(StoredEvent.of(record).header().size()).isEqualTo(record.length - 16);
+  }
+
+  @Test
+  void theMessageHasRoomForTheLongestNumbersAndManyTags() {
+    long most = Long.MAX_VALUE - 1_000;
+    NewEvent event =
+        FULL.toBuilder()
+            .addAllTags(Collections.nCopies(256, ""))
+            .setData(ByteString.copyFrom(new byte[4 << 20]))
+            .setOccurred(Timestamp.newBuilder().setSeconds(-1).setNanos(-1))
+            .build();
+
+    assertThat(
+            StoredEvent.of(
+                    record(event, most, most, most, most, new OriginName("c", "b").headerPart()))
+                .toMessage())
         .isEqualTo(
-            new StoredEvent(
-                Long.MAX_VALUE,
-                "a",
-                Long.MAX_VALUE,
-                "b",
-                "",
-                "",
-                "",
-                List.of(),
-                "",
-                false,
-                ByteString.EMPTY,
-                "",
-                ByteString.EMPTY,
-                Optional.empty(),
-                Long.MAX_VALUE,
-                "",
-                "",
-                "",
-                0));
-    assertThat(EventCodec.headerLength(record)).isEqualTo(record.length - 16);
+            TestRecords.recorded(event, most, most, most)
+                .setClientId("c")
+                .setBufferId("b")
+                .setClientSequence(most)
+                .build());
   }
 
   @Test
@@ -136,7 +136,7 @@ class EventCodecTest {
     byte[] origin = new OriginName("client", "é").headerPart();
     byte[] record = record(FULL, 300, 2, 1_000_000, 200, origin);
 
-    StoredEvent event = EventCodec.decode(record);
+    StoredEvent event = StoredEvent.of(record);
 
     assertThat(HexFormat.of().formatHex(record))
         .startsWith(
@@ -148,7 +148,7 @@ class EventCodecTest {
     assertThat(event.bufferId()).isEqualTo("é");
     assertThat(event.clientSequence()).isEqualTo(200);
     assertThat(event.data()).isEqualTo(FULL.getData());
-    assertThat(EventCodec.headerLength(record))
+    assertThat(StoredEvent.of(record).header().size())
         .isEqualTo(FULL_HEADER.length() / 2 - 1 + 2 + origin.length);
   }
 
@@ -158,19 +158,11 @@ class EventCodecTest {
     encoded.encode(List.of(BARE, FULL, FULL.toBuilder().clearData().build()));
     byte[] full = record(FULL, 300, 2, 1_000_000, 200, new OriginName("c", "b").headerPart());
 
-    assertThat(EventCodec.holds(full, encoded, 0)).isFalse();
-    assertThat(EventCodec.holds(full, encoded, 1)).isTrue();
-    assertThat(EventCodec.holds(full, encoded, 2)).isFalse();
-    assertThat(EventCodec.holds(record(BARE, 1, 1, 1), encoded, 0)).isTrue();
-    assertThat(EventCodec.holds(record(BARE, 1, 1, 1), encoded, 1)).isFalse();
-  }
-
-  @Test
-  void describesAnEventForAConflict() {
-    assertThat(EventCodec.describe(record(FULL, 300, 2, 1)))
-        .isEqualTo(new ConflictingEvent(300, "s", "T"));
-    assertThat(EventCodec.describe(record(BARE, 1, 1, 1)))
-        .isEqualTo(new ConflictingEvent(1, "a", "b"));
+    assertThat(encoded.isIn(StoredEvent.of(full), 0)).isFalse();
+    assertThat(encoded.isIn(StoredEvent.of(full), 1)).isTrue();
+    assertThat(encoded.isIn(StoredEvent.of(full), 2)).isFalse();
+    assertThat(encoded.isIn(StoredEvent.of(record(BARE, 1, 1, 1)), 0)).isTrue();
+    assertThat(encoded.isIn(StoredEvent.of(record(BARE, 1, 1, 1)), 1)).isFalse();
   }
 
   @Test
@@ -179,12 +171,12 @@ class EventCodecTest {
     byte[] newer = record.clone();
     newer[0] = 2;
 
-    assertThatThrownBy(() -> EventCodec.decode(newer))
+    assertThatThrownBy(() -> StoredEvent.of(newer))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("format 2");
     for (int length = 0; length < record.length - FULL.getData().size(); length++) {
       byte[] cut = Arrays.copyOf(record, length);
-      assertThatThrownBy(() -> EventCodec.decode(cut)).isInstanceOf(StoreException.class);
+      assertThatThrownBy(() -> StoredEvent.of(cut)).isInstanceOf(StoreException.class);
     }
   }
 

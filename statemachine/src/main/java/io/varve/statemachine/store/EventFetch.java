@@ -1,0 +1,87 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.StoredEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Snapshot;
+
+/**
+ * Fetches the events of one cursor, as the store was when the cursor was opened. Not thread-safe;
+ * holds native resources until closed.
+ *
+ * <p>Many callers want one event only, so batches begin with one and double.
+ */
+final class EventFetch implements AutoCloseable {
+  private static final int MOST_EVENTS = 128;
+
+  /** A batch takes no further event once it has so many bytes. */
+  private static final long MOST_BYTES = 256 << 10;
+
+  private final LogStore store;
+  private final Snapshot snapshot;
+  private final ReadOptions options;
+
+  // The batch, and how much of it was handed out.
+  private final List<Long> positions = new ArrayList<>();
+  private List<byte @Nullable []> records = List.of();
+  private int taken;
+
+  private int batchSize = 1;
+
+  EventFetch(LogStore store) {
+    this.store = store;
+    this.snapshot = store.snapshot();
+    this.options = new ReadOptions().setSnapshot(snapshot).setValueSizeSoftLimit(MOST_BYTES);
+  }
+
+  /** Whether the last batch has events left. */
+  boolean hasNext() {
+    return taken < positions.size();
+  }
+
+  /**
+   * The next event of the batch, or of a new one.
+   *
+   * @param next gives the positions one by one; 0 = it has none now
+   * @return empty if a new batch got no position
+   */
+  Optional<StoredEvent> next(LongSupplier next) {
+    if (!hasNext()) {
+      positions.clear();
+      taken = 0;
+      for (long position; positions.size() < batchSize && (position = next.getAsLong()) != 0; ) {
+        positions.add(position);
+      }
+      batchSize = Math.min(MOST_EVENTS, 2 * batchSize);
+      records = positions.size() > 1 ? store.events().findAll(positions, options) : List.of();
+    }
+    if (!hasNext()) {
+      return Optional.empty();
+    }
+    long position = positions.get(taken);
+    byte[] record = records.isEmpty() ? null : records.get(taken);
+    taken++;
+    return Optional.of(record == null ? get(position) : StoredEvent.at(position, record));
+  }
+
+  /** The event at a position that must be there. */
+  StoredEvent get(long position) {
+    return store.events().get(position, options);
+  }
+
+  /** An iterator for a long stretch, which does not drive out what is cached. */
+  RocksIterator scan() {
+    return store.events().iterator(options.setFillCache(false));
+  }
+
+  @Override
+  public void close() {
+    options.close();
+    store.release(snapshot);
+  }
+}
