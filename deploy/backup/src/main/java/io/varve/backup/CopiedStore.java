@@ -1,11 +1,11 @@
 package io.varve.backup;
 
-import io.varve.node.cluster.Administration;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -16,7 +16,7 @@ public interface CopiedStore extends AutoCloseable {
   /** The events that a target keeps beside the backups: revocations and restores. */
   Filter KEPT_BESIDE =
       Revocations.REVOKING.toBuilder()
-          .addAnyOf(FilterItem.newBuilder().setSource(Administration.RESTORES_SOURCE))
+          .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.RESTORES.source()))
           .build();
 
   /** All events of {@link #KEPT_BESIDE} that it has, and perhaps newer ones, in order. */

@@ -1,8 +1,8 @@
 package io.varve.backup;
 
-import io.varve.node.cluster.Administration;
 import io.varve.node.cluster.RestoreLog;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ public final class Lineage {
     for (RecordedEvent event : events) {
       Optional<UUID> ancestor =
           RestoreLog.restored(event.getType(), event.getData())
-              .filter(restored -> event.getSource().equals(Administration.RESTORES_SOURCE))
+              .filter(restored -> event.getSource().equals(OwnSource.RESTORES.source()))
               .map(RestoreLog.Restored::logIdentity);
       if (ancestor.isPresent() && !known.contains(ancestor.get())) {
         target.write(FOLDER + "/" + log + "." + ancestor.get(), new byte[0]);

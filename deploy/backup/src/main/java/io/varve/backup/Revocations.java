@@ -3,12 +3,11 @@ package io.varve.backup;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.gateway.identity.IdentityRecords;
-import io.varve.gateway.identity.ReservedSources;
-import io.varve.node.cluster.Administration;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.OwnSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -36,11 +35,13 @@ public final class Revocations {
       Filter.newBuilder()
           .addAnyOf(
               FilterItem.newBuilder()
-                  .setSource(ReservedSources.IDENTITY)
+                  .setSource(OwnSource.IDENTITY.source())
                   .addTypes(IdentityRecords.CLIENT_REVOKED)
                   .addTypes(IdentityRecords.TOKEN_REVOKED))
           .addAnyOf(
-              FilterItem.newBuilder().setSource(AccessToken.SOURCE).addTypes(AccessToken.REVOKED))
+              FilterItem.newBuilder()
+                  .setSource(OwnSource.ACCESS.source())
+                  .addTypes(AccessToken.REVOKED))
           .build();
 
   private final BackupTarget target;
@@ -66,7 +67,7 @@ public final class Revocations {
   void note(UUID log, List<RecordedEvent> events) throws IOException {
     ByteArrayOutputStream revoking = new ByteArrayOutputStream();
     for (RecordedEvent event : events) {
-      if (!event.getSource().equals(Administration.RESTORES_SOURCE)) {
+      if (!event.getSource().equals(OwnSource.RESTORES.source())) {
         event.writeDelimitedTo(revoking);
       }
     }

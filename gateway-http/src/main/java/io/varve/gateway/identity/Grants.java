@@ -1,7 +1,7 @@
 package io.varve.gateway.identity;
 
-import io.varve.gateway.web.OwnSources;
 import io.varve.gateway.web.Permissions;
+import io.varve.sources.OwnSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  * What a client may do: source prefixes it may read from and append to. {@code *} alone is every
  * source; {@code {client}} within a prefix stands for the client's id. A prefix is compared with
  * the source as it is, character by character: a source is a name, not a path. Whatever they say,
- * nobody may append to {@linkplain OwnSources the gateway's own sources}, and only who may read
- * every source may read those. Immutable.
+ * nobody may append to {@linkplain OwnSource Varve's own sources}, and only who may read every
+ * source may read those. Immutable.
  *
  * @param read prefixes of the sources it may read, at most {@value #MAX_PREFIXES}
  * @param append prefixes of the sources it may append to, as many
@@ -71,12 +71,12 @@ public record Grants(List<String> read, List<String> append, List<String> append
 
   @Override
   public boolean mayRead(String source) {
-    return mayReadEverything() || (!OwnSources.contain(source) && covers(read, source));
+    return mayReadEverything() || (!OwnSource.isReserved(source) && covers(read, source));
   }
 
   @Override
   public boolean mayAppend(String source) {
-    return !OwnSources.contain(source) && covers(append, source);
+    return !OwnSource.isReserved(source) && covers(append, source);
   }
 
   @Override
@@ -106,7 +106,7 @@ public record Grants(List<String> read, List<String> append, List<String> append
   @Override
   public boolean mayReadPrefix(String prefix) {
     return mayReadEverything()
-        || (!OwnSources.haveOneWithPrefix(prefix) && read.stream().anyMatch(prefix::startsWith));
+        || (!OwnSource.mayBeginWith(prefix) && read.stream().anyMatch(prefix::startsWith));
   }
 
   private static boolean covers(List<String> prefixes, String source) {

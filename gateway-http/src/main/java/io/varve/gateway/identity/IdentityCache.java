@@ -11,6 +11,7 @@ import io.varve.client.Subscription;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.sources.OwnSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -193,7 +194,7 @@ final class IdentityCache implements AutoCloseable {
     subscription =
         client.subscribe(
             SubscribeOptions.builder()
-                .source(ReservedSources.IDENTITY)
+                .source(OwnSource.IDENTITY.source())
                 .afterPosition(head.position())
                 .build(),
             new SubscriptionListener() {

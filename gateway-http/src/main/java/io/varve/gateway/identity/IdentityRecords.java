@@ -11,6 +11,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.json.Json;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -22,10 +23,10 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * How clients and revoked tokens stand in the log, in the source {@link ReservedSources#IDENTITY}:
- * the newest event of the key {@code client/ID} is what holds about a client, that of {@code
- * token/ID} says that a token was revoked, and that of {@code user/ID} that a user was. Payloads
- * are JSON; nothing in them is secret.
+ * How clients and revoked tokens stand in the log, in the source {@link OwnSource#IDENTITY}: the
+ * newest event of the key {@code client/ID} is what holds about a client, that of {@code token/ID}
+ * says that a token was revoked, and that of {@code user/ID} that a user was. Payloads are JSON;
+ * nothing in them is secret.
  *
  * <p>Every event about a client carries the tag {@code client:ID}, so that whoever changes a client
  * can make it a condition that nobody else has since it was read ({@link #unchanged}). Thread-safe.
@@ -44,7 +45,7 @@ public final class IdentityRecords {
   /** A token is no longer valid. */
   public static final String TOKEN_REVOKED = "TokenRevoked";
 
-  /** A token was issued; in the source {@link ReservedSources#TOKENS}. */
+  /** A token was issued; in the source {@link OwnSource#TOKENS}. */
   public static final String TOKEN_ISSUED = "TokenIssued";
 
   /** What the keys of clients begin with. */
@@ -114,14 +115,14 @@ public final class IdentityRecords {
    * longer key that begins with it.
    */
   public static LatestOptions latest(String key) {
-    return LatestOptions.builder(ReservedSources.IDENTITY).keyPrefix(key).pageSize(1).build();
+    return LatestOptions.builder(OwnSource.IDENTITY.source()).keyPrefix(key).pageSize(1).build();
   }
 
   /** The condition that nobody changed a client behind a position: that its record was read at. */
   public static ConcurrencyScope unchanged(String clientId, long position) {
     return new ConcurrencyScope(
         Filter.anyOf(
-            FilterItem.builder().source(ReservedSources.IDENTITY).tags(tag(clientId)).build()),
+            FilterItem.builder().source(OwnSource.IDENTITY.source()).tags(tag(clientId)).build()),
         position);
   }
 
@@ -136,7 +137,7 @@ public final class IdentityRecords {
   }
 
   static NewEvent.Builder building(String type, ClientRecord record) {
-    return NewEvent.builder(ReservedSources.IDENTITY, type)
+    return NewEvent.builder(OwnSource.IDENTITY.source(), type)
         .key(clientKey(record.clientId()))
         .tag(tag(record.clientId()))
         .contentType(JSON)
@@ -145,7 +146,7 @@ public final class IdentityRecords {
 
   /** The event that revokes a token. */
   public static NewEvent event(TokenRevocation revocation) {
-    return NewEvent.builder(ReservedSources.IDENTITY, TOKEN_REVOKED)
+    return NewEvent.builder(OwnSource.IDENTITY.source(), TOKEN_REVOKED)
         .key(tokenKey(revocation.tokenId()))
         .contentType(JSON)
         .data(
@@ -162,7 +163,7 @@ public final class IdentityRecords {
 
   /** The event that says that a token was issued. The token itself is not in it. */
   static NewEvent tokenIssued(String clientId, UUID tokenId, Instant expires) {
-    return NewEvent.builder(ReservedSources.TOKENS, TOKEN_ISSUED)
+    return NewEvent.builder(OwnSource.TOKENS.source(), TOKEN_ISSUED)
         .key(clientId)
         .contentType(JSON)
         .data(

@@ -20,6 +20,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.sources.OwnSource;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -404,7 +405,7 @@ final class TokenIssuer {
   private CompletableFuture<List<NewEvent>> swept() {
     Instant before = clock.instant().minus(SWEPT_AFTER);
     LatestOptions some =
-        LatestOptions.builder(ReservedSources.IDENTITY)
+        LatestOptions.builder(OwnSource.IDENTITY.source())
             .keyPrefix(IdentityRecords.TOKEN_PREFIX)
             .afterKey(IdentityRecords.tokenKey(UUID.randomUUID()))
             .pageSize(SWEEP)
@@ -419,7 +420,7 @@ final class TokenIssuer {
                     .map(
                         event ->
                             NewEvent.builder(
-                                    ReservedSources.IDENTITY, IdentityRecords.TOKEN_REVOKED)
+                                    OwnSource.IDENTITY.source(), IdentityRecords.TOKEN_REVOKED)
                                 .key(event.key())
                                 .tombstone(true)
                                 .build())

@@ -13,6 +13,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
+import io.varve.sources.OwnSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ public final class Users {
 
   private static NewEvent.Builder record(String user, String type) {
     String key = IdentityRecords.userKey(user);
-    return NewEvent.builder(ReservedSources.IDENTITY, type)
+    return NewEvent.builder(OwnSource.IDENTITY.source(), type)
         .key(key)
         .tag(key)
         .contentType("application/json");
@@ -98,7 +99,7 @@ public final class Users {
     return new ConcurrencyScope(
         Filter.anyOf(
             FilterItem.builder()
-                .source(ReservedSources.IDENTITY)
+                .source(OwnSource.IDENTITY.source())
                 .tags(IdentityRecords.userKey(user))
                 .build()),
         position);
@@ -126,7 +127,7 @@ public final class Users {
   private List<String> devices(String user) {
     List<String> devices = new ArrayList<>();
     LatestOptions all =
-        LatestOptions.builder(ReservedSources.IDENTITY)
+        LatestOptions.builder(OwnSource.IDENTITY.source())
             .keyPrefix(IdentityRecords.CLIENT_PREFIX)
             .build();
     try (Paged<Event> events = client.readLatest(all)) {

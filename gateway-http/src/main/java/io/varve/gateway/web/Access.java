@@ -3,6 +3,7 @@ package io.varve.gateway.web;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.sources.OwnSource;
 
 /** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
 public final class Access {
@@ -17,9 +18,8 @@ public final class Access {
 
   /** Passes if a source may be read. */
   public static void requireRead(Caller caller, String source, String field) {
-    if (OwnSources.contain(source)) {
-      requireReadEverything(
-          caller, "to read a source that begins with '" + OwnSources.PREFIX + "'");
+    if (OwnSource.isReserved(source)) {
+      requireReadEverything(caller, "to read a source that begins with '" + OwnSource.PREFIX + "'");
     } else if (!caller.grants().mayRead(source)) {
       throw ungranted(caller, "no grant lets this client read source '" + source + "'", field);
     }
@@ -74,10 +74,10 @@ public final class Access {
   public static void requireAppend(Caller caller, NewEvent event, String path) {
     String source = event.source();
     String field = path + ".source";
-    if (OwnSources.contain(source)) {
+    if (OwnSource.isReserved(source)) {
       throw denied(
           "sources that begin with '"
-              + OwnSources.PREFIX
+              + OwnSource.PREFIX
               + "' are the gateway's own: '"
               + source
               + "'",

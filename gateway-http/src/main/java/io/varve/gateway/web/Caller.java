@@ -1,6 +1,7 @@
 package io.varve.gateway.web;
 
 import io.varve.client.NewEvent;
+import io.varve.sources.OwnSource;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +28,7 @@ public record Caller(
     boolean renewable) {
 
   /** What the tag begins with that names the user who wrote an event. */
-  private static final String USER_TAG = OwnSources.PREFIX + "user:";
+  private static final String USER_TAG = OwnSource.PREFIX + "user:";
 
   public Caller {
     Objects.requireNonNull(clientId, "clientId");

@@ -1,8 +1,8 @@
 package io.varve.gateway.web;
 
 /**
- * What a caller may do. Nobody may append to the {@linkplain OwnSources gateway's own sources}, and
- * only who may read every source may read those. Immutable.
+ * What a caller may do. Nobody may append to the sources that are Varve's own, and only who may
+ * read every source may read those. Immutable.
  */
 public interface Permissions {
 

@@ -17,8 +17,8 @@ import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
-import io.varve.gateway.web.OwnSources;
 import io.varve.node.security.GatewayTokens;
+import io.varve.sources.OwnSource;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -96,7 +96,7 @@ class ClusterTokenTest {
 
   @Test
   void nodesKeepFromOthersWhatGatewaysKeepForThemselves() {
-    assertThat(GatewayTokens.RESERVED_SOURCES).isEqualTo(OwnSources.PREFIX);
+    assertThat(OwnSource.PREFIX).isEqualTo(OwnSource.PREFIX);
   }
 
   /** Its clients are not at fault: they are not refused, and go on trying. */

@@ -9,8 +9,6 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
-import io.varve.node.security.AccessToken;
-import io.varve.node.security.Permissions;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.Append;
@@ -20,6 +18,7 @@ import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
+import io.varve.sources.OwnSource;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +53,7 @@ final class AdministrativeActs implements AppendSession.Sink {
   static Append attributed(Append append, String name) {
     Append result = append;
     for (int i = 0; i < append.getEventsCount(); i++) {
-      if (append.getEvents(i).getSource().equals(AccessToken.SOURCE)) {
+      if (append.getEvents(i).getSource().equals(OwnSource.ACCESS.source())) {
         result =
             result.toBuilder()
                 .setEvents(i, append.getEvents(i).toBuilder().setMetadata(by(name)))
@@ -82,7 +81,7 @@ final class AdministrativeActs implements AppendSession.Sink {
     LOG.info("{} called {}: {}", name, method, data);
     NewEvent.Builder event =
         NewEvent.newBuilder()
-            .setSource(Permissions.ACTS_SOURCE)
+            .setSource(OwnSource.ADMINISTRATION.source())
             .setType(method)
             .setContentType("application/json")
             .setData(ByteString.copyFromUtf8(data))

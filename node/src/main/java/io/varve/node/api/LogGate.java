@@ -1,14 +1,13 @@
 package io.varve.node.api;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.Administration;
-import io.varve.node.security.GatewayTokens;
 import io.varve.node.security.RevokedUsers;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
@@ -92,14 +91,14 @@ public final class LogGate {
               "append.origin", "append.origin is set; with gateway tokens on, only gateways may"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
-      if (append.getEvents(i).getSource().startsWith(GatewayTokens.RESERVED_SOURCES)) {
+      if (OwnSource.isReserved(append.getEvents(i).getSource())) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             denied(
                 field,
                 field
                     + " begins with "
-                    + GatewayTokens.RESERVED_SOURCES
+                    + OwnSource.PREFIX
                     + "; with gateway tokens on, only gateways may write there"));
       }
     }
@@ -109,7 +108,7 @@ public final class LogGate {
   private static Optional<Error> checkOwnSources(Append append) {
     for (int i = 0; i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
-      if (Administration.writesAlone(source)) {
+      if (OwnSource.writerOf(source).equals(Optional.of(OwnSource.Writer.CLUSTER))) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             Errors.of(

@@ -7,6 +7,7 @@ import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 public final class BackupLog {
 
   /** The source of these events. */
-  static final String SOURCE = "_varve/backups";
+  static final String SOURCE = OwnSource.BACKUPS.source();
 
   private static final String LAST = "last";
   private static final ObjectMapper JSON = new ObjectMapper();

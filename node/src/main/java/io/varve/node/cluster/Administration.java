@@ -5,17 +5,6 @@ import io.varve.proto.v1.DescribeResponse;
 /** What a node tells about its cluster, and takes to change it. Thread-safe. */
 public interface Administration {
 
-  /** The source in which the log keeps who belongs to the cluster. */
-  String MEMBERS_SOURCE = "_varve/members";
-
-  /** The source in which the log keeps from which backups it was restored. */
-  String RESTORES_SOURCE = "_varve/restores";
-
-  /** Whether only the cluster itself writes to a source: it acts on what stands there. */
-  static boolean writesAlone(String source) {
-    return source.equals(MEMBERS_SOURCE) || source.equals(RESTORES_SOURCE);
-  }
-
   /** How the cluster looks from here. Blocks up to a second; needs no majority. */
   DescribeResponse describe();
 

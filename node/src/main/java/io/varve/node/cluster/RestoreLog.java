@@ -8,6 +8,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -26,7 +27,7 @@ import java.util.UUID;
 public final class RestoreLog {
 
   /** The source. */
-  static final String SOURCE = Administration.RESTORES_SOURCE;
+  static final String SOURCE = OwnSource.RESTORES.source();
 
   private static final String RESTORED = "LogRestored";
   private static final String COMPLETED = "RestoreCompleted";

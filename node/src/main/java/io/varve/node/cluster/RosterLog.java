@@ -13,6 +13,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
@@ -30,7 +31,7 @@ import java.util.Map;
  */
 final class RosterLog {
 
-  static final String SOURCE = Administration.MEMBERS_SOURCE;
+  static final String SOURCE = OwnSource.MEMBERS.source();
 
   private static final Map<String, Belonging> TYPES =
       Map.of(

@@ -7,8 +7,8 @@ import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;
-import io.varve.node.security.GatewayTokens;
 import io.varve.proto.v1.Append;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class Batcher {
   private static boolean protects(Append append) {
     return append.getEventsCount() > 0
         && append.getEventsList().stream()
-            .allMatch(event -> event.getSource().startsWith(GatewayTokens.RESERVED_SOURCES));
+            .allMatch(event -> OwnSource.isReserved(event.getSource()));
   }
 
   private void answer(PendingAppend append, PipelineAnswer answer, long nowNanos) {

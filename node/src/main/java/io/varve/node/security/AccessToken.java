@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A service's token as the log has it: the newest event of its name in {@value #SOURCE}. The secret
- * itself is stored nowhere.
+ * A service's token as the log has it: the newest event of its name in {@code _varve/access}. The
+ * secret itself is stored nowhere.
  *
  * @param grant what it allows; its name has 1 to 64 characters of A-Za-z0-9._-
  * @param hash the {@linkplain #hashOf hash} of the secret
@@ -24,8 +24,6 @@ import java.util.stream.Collectors;
  * @param revoked whether it was revoked
  */
 public record AccessToken(Grant grant, String hash, Optional<Instant> expires, boolean revoked) {
-  /** Where tokens stand. */
-  public static final String SOURCE = "_varve/access";
 
   /** The type of the event that revokes one. */
   public static final String REVOKED = "AccessRevoked";

@@ -2,6 +2,7 @@ package io.varve.node.security;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
@@ -120,14 +121,14 @@ public final class AccessTokens {
   /** Returns whether the store could be read. */
   private synchronized boolean read() {
     try {
-      long now = reader.version(AccessToken.SOURCE);
+      long now = reader.version(OwnSource.ACCESS.source());
       // A store that is filled anew after damage has less for a while, and must not undo a
       // revocation.
       if (now > version) {
         Map<String, AccessToken> all = new HashMap<>();
         for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
           LatestPage page =
-              reader.latest(AccessToken.SOURCE, "", after.get(), PAGE, Long.MAX_VALUE);
+              reader.latest(OwnSource.ACCESS.source(), "", after.get(), PAGE, Long.MAX_VALUE);
           for (StoredEvent event : page.events()) {
             AccessToken.read(event.type(), event.key(), event.data().toStringUtf8())
                 .ifPresent(token -> all.put(token.hash(), token));

@@ -11,9 +11,6 @@ import java.util.Optional;
  */
 public final class GatewayTokens {
 
-  /** What the names of the sources begin with that gateways keep in the log for themselves. */
-  public static final String RESERVED_SOURCES = "_varve/";
-
   /** The most there may be: one in use, and those that replace it or that it replaces. */
   public static final int MAX_TOKENS = 16;
 

@@ -23,17 +23,13 @@ import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.sources.OwnSource;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Which request needs which right. One that is not named here is for administrators. */
 public final class Permissions {
-  /** Where nodes note what administrators did; nobody else writes there. */
-  public static final String ACTS_SOURCE = "_varve/administration";
-
-  private static final Set<String> GATEWAY_SOURCES = Set.of("_varve/identity", "_varve/tokens");
-
   /** Clients find the leader by these, and they tell nothing of events. */
   private static final Set<Class<?>> FOR_EVERY_TOKEN =
       Set.of(GetHeadRequest.class, DescribeRequest.class, ServerReflectionRequest.class);
@@ -88,8 +84,7 @@ public final class Permissions {
     return filter.getAnyOfCount() > 0
         && !filter.hasBroad()
         && !filter.hasPrefixed()
-        && filter.getAnyOfList().stream()
-            .allMatch(item -> item.getSource().startsWith(GatewayTokens.RESERVED_SOURCES));
+        && filter.getAnyOfList().stream().allMatch(item -> OwnSource.isReserved(item.getSource()));
   }
 
   private static Optional<Error> append(Grant grant, Append append) {
@@ -101,7 +96,7 @@ public final class Permissions {
                 : right(grant, Right.APPEND, "");
     for (int i = 0; error.isEmpty() && i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
-      if (source.startsWith(GatewayTokens.RESERVED_SOURCES)) {
+      if (OwnSource.isReserved(source)) {
         error = reserved(grant, source, "append.events[" + i + "].source");
       } else if (!grant.covers(source)) {
         error = source(grant, source, "append.events[" + i + "].source");
@@ -124,10 +119,12 @@ public final class Permissions {
   }
 
   private static Optional<Error> reserved(Grant grant, String source, String field) {
-    if (source.equals(ACTS_SOURCE) && !grant.equals(Grant.NODE)) {
+    OwnSource.Writer writer = OwnSource.writerOf(source).orElseThrow();
+    if (writer == OwnSource.Writer.NODE && !grant.equals(Grant.NODE)) {
       return denied(grant, field, "may not append to " + source + ", which only nodes write");
     }
-    return right(grant, GATEWAY_SOURCES.contains(source) ? Right.GATEWAY : Right.ADMINISTER, field);
+    return right(
+        grant, writer == OwnSource.Writer.GATEWAY ? Right.GATEWAY : Right.ADMINISTER, field);
   }
 
   private static Optional<Error> read(Grant grant, String source, String field) {

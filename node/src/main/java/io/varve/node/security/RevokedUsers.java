@@ -8,6 +8,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
 import java.util.Optional;
 
@@ -16,7 +17,7 @@ import java.util.Optional;
  * earlier releases know only revoked clients.
  */
 public final class RevokedUsers {
-  private static final String SOURCE = "_varve/identity";
+  private static final String SOURCE = OwnSource.IDENTITY.source();
 
   private RevokedUsers() {}
 

@@ -8,6 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Right;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -26,8 +27,9 @@ final class AccessRecords {
 
   AccessRecords(VarveClient client) {
     this.client = client;
-    this.version = client.version(AccessToken.SOURCE);
-    for (Event event : client.readLatest(LatestOptions.builder(AccessToken.SOURCE).build())) {
+    this.version = client.version(OwnSource.ACCESS.source());
+    for (Event event :
+        client.readLatest(LatestOptions.builder(OwnSource.ACCESS.source()).build())) {
       AccessToken.read(event.type(), event.key(), event.data().toUtf8())
           .ifPresent(token -> byName.put(event.key(), token));
     }
@@ -44,12 +46,12 @@ final class AccessRecords {
   void put(AccessToken token) {
     client
         .append(
-            NewEvent.builder(AccessToken.SOURCE, token.type())
+            NewEvent.builder(OwnSource.ACCESS.source(), token.type())
                 .key(token.grant().name())
                 .contentType("application/json")
                 .data(token.data())
                 .build(),
-            ExpectedVersion.exactly(AccessToken.SOURCE, version))
+            ExpectedVersion.exactly(OwnSource.ACCESS.source(), version))
         .orThrow();
   }
 

@@ -5,10 +5,8 @@ import io.varve.cli.entries.EntryException;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.Convert;
 import io.varve.client.json.Json;
-import io.varve.node.cluster.Administration;
-import io.varve.node.security.AccessToken;
-import io.varve.node.security.Permissions;
 import io.varve.proto.v1.Append;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Instant;
@@ -74,7 +72,8 @@ final class EntryCheck {
 
   private Checked valid(Entry entry) {
     // The copy of a log tells of the cluster it was copied from.
-    Optional<NewEvent> event = entry.content().event().filter(one -> !isOfItsCluster(one.source()));
+    Optional<NewEvent> event =
+        entry.content().event().filter(one -> OwnSource.movesWithItsLog(one.source()));
     if (event.isEmpty()) {
       return Checked.NOTHING;
     }
@@ -109,11 +108,5 @@ final class EntryCheck {
         .anyMatch(name -> Json.halfSurrogate(name, 0) >= 0)) {
       throw new EntryException("a name holds half of a surrogate pair: it is not Unicode text");
     }
-  }
-
-  private static boolean isOfItsCluster(String source) {
-    return Administration.writesAlone(source)
-        || source.equals(AccessToken.SOURCE)
-        || source.equals(Permissions.ACTS_SOURCE);
   }
 }
