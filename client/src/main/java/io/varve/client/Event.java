@@ -68,4 +68,22 @@ public record Event(
     Objects.requireNonNull(clientId, "clientId");
     Objects.requireNonNull(bufferId, "bufferId");
   }
+
+  /** The event as its writer handed it in, without what the log has added. */
+  public NewEvent toNewEvent() {
+    return new NewEvent(
+        source,
+        type,
+        sourceType,
+        streamType,
+        streamId,
+        tags,
+        key,
+        tombstone,
+        data,
+        contentType,
+        metadata,
+        occurred,
+        id);
+  }
 }

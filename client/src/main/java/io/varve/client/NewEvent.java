@@ -83,6 +83,17 @@ public record NewEvent(
 
   /** This event as a read gives it once a service has appended it at this position and version. */
   public Event recordedAt(long position, long version, Instant recorded) {
+    return recordedAt(position, version, recorded, "", "", 0);
+  }
+
+  /** The same once a local-first client has pushed it, as this number of its buffer. */
+  public Event recordedAt(
+      long position,
+      long version,
+      Instant recorded,
+      String clientId,
+      String bufferId,
+      long clientSequence) {
     return new Event(
         position,
         source,
@@ -100,9 +111,9 @@ public record NewEvent(
         occurred,
         recorded,
         id,
-        "",
-        "",
-        0);
+        clientId,
+        bufferId,
+        clientSequence);
   }
 
   /** Builds a {@link NewEvent}. Not thread-safe; may be reused for further events. */
@@ -164,6 +175,12 @@ public record NewEvent(
     /** Adds tags. */
     public Builder tags(Collection<String> tags) {
       this.tags.addAll(tags);
+      return this;
+    }
+
+    /** Removes all tags. */
+    public Builder clearTags() {
+      tags.clear();
       return this;
     }
 

@@ -60,20 +60,7 @@ public final class EventJson {
           out.writeStringField("source", event.source());
           out.writeNumberField("version", event.version());
           out.writeStringField("type", event.type());
-          Json.label(out, "sourceType", event.sourceType());
-          Json.label(out, "streamType", event.streamType());
-          Json.label(out, "streamId", event.streamId());
-          Json.labels(out, "tags", event.tags());
-          Json.label(out, "key", event.key());
-          if (event.tombstone()) {
-            out.writeBooleanField("tombstone", true);
-          }
-          bytes(out, "data", event.data(), event.contentType(), exactly);
-          Json.label(out, "contentType", event.contentType());
-          bytes(out, "metadata", event.metadata(), "", exactly);
-          if (event.occurred().isPresent()) {
-            out.writeStringField("occurred", event.occurred().get().toString());
-          }
+          writeLabelsAndContent(out, event.toNewEvent(), exactly);
           out.writeStringField("recorded", Json.time(event.recorded()));
           Json.label(out, "id", event.id());
           Json.label(out, "clientId", event.clientId());
@@ -92,22 +79,27 @@ public final class EventJson {
         out -> {
           out.writeStringField("source", event.source());
           out.writeStringField("type", event.type());
-          Json.label(out, "sourceType", event.sourceType());
-          Json.label(out, "streamType", event.streamType());
-          Json.label(out, "streamId", event.streamId());
-          Json.labels(out, "tags", event.tags());
-          Json.label(out, "key", event.key());
-          if (event.tombstone()) {
-            out.writeBooleanField("tombstone", true);
-          }
-          bytes(out, "data", event.data(), event.contentType(), true);
-          Json.label(out, "contentType", event.contentType());
-          bytes(out, "metadata", event.metadata(), "", true);
-          if (event.occurred().isPresent()) {
-            out.writeStringField("occurred", event.occurred().get().toString());
-          }
+          writeLabelsAndContent(out, event, true);
           Json.label(out, "id", event.id());
         });
+  }
+
+  private static void writeLabelsAndContent(JsonGenerator out, NewEvent event, boolean exactly)
+      throws IOException {
+    Json.label(out, "sourceType", event.sourceType());
+    Json.label(out, "streamType", event.streamType());
+    Json.label(out, "streamId", event.streamId());
+    Json.labels(out, "tags", event.tags());
+    Json.label(out, "key", event.key());
+    if (event.tombstone()) {
+      out.writeBooleanField("tombstone", true);
+    }
+    bytes(out, "data", event.data(), event.contentType(), exactly);
+    Json.label(out, "contentType", event.contentType());
+    bytes(out, "metadata", event.metadata(), "", exactly);
+    if (event.occurred().isPresent()) {
+      out.writeStringField("occurred", event.occurred().get().toString());
+    }
   }
 
   /** The payload as JSON without blanks; empty when it is something else. */
@@ -232,27 +224,7 @@ public final class EventJson {
     }
 
     Event recorded() {
-      NewEvent said = event();
-      return new Event(
-          position,
-          said.source(),
-          version,
-          said.type(),
-          said.sourceType(),
-          said.streamType(),
-          said.streamId(),
-          said.tags(),
-          said.key(),
-          said.tombstone(),
-          said.data(),
-          said.contentType(),
-          said.metadata(),
-          said.occurred(),
-          recorded,
-          said.id(),
-          clientId,
-          bufferId,
-          clientSequence);
+      return event().recordedAt(position, version, recorded, clientId, bufferId, clientSequence);
     }
 
     void read() throws IOException {

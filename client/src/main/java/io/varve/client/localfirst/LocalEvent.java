@@ -32,23 +32,12 @@ public record LocalEvent(
   }
 
   static LocalEvent of(Event event) {
-    NewEvent said =
-        new NewEvent(
-            event.source(),
-            event.type(),
-            event.sourceType(),
-            event.streamType(),
-            event.streamId(),
-            event.tags(),
-            event.key(),
-            event.tombstone(),
-            event.data(),
-            event.contentType(),
-            event.metadata(),
-            event.occurred(),
-            event.id());
     return new LocalEvent(
-        said, Optional.of(event), event.clientId(), event.bufferId(), event.clientSequence());
+        event.toNewEvent(),
+        Optional.of(event),
+        event.clientId(),
+        event.bufferId(),
+        event.clientSequence());
   }
 
   /** Whether it is this buffer's own and has not come back from the log yet. */

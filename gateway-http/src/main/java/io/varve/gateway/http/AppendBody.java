@@ -77,21 +77,7 @@ record AppendBody(Optional<UUID> logIdentity, List<NewEvent> events, List<Condit
         String rest = value.since(begin).substring(1);
         NewEvent read =
             EventElements.read("{\"source\":\"-\"" + (fields.isEmpty() ? "" : ",") + rest, path);
-        event =
-            new NewEvent(
-                source.get(),
-                read.type(),
-                read.sourceType(),
-                read.streamType(),
-                read.streamId(),
-                read.tags(),
-                read.key(),
-                read.tombstone(),
-                read.data(),
-                read.contentType(),
-                read.metadata(),
-                read.occurred(),
-                read.id());
+        event = read.toBuilder().source(source.get()).build();
       }
       events.add(event);
     }

@@ -103,26 +103,17 @@ final class Ring {
     }
 
     private static Event labelsOf(Event event) {
-      return new Event(
-          event.position(),
-          event.source(),
-          event.version(),
-          event.type(),
-          event.sourceType(),
-          event.streamType(),
-          event.streamId(),
-          event.tags(),
-          event.key(),
-          event.tombstone(),
-          Bytes.empty(),
-          event.contentType(),
-          Bytes.empty(),
-          event.occurred(),
-          event.recorded(),
-          event.id(),
-          event.clientId(),
-          event.bufferId(),
-          event.clientSequence());
+      return event.toNewEvent().toBuilder()
+          .data(Bytes.empty())
+          .metadata(Bytes.empty())
+          .build()
+          .recordedAt(
+              event.position(),
+              event.version(),
+              event.recorded(),
+              event.clientId(),
+              event.bufferId(),
+              event.clientSequence());
     }
   }
 }

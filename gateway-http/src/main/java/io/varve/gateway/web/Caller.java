@@ -51,20 +51,7 @@ public record Caller(
                 event.tags().stream().filter(tag -> !tag.startsWith(USER_TAG)),
                 user.map(id -> USER_TAG + id).stream())
             .toList();
-    return new NewEvent(
-        event.source(),
-        event.type(),
-        event.sourceType(),
-        event.streamType(),
-        event.streamId(),
-        tags,
-        event.key(),
-        event.tombstone(),
-        event.data(),
-        event.contentType(),
-        event.metadata(),
-        event.occurred(),
-        event.id());
+    return event.toBuilder().clearTags().tags(tags).build();
   }
 
   /**

@@ -45,21 +45,7 @@ final class EventDigest {
 
   /** The digest of an event that was read. */
   byte[] of(Event event) {
-    return of(
-        new NewEvent(
-            event.source(),
-            event.type(),
-            event.sourceType(),
-            event.streamType(),
-            event.streamId(),
-            event.tags(),
-            event.key(),
-            event.tombstone(),
-            event.data(),
-            event.contentType(),
-            event.metadata(),
-            event.occurred(),
-            event.id()));
+    return of(event.toNewEvent());
   }
 
   /** A fresh SHA-256. */
