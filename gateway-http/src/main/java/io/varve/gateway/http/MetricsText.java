@@ -1,19 +1,21 @@
 package io.varve.gateway.http;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Counting;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Meter;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.Sampling;
 import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import io.varve.gateway.web.DurationHistogram;
+import io.varve.metrics.PrometheusText;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.ResourceBundle;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -43,28 +45,21 @@ final class MetricsText {
             (name, metric) -> {
               int brace = name.endsWith("}") ? name.indexOf('{') : -1;
               String base = brace < 0 ? name : name.substring(0, brace);
-              String labels = brace < 0 ? "" : name.substring(brace + 1, name.length() - 1);
+              String labels = brace < 0 ? "" : name.substring(brace);
               String legal = base.replaceAll("[^A-Za-z0-9_:]", "_");
               families
                   .computeIfAbsent(
                       legal.startsWith(PREFIX) ? legal : PREFIX + legal, key -> new ArrayList<>())
                   .add(new Series(labels, metric));
             });
-    StringBuilder text = new StringBuilder();
+    PrometheusText text = new PrometheusText();
     families.forEach(
         (name, series) -> {
           String type = type(name, series.get(0).metric());
           if (type.isEmpty()) {
             return;
           }
-          if (HELP.containsKey(name)) {
-            text.append("# HELP ")
-                .append(name)
-                .append(' ')
-                .append(HELP.getString(name))
-                .append('\n');
-          }
-          text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
+          text.family(name, type, HELP.containsKey(name) ? HELP.getString(name) : "");
           series.forEach(one -> write(text, name, one));
         });
     return text.toString();
@@ -86,62 +81,30 @@ final class MetricsText {
     return metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number ? "gauge" : "";
   }
 
-  private static void write(StringBuilder text, String name, Series series) {
+  private static void write(PrometheusText text, String name, Series series) {
     Metric metric = series.metric();
+    String labels = series.labels();
     if (metric instanceof DurationHistogram durations) {
-      histogram(text, name, series.labels(), durations);
-    } else if (metric instanceof Timer timer) {
-      summary(text, name, series.labels(), timer.getSnapshot(), NANOS, timer.getCount());
-    } else if (metric instanceof Histogram histogram) {
-      summary(text, name, series.labels(), histogram.getSnapshot(), 1, histogram.getCount());
-    } else if (metric instanceof Meter meter) {
-      line(text, name, series.labels(), Long.toString(meter.getCount()));
-    } else if (metric instanceof Counter counter) {
-      line(text, name, series.labels(), Long.toString(counter.getCount()));
-    } else if (metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
-      line(text, name, series.labels(), number.toString());
-    }
-  }
-
-  private static void histogram(
-      StringBuilder text, String name, String labels, DurationHistogram durations) {
-    String more = labels.isEmpty() ? "" : labels + ",";
-    NavigableMap<Double, Long> buckets = durations.buckets();
-    buckets.forEach(
-        (bound, count) ->
-            line(
-                text,
-                name + "_bucket",
-                more
-                    + "le=\""
-                    + (bound.isInfinite()
-                        ? "+Inf"
-                        : BigDecimal.valueOf(bound).stripTrailingZeros().toPlainString())
-                    + "\"",
-                count.toString()));
-    line(text, name + "_sum", labels, Double.toString(durations.sumSeconds()));
-    line(text, name + "_count", labels, buckets.lastEntry().getValue().toString());
-  }
-
-  private static void summary(
-      StringBuilder text, String name, String labels, Snapshot snapshot, double unit, long count) {
-    String more = labels.isEmpty() ? "" : labels + ",";
-    for (double quantile : new double[] {0.5, 0.99, 0.999}) {
-      line(
-          text,
+      text.histogram(
           name,
-          more + "quantile=\"" + quantile + "\"",
-          Double.toString(snapshot.getValue(quantile) / unit));
+          labels,
+          durations.buckets(),
+          durations.sumSeconds(),
+          bound -> BigDecimal.valueOf(bound).stripTrailingZeros().toPlainString());
+    } else if (metric instanceof Sampling sampling && metric instanceof Counting counting) {
+      Snapshot snapshot = sampling.getSnapshot();
+      for (double quantile : new double[] {0.5, 0.99, 0.999}) {
+        text.sample(
+            name,
+            PrometheusText.with(labels, "quantile", Double.toString(quantile)),
+            snapshot.getValue(quantile) / (metric instanceof Timer ? NANOS : 1));
+      }
+      text.sample(name + "_count", labels, counting.getCount());
+    } else if (metric instanceof Counting counting) {
+      text.sample(name, labels, counting.getCount());
+    } else if (metric instanceof Gauge<?> gauge && gauge.getValue() instanceof Number number) {
+      text.sample(name, labels, number);
     }
-    line(text, name + "_count", labels, Long.toString(count));
-  }
-
-  private static void line(StringBuilder text, String name, String labels, String value) {
-    text.append(name);
-    if (!labels.isEmpty()) {
-      text.append('{').append(labels).append('}');
-    }
-    text.append(' ').append(value).append('\n');
   }
 
   private record Series(String labels, Metric metric) {}

@@ -5,6 +5,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
+import io.varve.metrics.PrometheusText;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
@@ -41,7 +42,7 @@ public final class Metrics {
    */
   public Counter counter(String name, String help, String... labels) {
     declare(name, MetricType.COUNTER, help, 1);
-    return registry.counter(name + Labels.text(labels));
+    return registry.counter(name + PrometheusText.labels(labels));
   }
 
   /** Declares a family before its first instrument, so that it is shown from the start. */
@@ -58,14 +59,14 @@ public final class Metrics {
   public void counted(String name, String help, LongSupplier value, String... labels) {
     declare(name, MetricType.COUNTER, help, 1);
     Gauge<Long> gauge = value::getAsLong;
-    register(name + Labels.text(labels), gauge);
+    register(name + PrometheusText.labels(labels), gauge);
   }
 
   /** A value that goes up and down, read when it is asked for; must not block. */
   public void gauge(String name, String help, Supplier<? extends Number> value, String... labels) {
     declare(name, MetricType.GAUGE, help, 1);
     Gauge<Number> gauge = value::get;
-    register(name + Labels.text(labels), gauge);
+    register(name + PrometheusText.labels(labels), gauge);
   }
 
   /** Values whose labels are only known when they are asked for; must not block. */
@@ -93,7 +94,8 @@ public final class Metrics {
   private Histogram histogram(String name, String help, Buckets buckets, String... labels) {
     declare(name, MetricType.HISTOGRAM, help, buckets.unit());
     return registry.histogram(
-        name + Labels.text(labels), () -> new BucketHistogram(new BucketReservoir(buckets)));
+        name + PrometheusText.labels(labels),
+        () -> new BucketHistogram(new BucketReservoir(buckets)));
   }
 
   /** The Prometheus text exposition, format 0.0.4, of everything. */

@@ -1,5 +1,6 @@
 package io.varve.node.metrics;
 
+import io.varve.metrics.PrometheusText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,7 +21,7 @@ public final class Samples {
    * @param labels keys and values by turns
    */
   public Samples add(Number value, String... labels) {
-    values.put(Labels.text(labels), value);
+    values.put(PrometheusText.labels(labels), value);
     return this;
   }
 
