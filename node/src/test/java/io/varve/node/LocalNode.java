@@ -148,7 +148,7 @@ public final class LocalNode implements AutoCloseable {
 
     @Override
     public int activate() {
-      return FormatLevel.FIRST;
+      return FormatLevel.FIRST.number();
     }
 
     @Override

@@ -7,7 +7,7 @@ import io.varve.proto.replicated.v1.Founding;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -42,7 +42,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
 
   public static final ByteString LOG_IDENTITY = ByteString.copyFromUtf8("log-identity-016");
 
-  private final LogCore core;
+  private final StoreCore core;
   private final ExecutorService apply = Executors.newSingleThreadExecutor();
   private final Queue<Fate> fates = new ArrayDeque<>();
   private final List<Runnable> headListeners = new CopyOnWriteArrayList<>();
@@ -54,7 +54,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
   private long index = 1;
 
   public LocalReplicator(Path directory, long dedupWindow) {
-    core = LogCore.open(directory, StoreOptions.defaults());
+    core = StoreCore.open(directory, StoreOptions.defaults());
     core.apply(
         1,
         1,
@@ -148,7 +148,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
       return;
     }
     index++;
-    List<Outcome> outcomes = core.apply(1, index, command.toByteString());
+    List<Outcome> outcomes = core.apply(1, index, command.toByteString()).outcomes();
     headListeners.forEach(Runnable::run);
     if (fate == Fate.APPLIED) {
       answer.complete(outcomes);

@@ -1,23 +1,44 @@
 package io.varve.statemachine;
 
 /**
- * What may stand in the log and in the store, in one number. Each level adds something that
- * programs of the level below would misread, so a log takes it only once every node has told that
+ * What may stand in the Raft log and in the store, in one number. Each level adds something that
+ * programs of the level below would misread, so a store takes it only once every node has told that
  * it knows it, by a replicated activation. Levels are never taken back.
  */
-public final class FormatLevel {
+public enum FormatLevel {
+  FIRST(1, "what the first release writes"),
+  RECORDED_TIMES(2, "recorded times of another log"),
+  BLOCKS(3, "rows of lists that hold many positions");
 
-  /** What the first release writes. Every log begins here, or higher. */
-  public static final int FIRST = 1;
+  /** The number of the highest that this program knows. */
+  public static final int NEWEST = values().length;
 
-  /** Appends may bring along when their events were recorded. */
-  public static final int RECORDED_TIMES = 2;
+  private final int number;
+  private final String brings;
 
-  /** A row of a list, or of remembered appends, may hold many positions. */
-  public static final int BLOCKS = 3;
+  FormatLevel(int number, String brings) {
+    this.number = number;
+    this.brings = brings;
+  }
 
-  /** The highest that this program knows. */
-  public static final int NEWEST = BLOCKS;
+  /** As commands, stores and messages have it. */
+  public int number() {
+    return number;
+  }
 
-  private FormatLevel() {}
+  /** Whether what this level brings may be used at an active one. */
+  public boolean isIn(int active) {
+    return active >= number;
+  }
+
+  /** For people: why what this level brings is refused at an active one. */
+  public String lackedAt(int active) {
+    return "the log takes "
+        + brings
+        + " from format level "
+        + number
+        + " on, and has "
+        + active
+        + ": varve cluster activate";
+  }
 }

@@ -1,6 +1,6 @@
 /**
  * What others see of the state machine: outcomes, events, reads and errors. {@link
- * io.varve.statemachine.core.LogCore} is the log itself.
+ * io.varve.statemachine.core.StoreCore} is the log itself.
  */
 @NullMarked
 package io.varve.statemachine;

@@ -9,7 +9,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 final class SmallStore implements AutoCloseable {
 
   private final Path directory;
-  private final LogCore core;
+  private final StoreCore core;
   private final String node;
   private int copies;
 
@@ -36,7 +36,7 @@ final class SmallStore implements AutoCloseable {
   SmallStore(Path directory, String node, String identity) {
     this.directory = directory;
     this.node = node;
-    this.core = LogCore.open(directory.resolve("store"), StoreOptions.defaults());
+    this.core = StoreCore.open(directory.resolve("store"), StoreOptions.defaults());
     apply(
         Command.newBuilder()
             .setFounding(
@@ -51,7 +51,7 @@ final class SmallStore implements AutoCloseable {
     core.apply(
         1,
         core.appliedIndex() + 1,
-        command.setFormat(LogCore.COMMAND_FORMAT).build().toByteString());
+        command.setFormat(StoreCore.COMMAND_FORMAT).build().toByteString());
   }
 
   /** Appends events of 100 bytes. */

@@ -129,18 +129,15 @@ public final class LogGate {
    * the leader writes from now on.
    */
   private Optional<Error> checkTimes() {
-    if (reader.formatLevel() >= FormatLevel.RECORDED_TIMES) {
+    if (FormatLevel.RECORDED_TIMES.isIn(reader.formatLevel())) {
       return Optional.empty();
     }
     return Optional.of(
         Errors.of(
             ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
             "append.recorded",
-            "append.recorded is set; the log takes recorded times of another log from format level "
-                + FormatLevel.RECORDED_TIMES
-                + " on, and has "
-                + reader.formatLevel()
-                + ": varve cluster activate"));
+            "append.recorded is set; "
+                + FormatLevel.RECORDED_TIMES.lackedAt(reader.formatLevel())));
   }
 
   private static Error denied(String field, String message) {

@@ -17,12 +17,12 @@ final class FormatLevels {
 
   /** What a peer knows. */
   static int known(ProbeResponse peer) {
-    return Math.max(FormatLevel.FIRST, peer.getFormatLevel());
+    return Math.max(FormatLevel.FIRST.number(), peer.getFormatLevel());
   }
 
   /** Refuses a node that could not read the log. */
   static void requireKnown(JoinRequest asking, int active) {
-    int known = Math.max(FormatLevel.FIRST, asking.getFormatLevel());
+    int known = Math.max(FormatLevel.FIRST.number(), asking.getFormatLevel());
     if (known < active) {
       throw Status.FAILED_PRECONDITION
           .withDescription(

@@ -538,7 +538,7 @@ final class Formation {
   }
 
   private void foundLog(GroupMember started, Founding settings) throws InterruptedException {
-    int level = Math.max(FormatLevel.FIRST, settings.getFormatLevel());
+    int level = Math.max(FormatLevel.FIRST.number(), settings.getFormatLevel());
     Command command = Command.newBuilder().setFormat(level).setFounding(settings).build();
     try {
       waits.await(started.replicate(command.toByteString()), STEP_DEADLINE);

@@ -9,7 +9,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.Outcome;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -205,12 +205,14 @@ public final class Restoration {
       Path store, Restored restored, List<NewEvent> revocations, SnapshotDirectory snapshots) {
     Path snapshot = snapshots.prepare(TERM, INDEX);
     long head;
-    try (LogCore core = LogCore.open(store, config.tuning().store())) {
+    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       Append.Builder append =
           Append.newBuilder().addEvents(RestoreLog.event(restored)).addAllEvents(revocations);
       membership(RosterLog.read(core.reader()), append);
       Outcome outcome =
-          core.apply(TERM, INDEX, RosterLog.command(append, Instant.now()).toByteString()).get(0);
+          core.apply(TERM, INDEX, RosterLog.command(append, Instant.now()).toByteString())
+              .outcomes()
+              .get(0);
       if (!(outcome instanceof Outcome.Appended)) {
         throw new IllegalStateException("the restore cannot be noted: " + outcome);
       }

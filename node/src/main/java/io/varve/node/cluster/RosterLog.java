@@ -17,7 +17,7 @@ import io.varve.sources.OwnSource;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -94,7 +94,7 @@ final class RosterLog {
     byte[] salt = new byte[16];
     RANDOM.nextBytes(salt);
     return Command.newBuilder()
-        .setFormat(LogCore.COMMAND_FORMAT)
+        .setFormat(StoreCore.COMMAND_FORMAT)
         .setAppendBatch(
             AppendBatch.newBuilder()
                 .setRecordedMicros(ChronoUnit.MICROS.between(Instant.EPOCH, now))

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
@@ -125,7 +125,7 @@ public final class Salvage {
     // Read first: a node that runs may write more, but has then had no less.
     long synced = SyncedMark.peek(layout.syncedMarkFile());
     long committed = SyncedMark.peek(layout.committedMarkFile());
-    LogCore core = store.core();
+    StoreCore core = store.core();
     new RaftLogFiles(raft.current())
         .forEachEntry(core.appliedIndex() + 1, entry -> apply(entry, core, committed));
     long had = Math.max(synced, committed);
@@ -137,7 +137,7 @@ public final class Salvage {
                 .formatted(nodeId(), had, core.appliedIndex()));
   }
 
-  private void apply(LogEntryProto entry, LogCore core, long committed) {
+  private void apply(LogEntryProto entry, StoreCore core, long committed) {
     if (!entry.hasStateMachineLogEntry()) {
       core.advance(entry.getTerm(), entry.getIndex());
       return;

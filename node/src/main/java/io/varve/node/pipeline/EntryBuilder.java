@@ -87,7 +87,7 @@ final class EntryBuilder {
   /** Nodes that do not know what is in the batch stop at it. */
   private static int format(AppendBatch.Builder batch) {
     return batch.getAppendsList().stream().anyMatch(Append::hasRecorded)
-        ? FormatLevel.RECORDED_TIMES
-        : FormatLevel.FIRST;
+        ? FormatLevel.RECORDED_TIMES.number()
+        : FormatLevel.FIRST.number();
   }
 }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ActivationTest {
 
   private static final RaftTuning OLDER =
-      TestCluster.STEADY.withStore(TestCluster.STEADY.store().withFormatLevel(FormatLevel.FIRST));
+      TestCluster.STEADY.withStore(
+          TestCluster.STEADY.store().withFormatLevel(FormatLevel.FIRST.number()));
 
   @TempDir private Path directory;
 
@@ -65,7 +66,8 @@ class ActivationTest {
     try (TestCluster cluster = TestCluster.raftOnly(directory, 3, OLDER)) {
       install(cluster, "n1", TestCluster.STEADY);
       cluster.start().awaitReady();
-      assertThat(cluster.node("n1").describe().getFormatLevel()).isEqualTo(FormatLevel.FIRST);
+      assertThat(cluster.node("n1").describe().getFormatLevel())
+          .isEqualTo(FormatLevel.FIRST.number());
       upgrade(cluster, "n2");
 
       // Only nodes of the new release know how to ask for it.

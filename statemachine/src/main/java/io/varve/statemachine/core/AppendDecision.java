@@ -90,7 +90,7 @@ final class AppendDecision {
   /** A log of a lower level has no such times: its older nodes read over them. */
   private RecordedTime recorded(Append append, long stampMicros) {
     long last = log.recordedMicros();
-    return append.hasRecorded() && log.formatLevel() >= FormatLevel.RECORDED_TIMES
+    return append.hasRecorded() && FormatLevel.RECORDED_TIMES.isIn(log.formatLevel())
         ? RecordedTime.brought(append, stampMicros, last)
         : RecordedTime.now(stampMicros, last);
   }

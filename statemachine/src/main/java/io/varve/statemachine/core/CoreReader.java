@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Reads a {@link LogCore} up to what it has published. */
+/** Reads a {@link StoreCore} up to what it has published. */
 final class CoreReader implements LogReader {
 
   private final CommittedLog log;

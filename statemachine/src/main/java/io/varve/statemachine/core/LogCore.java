@@ -1,68 +1,24 @@
 package io.varve.statemachine.core;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.varve.proto.replicated.v1.AppendBatch;
-import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
-import io.varve.statemachine.StoreDiskException;
-import io.varve.statemachine.StoreException;
-import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.UnknownCommandException;
 import io.varve.statemachine.dedup.AppendIndex;
 import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.dedup.OriginMemory;
 import io.varve.statemachine.store.CommittedLog;
 import io.varve.statemachine.store.LogSettings;
-import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.StagedLog;
-import io.varve.statemachine.store.StoreState;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
-/**
- * The replicated log of one node: decides commands in log order and keeps what they leave behind.
- *
- * <p>One thread at a time may call {@link #apply}, {@link #advance}, {@link #checkpoint} and {@link
- * #close}. Whatever is read goes through {@link #reader()}, from any thread. After an exception
- * from {@code apply} this core accepts no further command, and the node must halt.
- */
-public final class LogCore implements AutoCloseable {
-
-  /** The format of commands that need no higher {@link FormatLevel}: every release knows them. */
-  public static final int COMMAND_FORMAT = FormatLevel.FIRST;
-
-  private final LogStore store;
+/** One log of a store: decides its appends, and knows their ids. For the store's one writer. */
+final class LogCore {
   private final StagedLog log;
   private final AppendIndex appends = new AppendIndex();
   private final AppendDecision decision;
-  private final LogReader reader;
 
-  /** The highest format level that is known here. */
-  private final int knownLevel;
-
-  private volatile Published published;
-
-  /** Whether the applied index in memory is ahead of the store's. */
-  private boolean advanced;
-
-  private boolean failed;
-
-  private LogCore(LogStore store, StoreOptions options) {
-    this.store = store;
-    this.knownLevel = options.formatLevel();
-    this.log = new StagedLog(store, options);
+  LogCore(StagedLog log, CommittedLog committed) {
+    this.log = log;
     this.decision = new AppendDecision(log, new AppendMemory(log, appends), new OriginMemory(log));
-    this.published = new Published(store.state(), log.settings(), log.formatLevel());
-    CommittedLog committed = new CommittedLog(store);
-    this.reader = new CoreReader(committed, appends, this::readable);
     log.settings()
         .ifPresent(
             settings ->
@@ -71,107 +27,23 @@ public final class LogCore implements AutoCloseable {
                     row -> appends.add(row.idHigh(), row.idLow(), row.firstPosition())));
   }
 
-  /**
-   * Opens the store in a directory, creating it when missing.
-   *
-   * @throws CorruptStoreException if it is damaged
-   * @throws StoreDiskException if the system refuses it for now, as when it is open already
-   * @throws StoreException if it has an unknown format
-   */
-  public static LogCore open(Path directory, StoreOptions options) {
-    LogStore store = LogStore.open(directory, options);
-    try {
-      return new LogCore(store, options);
-    } catch (RuntimeException e) {
-      store.close();
-      throw e;
-    }
+  /** The ids that are remembered, which readers may look up too. */
+  AppendIndex appends() {
+    return appends;
   }
 
-  /**
-   * Applies one committed entry of ours: decides its appends one after the other and writes what
-   * they leave in one batch.
-   *
-   * @param term the entry's Raft term
-   * @param index the entry's Raft index
-   * @param command an encoded {@code varve.replicated.v1.Command}
-   * @return one outcome per append, in order; empty for other kinds, and for an entry at or below
-   *     {@link #appliedIndex()}, which changes nothing
-   * @throws UnknownCommandException if the command's format or kind is not known here, or its
-   *     format level is not active
-   */
-  public List<Outcome> apply(long term, long index, ByteString command) {
-    requireIntact();
-    if (index <= appliedIndex()) {
-      return List.of();
+  /** Fixes the log's settings unless they are fixed; returns whether it did. */
+  boolean found(Founding founding) {
+    if (log.settings().isPresent()) {
+      return false;
     }
-    failed = true;
-    List<Outcome> outcomes = decide(parse(command));
-    publish(log.commit(term, index));
-    advanced = false;
-    failed = false;
-    return outcomes;
-  }
-
-  private List<Outcome> decide(Command command) {
-    return switch (command.getKindCase()) {
-      case APPEND_BATCH -> {
-        requireActive(command.getFormat());
-        yield decide(command.getAppendBatch());
-      }
-      case FOUNDING -> found(command.getFounding(), command.getFormat());
-      case ACTIVATION -> {
-        log.activate(command.getFormat());
-        yield List.of();
-      }
-      case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");
-    };
-  }
-
-  private List<Outcome> decide(AppendBatch batch) {
-    log.seedSalts(batch.getSaltSeed());
-    List<Outcome> outcomes = new ArrayList<>(batch.getAppendsCount());
-    for (Append append : batch.getAppendsList()) {
-      outcomes.add(decision.decide(append, batch.getRecordedMicros()));
-    }
-    return outcomes;
-  }
-
-  private void requireActive(int format) {
-    if (format > log.formatLevel()) {
-      throw new UnknownCommandException(
-          "the command has format " + format + "; the log has activated " + log.formatLevel());
-    }
-  }
-
-  private List<Outcome> found(Founding founding, int formatLevel) {
-    if (log.settings().isEmpty()) {
-      log.found(
-          new LogSettings(
-              founding.getLogIdentity(),
-              founding.getLog(),
-              saturated(founding.getDedupWindow()),
-              saturated(founding.getScopeStepLimit())));
-      log.activate(formatLevel);
-    }
-    return List.of();
-  }
-
-  private Command parse(ByteString bytes) {
-    Command command;
-    try {
-      command = Command.parseFrom(bytes);
-    } catch (InvalidProtocolBufferException e) {
-      throw new UnknownCommandException("the command cannot be parsed: " + e.getMessage(), e);
-    }
-    if (command.getFormat() < FormatLevel.FIRST || command.getFormat() > knownLevel) {
-      throw new UnknownCommandException(
-          "the command has format "
-              + Integer.toUnsignedString(command.getFormat())
-              + "; this version of Varve knows "
-              + knownLevel);
-    }
-    return command;
+    log.found(
+        new LogSettings(
+            founding.getLogIdentity(),
+            founding.getLog(),
+            saturated(founding.getDedupWindow()),
+            saturated(founding.getScopeStepLimit())));
+    return true;
   }
 
   /** An unsigned number, or the greatest signed one if it is above that. */
@@ -179,104 +51,12 @@ public final class LogCore implements AutoCloseable {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
-  /**
-   * Passes an entry that is not ours (configuration, metadata). Moves the applied index in memory
-   * only; an index at or below {@link #appliedIndex()} changes nothing.
-   */
-  public void advance(long term, long index) {
-    if (index > appliedIndex()) {
-      publish(published.state().at(term, index));
-      advanced = true;
-    }
+  Outcome decide(Append append, long recordedMicros) {
+    return decision.decide(append, recordedMicros);
   }
 
-  /** The Raft term of the newest applied entry; 0 = none. */
-  public long appliedTerm() {
-    return published.state().appliedTerm();
-  }
-
-  /** The Raft index of the newest applied entry; −1 = none (Raft's first index is 0). */
-  public long appliedIndex() {
-    return published.state().appliedIndex();
-  }
-
-  /** Reads what was applied; from any thread, until this core is closed. */
-  public LogReader reader() {
-    return reader;
-  }
-
-  /**
-   * Makes durable what is applied by now. From any thread, beside {@code apply}: a checkpoint soon
-   * after has little left to write, and holds apply for less.
-   *
-   * @throws LogClosedException if this core is closed
-   */
-  public void flush() {
-    store.flushBesideWrites();
-  }
-
-  /**
-   * Writes a consistent copy of the store, at the applied index, to a directory that must not exist
-   * (hard links where the file system has them).
-   */
-  public void checkpoint(Path target) {
-    requireIntact();
-    writeAdvanced();
-    store.checkpoint(target);
-  }
-
-  /**
-   * Names the files that hold what was flushed, without writing to this store, which may be past
-   * writing. They stay until this returns. From any thread.
-   */
-  public void forEachFlushedFile(LogStore.FileSink sink) {
-    store.forEachFlushedFile(sink);
-  }
-
-  /**
-   * Refuses new reads from now on, which throw {@link LogClosedException}. The store itself is
-   * closed at once, or when the last open cursor is closed. Closing twice does nothing.
-   *
-   * @throws StoreException if the last writes fail; the store is closed all the same
-   */
-  @Override
-  public void close() {
-    if (store.isClosed()) {
-      return;
-    }
-    try {
-      if (!failed) {
-        writeAdvanced();
-        log.writeTails();
-      }
-    } finally {
-      log.close();
-      store.close();
-    }
-  }
-
-  private void requireIntact() {
-    if (failed) {
-      throw new IllegalStateException("an entry could not be applied: this node must halt");
-    }
-  }
-
-  private Published readable() {
-    if (store.isClosed()) {
-      throw new LogClosedException();
-    }
-    return published;
-  }
-
-  private void writeAdvanced() {
-    if (advanced) {
-      log.commit(appliedTerm(), appliedIndex());
-      advanced = false;
-    }
-  }
-
-  private void publish(StoreState state) {
-    published = new Published(state, log.settings(), log.formatLevel());
-    log.settings().ifPresent(settings -> appends.forgetUpTo(state.head() - settings.dedupWindow()));
+  /** Readers see this head now, and need no ids from before its window. */
+  void published(long head) {
+    log.settings().ifPresent(settings -> appends.forgetUpTo(head - settings.dedupWindow()));
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.statemachine.ratis;
 
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import io.varve.statemachine.snapshot.Snapshot;
@@ -284,7 +284,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
    * @return up to which index the Raft log may be purged, or −1: that of the last complete
    *     snapshot, so that a follower that is given it finds the log from there on
    */
-  long take(LogCore core) {
+  long take(StoreCore core) {
     CompletableFuture<Void> previous = finishing;
     long index = core.appliedIndex();
     long term = core.appliedTerm();

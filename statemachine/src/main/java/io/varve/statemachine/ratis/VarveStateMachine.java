@@ -5,7 +5,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -217,11 +217,11 @@ public final class VarveStateMachine extends BaseStateMachine {
     long index = entry.getIndex();
     StateMachineLogEntryProto body = entry.getStateMachineLogEntry();
     ByteString command = UnsafeByteOperations.unsafeWrap(body.getLogData().asReadOnlyByteBuffer());
-    LogCore core = store.core();
+    StoreCore core = store.core();
     if (index > core.appliedIndex()) {
       disk.onCommitted(index);
       long began = System.nanoTime();
-      List<Outcome> outcomes = core.apply(term, index, command);
+      List<Outcome> outcomes = core.apply(term, index, command).outcomes();
       listener.onApplyTime(System.nanoTime() - began);
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
       store.showIfAsFar();
@@ -238,7 +238,7 @@ public final class VarveStateMachine extends BaseStateMachine {
   }
 
   private void advance(long term, long index) {
-    LogCore core = store.core();
+    StoreCore core = store.core();
     if (index > core.appliedIndex()) {
       core.advance(term, index);
       store.showIfAsFar();
@@ -264,7 +264,7 @@ public final class VarveStateMachine extends BaseStateMachine {
    */
   @Override
   public long takeSnapshot() {
-    LogCore core = store.core();
+    StoreCore core = store.core();
     if (halted || abandoned || replaying || delivered != core.appliedIndex()) {
       // Ratis is behind the store, so the checkpoint would be of an index it has not come to.
       return RaftLog.INVALID_LOG_INDEX;

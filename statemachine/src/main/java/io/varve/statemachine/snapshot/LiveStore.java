@@ -5,7 +5,7 @@ import io.varve.statemachine.DamageListener;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.Snapshot.SnapshotFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ public final class LiveStore implements AutoCloseable {
   private final DamageListener damage;
   private final SwitchingReader reader;
   private long generation;
-  private volatile LogCore core;
+  private volatile StoreCore core;
 
   /**
    * The generation that readers still see, while the live one has not come as far; null = the live
@@ -51,7 +51,11 @@ public final class LiveStore implements AutoCloseable {
   private volatile @Nullable Path shown;
 
   private LiveStore(
-      Path directory, StoreOptions options, DamageListener damage, long generation, LogCore core) {
+      Path directory,
+      StoreOptions options,
+      DamageListener damage,
+      long generation,
+      StoreCore core) {
     this.directory = directory;
     this.options = options;
     this.damage = damage;
@@ -75,7 +79,7 @@ public final class LiveStore implements AutoCloseable {
         FileTrees.delete(path);
       }
     }
-    LogCore core = LogCore.open(directory.resolve(Long.toString(generation)), options);
+    StoreCore core = StoreCore.open(directory.resolve(Long.toString(generation)), options);
     FileTrees.syncDirectory(directory);
     return new LiveStore(directory, options, damage, generation, core);
   }
@@ -103,7 +107,7 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /** The live core. */
-  public LogCore core() {
+  public StoreCore core() {
     return core;
   }
 
@@ -160,7 +164,7 @@ public final class LiveStore implements AutoCloseable {
    * @throws LogClosedException if the store is closed or replaced just now
    */
   public void copyTo(Path copy) {
-    LogCore copied = core;
+    StoreCore copied = core;
     copied.flush();
     FileTrees.createDirectories(copy);
     copied.forEachFlushedFile((file, bytes) -> adopt(file, copy, bytes));
@@ -190,8 +194,8 @@ public final class LiveStore implements AutoCloseable {
     FileTrees.rename(preparing, target);
 
     Path replaced = directory.resolve(Long.toString(generation));
-    LogCore old = core;
-    LogCore opened = LogCore.open(target, options);
+    StoreCore old = core;
+    StoreCore opened = StoreCore.open(target, options);
     generation = next;
     core = opened;
     if (shown == null) {

@@ -15,7 +15,7 @@ import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -36,13 +36,13 @@ final class SwitchingReader implements LogReader, AutoCloseable {
   private volatile Generation current;
   private volatile boolean closed;
 
-  SwitchingReader(LogCore core, Runnable afterClose, DamageListener damage) {
+  SwitchingReader(StoreCore core, Runnable afterClose, DamageListener damage) {
     this.damage = damage;
     this.current = new Generation(core, afterClose);
   }
 
   /** From now on, reads go to another core. The old one is closed after its last cursor. */
-  void switchTo(LogCore core, Runnable afterClose) {
+  void switchTo(StoreCore core, Runnable afterClose) {
     Generation old = current;
     old.afterClose = afterClose;
     current = new Generation(core, () -> {});
@@ -62,7 +62,7 @@ final class SwitchingReader implements LogReader, AutoCloseable {
   }
 
   /** Closes a core, whether or not its disk takes the last flush: the Raft log has it, too. */
-  static void close(LogCore core) {
+  static void close(StoreCore core) {
     try {
       core.close();
     } catch (StoreDiskException | CorruptStoreException e) {
@@ -223,13 +223,13 @@ final class SwitchingReader implements LogReader, AutoCloseable {
 
   /** A core and how many use it: itself being current counts as one. */
   private static final class Generation {
-    private final LogCore core;
+    private final StoreCore core;
     private volatile Runnable afterClose;
     private volatile boolean givenUp;
     private int users = 1;
     private boolean closed;
 
-    Generation(LogCore core, Runnable afterClose) {
+    Generation(StoreCore core, Runnable afterClose) {
       this.core = core;
       this.afterClose = afterClose;
     }

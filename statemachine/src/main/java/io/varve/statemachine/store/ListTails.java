@@ -88,7 +88,7 @@ final class ListTails {
     eventBytes += entry.out().size();
     ListColumn sources = store.bySource();
     ListColumn labels = store.labels();
-    if (formatLevel < FormatLevel.BLOCKS
+    if (!FormatLevel.BLOCKS.isIn(formatLevel)
         || eventBytes >= maxEventBytes
         || sources.tails().size() + labels.tails().size() >= maxLists
         || sources.tailPositions() + labels.tailPositions() >= maxPositions) {
@@ -106,7 +106,7 @@ final class ListTails {
   }
 
   private void writeWithTails(Batch batch, int formatLevel, long head) {
-    boolean blocks = formatLevel >= FormatLevel.BLOCKS;
+    boolean blocks = FormatLevel.BLOCKS.isIn(formatLevel);
     store.bySource().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     store.labels().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     if (blocks) {

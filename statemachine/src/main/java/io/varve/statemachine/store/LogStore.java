@@ -348,7 +348,7 @@ public final class LogStore implements AutoCloseable {
 
   private void writeFirstFormat() {
     Batch batch = new Batch();
-    meta.putFormatLevel(batch, FormatLevel.FIRST);
+    meta.putFormatLevel(batch, FormatLevel.FIRST.number());
     write(batch);
   }
 

@@ -1,6 +1,5 @@
 package io.varve.statemachine.store;
 
-import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
@@ -17,13 +16,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The log as its one writer sees it: what is in the store, and on top what the entry being applied
- * adds. {@link #commit} puts that into the store, in one batch. Not thread-safe.
+ * One log as its writer sees it: what is in the store, and on top what the entry being applied
+ * adds. That goes into the batch of its {@link StagedStore}. Not thread-safe.
  *
  * <p>What is kept in memory makes decisions faster, never different; it is trimmed to its bounds
  * only between entries.
  */
-public final class StagedLog implements LogView, AutoCloseable {
+public final class StagedLog implements LogView {
 
   /** What stands in the header of an event that is not local-first, behind its number. */
   private static final byte[] NOBODY = {};
@@ -32,31 +31,30 @@ public final class StagedLog implements LogView, AutoCloseable {
   private final SourceTable sources;
   private final LabelTable labels;
   private final OriginTable origins;
-  private final ListTails tails;
+  private final StagedStore staged;
   private final ChainHash chain;
-  private final Salts salts = new Salts();
-  private final Batch batch = new Batch();
+  private final Salts salts;
+  private final Batch batch;
   private final StagedEvents stagedEvents = new StagedEvents();
   private final List<AppendRow> stagedAppends = new ArrayList<>();
   private final LogIndex backward = new BackwardIndex();
 
-  private StoreState committed;
   private Optional<LogSettings> settings;
-  private int formatLevel;
   private long head;
   private long recordedMicros;
 
-  public StagedLog(LogStore store, StoreOptions options) {
+  StagedLog(StagedStore staged, LogStore store, StoreOptions options) {
+    this.staged = staged;
+    this.batch = staged.batch();
+    this.salts = staged.salts();
     this.store = store;
-    this.committed = store.state();
+    StoreState committed = store.state();
     this.settings = store.settings();
-    this.formatLevel = store.formatLevel();
     this.head = committed.head();
     this.recordedMicros = committed.recordedMicros();
     this.sources = new SourceTable(store, options.cachedSources(), committed.nextSource());
     this.labels = new LabelTable(store, options.cachedLabels(), committed.nextLabel());
     this.origins = new OriginTable(store);
-    this.tails = new ListTails(store, options);
     this.chain = new ChainHash(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -74,28 +72,12 @@ public final class StagedLog implements LogView, AutoCloseable {
 
   /** What may stand in the log: a {@link FormatLevel}. */
   public int formatLevel() {
-    return formatLevel;
-  }
-
-  /** Raises the format level; a lower one changes nothing. */
-  public void activate(int level) {
-    if (level > formatLevel) {
-      if (formatLevel < FormatLevel.BLOCKS && level >= FormatLevel.BLOCKS) {
-        store.meta().putListedUpTo(batch, head);
-      }
-      formatLevel = level;
-      store.meta().putFormatLevel(batch, level);
-    }
+    return staged.formatLevel();
   }
 
   /** The recorded time of the event at the head, microseconds since the epoch. */
   public long recordedMicros() {
     return recordedMicros;
-  }
-
-  /** Derives the salts of events appended from now on from this seed. */
-  public void seedSalts(ByteString seed) {
-    salts.seed(seed);
   }
 
   /**
@@ -248,9 +230,9 @@ public final class StagedLog implements LogView, AutoCloseable {
         : store.events().get(position);
   }
 
-  /** Puts everything into the store, as of an applied entry, and returns where it stands then. */
-  public StoreState commit(long term, long index) {
-    committed =
+  /** Adds to the batch where the log stands, as of an applied entry, and returns that. */
+  StoreState stage(long term, long index) {
+    StoreState state =
         new StoreState(
             term,
             index,
@@ -259,26 +241,22 @@ public final class StagedLog implements LogView, AutoCloseable {
             sources.nextNumber(),
             labels.nextNumber(),
             chain.current());
-    store.meta().putState(batch, committed);
-    store.appends().put(batch, stagedAppends, formatLevel >= FormatLevel.BLOCKS);
-    tails.write(batch, formatLevel, head);
-    batch.clear();
+    store.meta().putState(batch, state);
+    store.appends().put(batch, stagedAppends, FormatLevel.BLOCKS.isIn(formatLevel()));
+    return state;
+  }
+
+  /** The batch is in the store. */
+  void written() {
     sources.commit();
     labels.commit();
     origins.commit();
     stagedEvents.clear(head);
     stagedAppends.clear();
-    return committed;
   }
 
-  /** Writes what is kept in memory, between entries, so that the next opening recovers nothing. */
-  public void writeTails() {
-    tails.writeNow();
-  }
-
-  /** Leaves out what is not committed, and closes what reading it opened. */
-  @Override
-  public void close() {
+  /** Closes what reading opened. */
+  void close() {
     sources.close();
     labels.close();
   }

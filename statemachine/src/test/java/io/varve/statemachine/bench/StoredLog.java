@@ -9,7 +9,7 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,7 +34,7 @@ final class StoredLog implements AutoCloseable {
 
   private final Path directory;
   private final StoreOptions options = StoreOptions.defaults();
-  private LogCore core;
+  private StoreCore core;
 
   StoredLog(int events) {
     try {
@@ -42,7 +42,7 @@ final class StoredLog implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    core = LogCore.open(directory, options);
+    core = StoreCore.open(directory, options);
     core.apply(1, 0, founding().toByteString());
     while (head() < events) {
       AppendBatch.Builder batch = batch();
@@ -58,7 +58,7 @@ final class StoredLog implements AutoCloseable {
     return core.reader().head();
   }
 
-  LogCore core() {
+  StoreCore core() {
     return core;
   }
 
@@ -66,7 +66,7 @@ final class StoredLog implements AutoCloseable {
   long reopen() {
     core.close();
     long before = System.nanoTime();
-    core = LogCore.open(directory, options);
+    core = StoreCore.open(directory, options);
     return System.nanoTime() - before;
   }
 
@@ -110,7 +110,7 @@ final class StoredLog implements AutoCloseable {
   }
 
   List<Outcome> apply(ByteString command) {
-    return core.apply(1, core.appliedIndex() + 1, command);
+    return core.apply(1, core.appliedIndex() + 1, command).outcomes();
   }
 
   private AppendBatch.Builder batch() {

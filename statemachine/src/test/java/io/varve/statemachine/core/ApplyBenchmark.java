@@ -44,7 +44,7 @@ public final class ApplyBenchmark implements AutoCloseable {
 
   private final SplittableRandom random = new SplittableRandom(42);
   private final Path directory;
-  private final LogCore core;
+  private final StoreCore core;
   private final Shape shape;
   private final long[] versions;
   private int created;
@@ -56,7 +56,7 @@ public final class ApplyBenchmark implements AutoCloseable {
     this.shape = shape;
     this.versions = new long[shape.sources];
     this.directory = Files.createTempDirectory("apply-benchmark");
-    this.core = LogCore.open(directory, StoreOptions.defaults());
+    this.core = StoreCore.open(directory, StoreOptions.defaults());
     core.apply(1, ++index, founding());
     apply(Math.max(shape.events, shape.sources));
   }
@@ -64,7 +64,7 @@ public final class ApplyBenchmark implements AutoCloseable {
   /** Runs it and prints the figures. */
   public static void main(String[] arguments) throws IOException {
     int level = FormatLevel.NEWEST;
-    curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), FormatLevel.FIRST, level);
+    curve("level", x -> new Shape(x, 300_000, SOURCES, 3, 128), FormatLevel.FIRST.number(), level);
     curve(
         "events",
         x -> new Shape(level, x, SOURCES, 3, 128),
@@ -117,7 +117,7 @@ public final class ApplyBenchmark implements AutoCloseable {
     for (; applied < appends; applied += APPENDS_PER_ENTRY) {
       ByteString entry = entry(core.reader().head());
       long before = threads.getCurrentThreadCpuTime();
-      List<Outcome> outcomes = core.apply(1, ++index, entry);
+      List<Outcome> outcomes = core.apply(1, ++index, entry).outcomes();
       nanos += threads.getCurrentThreadCpuTime() - before;
       if (!outcomes.stream().allMatch(Outcome.Appended.class::isInstance)) {
         throw new IllegalStateException(outcomes.toString());

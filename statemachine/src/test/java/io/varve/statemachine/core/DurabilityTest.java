@@ -45,7 +45,7 @@ class DurabilityTest {
     Path whole = directory.resolve("whole");
     List<List<Outcome>> outcomes = apply(whole, StoreOptions.defaults(), entries);
 
-    LogCore first = LogCore.open(killed, KILLED);
+    StoreCore first = StoreCore.open(killed, KILLED);
     for (int i = 0; i < entries.size(); i++) {
       first.apply(1, i, entries.get(i));
       if (i == 20) {
@@ -54,10 +54,10 @@ class DurabilityTest {
     }
     first.close();
     List<List<Outcome>> replayed = new ArrayList<>();
-    try (LogCore again = LogCore.open(killed, StoreOptions.defaults())) {
+    try (StoreCore again = StoreCore.open(killed, StoreOptions.defaults())) {
       assertThat(again.appliedIndex()).isEqualTo(20);
       for (int i = 10; i < entries.size(); i++) {
-        replayed.add(again.apply(1, i, entries.get(i)));
+        replayed.add(again.apply(1, i, entries.get(i)).outcomes());
       }
     }
 
@@ -69,7 +69,7 @@ class DurabilityTest {
 
   @Test
   void aStoreThatIsClosedWhileItsFilesAreCopiedStaysOpenUntilThen() {
-    LogCore core = LogCore.open(directory.resolve("store"), StoreOptions.defaults());
+    StoreCore core = StoreCore.open(directory.resolve("store"), StoreOptions.defaults());
     core.apply(1, 0, entries(1).get(0));
     core.flush();
     List<Path> copied = new ArrayList<>();
@@ -93,23 +93,23 @@ class DurabilityTest {
     Path copy = directory.resolve("copy");
     List<List<Outcome>> expected = new ArrayList<>();
     List<List<Outcome>> actual = new ArrayList<>();
-    try (LogCore core = LogCore.open(original, StoreOptions.defaults())) {
+    try (StoreCore core = StoreCore.open(original, StoreOptions.defaults())) {
       for (int i = 0; i < 30; i++) {
         core.apply(3, i, entries.get(i));
       }
       core.advance(4, 40);
       core.checkpoint(copy);
       for (int i = 30; i < 60; i++) {
-        expected.add(core.apply(5, 11 + i, entries.get(i)));
+        expected.add(core.apply(5, 11 + i, entries.get(i)).outcomes());
       }
       assertThatThrownBy(() -> core.checkpoint(copy)).isInstanceOf(StoreException.class);
     }
 
-    try (LogCore core = LogCore.open(copy, StoreOptions.defaults())) {
+    try (StoreCore core = StoreCore.open(copy, StoreOptions.defaults())) {
       assertThat(core.appliedTerm()).isEqualTo(4);
       assertThat(core.appliedIndex()).isEqualTo(40);
       for (int i = 30; i < 60; i++) {
-        actual.add(core.apply(5, 11 + i, entries.get(i)));
+        actual.add(core.apply(5, 11 + i, entries.get(i)).outcomes());
       }
     }
 
@@ -129,8 +129,8 @@ class DurabilityTest {
     List<List<Outcome>> outcomes = apply(cached, StoreOptions.defaults(), entries);
     List<List<Outcome>> restartedOutcomes = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
-      try (LogCore core = LogCore.open(restarted, StoreOptions.defaults())) {
-        restartedOutcomes.add(core.apply(1, i, entries.get(i)));
+      try (StoreCore core = StoreCore.open(restarted, StoreOptions.defaults())) {
+        restartedOutcomes.add(core.apply(1, i, entries.get(i)).outcomes());
       }
     }
 
@@ -228,9 +228,9 @@ class DurabilityTest {
   private static List<List<Outcome>> apply(
       Path directory, StoreOptions options, List<ByteString> entries) {
     List<List<Outcome>> outcomes = new ArrayList<>();
-    try (LogCore core = LogCore.open(directory, options)) {
+    try (StoreCore core = StoreCore.open(directory, options)) {
       for (int i = 0; i < entries.size(); i++) {
-        outcomes.add(core.apply(1, i, entries.get(i)));
+        outcomes.add(core.apply(1, i, entries.get(i)).outcomes());
       }
     }
     return outcomes;

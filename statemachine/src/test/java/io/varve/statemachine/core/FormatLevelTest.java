@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FormatLevelTest {
 
   private static final StoreOptions OLDER =
-      StoreOptions.defaults().withFormatLevel(FormatLevel.FIRST);
+      StoreOptions.defaults().withFormatLevel(FormatLevel.FIRST.number());
   private static final Command ACTIVATION =
       Command.newBuilder().setFormat(2).setActivation(Activation.getDefaultInstance()).build();
 
@@ -45,7 +45,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderProgramStopsAtAnActivatedLog() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       assertEquals(1, log.reader().formatLevel());
       log.apply(ACTIVATION);
       log.apply(ACTIVATION);
@@ -54,7 +54,7 @@ class FormatLevelTest {
       assertEquals(2, log.reader().formatLevel());
     }
     StoreException refused =
-        assertThrows(StoreException.class, () -> LogCore.open(directory, OLDER));
+        assertThrows(StoreException.class, () -> StoreCore.open(directory, OLDER));
     assertEquals("the store has format 2; this version of Varve reads 1", refused.getMessage());
   }
 
@@ -74,7 +74,7 @@ class FormatLevelTest {
 
   @Test
   void nothingNewerIsAppliedBeforeItsActivation() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       assertThrows(
           UnknownCommandException.class, () -> land(log, 2, BROUGHT, append(event("a", "A"))));
     }
@@ -92,7 +92,7 @@ class FormatLevelTest {
 
   @Test
   void anOlderLogReadsOverABroughtTime() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       Appended landed = (Appended) land(log, 1, BROUGHT, append(event("a", "A")));
       assertEquals(TestLog.RECORDED, landed.recordedMicros());
     }
@@ -100,7 +100,7 @@ class FormatLevelTest {
 
   @Test
   void eventsKeepTheTimesThatTheyBringAlong() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       log.apply(ACTIVATION);
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
       assertEquals(BROUGHT, recorded(land(log, 2, BROUGHT, append(event("a", "A")))));
@@ -124,7 +124,7 @@ class FormatLevelTest {
 
   @Test
   void aTimeThatIsNoneIsRefused() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       log.apply(ACTIVATION);
       for (Timestamp time :
           new Timestamp[] {
@@ -143,7 +143,7 @@ class FormatLevelTest {
 
   @Test
   void whatHasLandedIsAnsweredAgainWhateverTheTimeIsByNow() {
-    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST)) {
+    try (TestLog log = TestLog.foundedAt(directory, FormatLevel.FIRST.number())) {
       log.apply(ACTIVATION);
       Append named = TestLog.withId(new UUID(1, 2), 0, append(event("a", "A")));
       Append numbered =

@@ -36,11 +36,11 @@ class ListBlocksTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(ints = {FormatLevel.FIRST, FormatLevel.RECORDED_TIMES})
+  @ValueSource(ints = {1, 2})
   void aLogThatActivatesThemDecidesAsOneThatDoesNot(int level) {
     Command activation =
         Command.newBuilder()
-            .setFormat(FormatLevel.BLOCKS)
+            .setFormat(FormatLevel.BLOCKS.number())
             .setActivation(Activation.getDefaultInstance())
             .build();
     RandomCommands commands = new RandomCommands(level);
@@ -61,8 +61,8 @@ class ListBlocksTest {
 
   @Test
   void untilThenEveryPositionHasItsRow() {
-    assertThat(rows(FormatLevel.RECORDED_TIMES)).containsExactly(200L, 200L, 200L);
-    assertThat(rows(FormatLevel.BLOCKS)).containsExactly(2L, 2L, 2L);
+    assertThat(rows(FormatLevel.RECORDED_TIMES.number())).containsExactly(200L, 200L, 200L);
+    assertThat(rows(FormatLevel.BLOCKS.number())).containsExactly(2L, 2L, 2L);
   }
 
   private List<Long> rows(int level) {

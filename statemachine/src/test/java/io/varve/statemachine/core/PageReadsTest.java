@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -283,8 +284,11 @@ class PageReadsTest {
       assertThat(after.writesStopped()).isFalse();
       assertThat(after.delayedWriteBytesPerSecond()).isZero();
       assertThat(after.pendingCompactionBytes()).isNotNegative();
-      assertThat(after.runningFlushes()).isZero();
-      assertThat(after.runningCompactions()).isZero();
+      // RocksDB counts a job as running for a moment after its caller was answered.
+      Awaitility.await()
+          .until(
+              log.reader()::statistics,
+              now -> now.runningFlushes() == 0 && now.runningCompactions() == 0);
       assertThat(after.columnFamilies())
           .extracting(StoreStatistics.ColumnFamily::name)
           .containsExactly(

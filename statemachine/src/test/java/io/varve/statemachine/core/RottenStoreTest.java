@@ -121,7 +121,7 @@ class RottenStoreTest {
   /** Each answer, or the damage that kept it from being given. */
   private static Map<String, Object> ask(Path store) {
     Map<String, Object> answers = new LinkedHashMap<>();
-    try (LogCore core = LogCore.open(store, OPTIONS)) {
+    try (StoreCore core = StoreCore.open(store, OPTIONS)) {
       QUESTIONS.forEach(
           (question, ask) -> {
             Object answer;
@@ -204,7 +204,7 @@ class RottenStoreTest {
       long bit = random.nextLong(Files.size(file) * Byte.SIZE);
       BitFlip.at(file, bit);
 
-      assertThatThrownBy(() -> LogCore.open(copy, OPTIONS).close())
+      assertThatThrownBy(() -> StoreCore.open(copy, OPTIONS).close())
           .as("with bit %s of %s flipped", bit, file)
           .isInstanceOf(CorruptStoreException.class)
           .hasMessageContaining(copy.toString());
@@ -219,7 +219,7 @@ class RottenStoreTest {
     Files.delete(manifest);
     Files.createDirectory(manifest);
 
-    assertThatThrownBy(() -> LogCore.open(copy, OPTIONS).close())
+    assertThatThrownBy(() -> StoreCore.open(copy, OPTIONS).close())
         .isInstanceOf(CorruptStoreException.class);
   }
 
@@ -230,7 +230,7 @@ class RottenStoreTest {
     Files.delete(table);
     Files.createSymbolicLink(table, table);
 
-    assertThatThrownBy(() -> LogCore.open(copy, OPTIONS).close())
+    assertThatThrownBy(() -> StoreCore.open(copy, OPTIONS).close())
         .isInstanceOf(StoreDiskException.class);
   }
 

@@ -33,12 +33,12 @@ public final class TestLog implements AutoCloseable {
 
   private final Path directory;
   private final StoreOptions options;
-  private LogCore core;
+  private StoreCore core;
 
   private TestLog(Path directory, StoreOptions options) {
     this.directory = directory;
     this.options = options;
-    this.core = LogCore.open(directory, options);
+    this.core = StoreCore.open(directory, options);
   }
 
   public static TestLog open(Path directory) {
@@ -60,7 +60,7 @@ public final class TestLog implements AutoCloseable {
     return log;
   }
 
-  public LogCore core() {
+  public StoreCore core() {
     return core;
   }
 
@@ -70,7 +70,7 @@ public final class TestLog implements AutoCloseable {
 
   public void reopen() {
     core.close();
-    core = LogCore.open(directory, options);
+    core = StoreCore.open(directory, options);
   }
 
   public void found(long dedupWindow, long scopeStepLimit) {
@@ -131,7 +131,7 @@ public final class TestLog implements AutoCloseable {
   }
 
   public List<Outcome> apply(Command command) {
-    return core.apply(1, core.appliedIndex() + 1, command.toByteString());
+    return core.apply(1, core.appliedIndex() + 1, command.toByteString()).outcomes();
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A replica made of a {@link LogCore} on disk.
+ * A replica made of a {@link StoreCore} on disk.
  *
  * <p>With {@code flushOnClose} a restart keeps everything and a kill falls back to a copy of the
  * newest snapshot, the oldest store that Ratis can meet. Without it a restart and a kill are the
@@ -35,19 +35,19 @@ final class CoreReplica implements Replica {
   private final Scratch scratch;
   private final StoreOptions options;
   private Path store;
-  private LogCore core;
+  private StoreCore core;
   private Optional<Path> snapshot = Optional.empty();
 
   CoreReplica(Scratch scratch, StoreOptions options) {
     this.scratch = scratch;
     this.options = options;
     this.store = scratch.fresh("store");
-    this.core = LogCore.open(store, options);
+    this.core = StoreCore.open(store, options);
   }
 
   @Override
   public List<Outcome> apply(long term, long index, ByteString command) {
-    return core.apply(term, index, command);
+    return core.apply(term, index, command).outcomes();
   }
 
   @Override
@@ -68,7 +68,7 @@ final class CoreReplica implements Replica {
   @Override
   public void restart() {
     core.close();
-    core = LogCore.open(store, options);
+    core = StoreCore.open(store, options);
   }
 
   @Override
@@ -103,7 +103,7 @@ final class CoreReplica implements Replica {
     core.close();
     FileTrees.delete(store);
     store = from.map(scratch::copy).orElseGet(() -> scratch.fresh("store"));
-    core = LogCore.open(store, options);
+    core = StoreCore.open(store, options);
   }
 
   /** A copy of the store as it now is, for tests that look into it or damage it. */

@@ -88,7 +88,7 @@ final class ModelReader implements LogReader {
 
   @Override
   public int formatLevel() {
-    return FormatLevel.FIRST;
+    return FormatLevel.FIRST.number();
   }
 
   @Override

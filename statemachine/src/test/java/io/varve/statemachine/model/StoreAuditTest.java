@@ -18,7 +18,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.audit.StoreAudit.Report;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.model.RawStore.Row;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -63,7 +63,7 @@ class StoreAuditTest {
   private static Path soundStore(int events) {
     Path store = SCRATCH.fresh("store");
     Path checkpoint = SCRATCH.fresh("sound");
-    try (LogCore core = LogCore.open(store, CoreReplica.SMALL)) {
+    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
       long index = 0;
       core.apply(1, index++, founding().toByteString());
       for (int n = 0; n < events; n += EVENTS_PER_APPEND) {
@@ -96,7 +96,7 @@ class StoreAuditTest {
   @Test
   void aNewStoreHasNoProblem() {
     Path store = SCRATCH.fresh("new");
-    LogCore.open(store, CoreReplica.SMALL).close();
+    StoreCore.open(store, CoreReplica.SMALL).close();
 
     Report report = StoreAudit.run(store);
 
@@ -141,7 +141,7 @@ class StoreAuditTest {
   @Test
   void aStoreThatNothingWasFlushedToIsTold() {
     Path store = SCRATCH.fresh("unflushed");
-    LogCore.open(store, CoreReplica.SMALL.withFlushOnClose(false)).close();
+    StoreCore.open(store, CoreReplica.SMALL.withFlushOnClose(false)).close();
 
     assertThatThrownBy(() -> StoreAudit.run(store))
         .isInstanceOf(EmptyStoreException.class)
@@ -164,7 +164,7 @@ class StoreAuditTest {
       raw.delete("by_source", key(1, 2));
     }
 
-    try (LogCore core = LogCore.open(copy, CoreReplica.SMALL);
+    try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL);
         EventCursor source =
             core.reader()
                 .source(
@@ -178,8 +178,11 @@ class StoreAuditTest {
   @ValueSource(strings = {"by_source", "labels"})
   void aWrongPositionWithinABlockIsFound(String column) {
     Path store = SCRATCH.fresh("blocks");
-    try (LogCore core = LogCore.open(store, CoreReplica.SMALL)) {
-      core.apply(1, 0, founding().toBuilder().setFormat(FormatLevel.BLOCKS).build().toByteString());
+    try (StoreCore core = StoreCore.open(store, CoreReplica.SMALL)) {
+      core.apply(
+          1,
+          0,
+          founding().toBuilder().setFormat(FormatLevel.BLOCKS.number()).build().toByteString());
       for (int entry = 0; entry < 20; entry++) {
         core.apply(1, entry + 1, appends(entry * EVENTS_PER_APPEND).toByteString());
       }

@@ -9,7 +9,7 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
 import io.varve.statemachine.core.BitFlip;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.CorruptSnapshotException;
 import io.varve.statemachine.snapshot.Entries;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -589,7 +589,7 @@ class VarveStateMachineTest {
     Path received = root.resolve("raft/tmp/snapshot-4711");
     SnapshotDirectory other =
         SnapshotDirectory.open(root.resolve("other/sm"), root.resolve("other/tmp"));
-    try (LogCore core = LogCore.open(root.resolve("other/store"), StoreOptions.defaults())) {
+    try (StoreCore core = StoreCore.open(root.resolve("other/store"), StoreOptions.defaults())) {
       Entries.fill(core, index);
       core.checkpoint(other.prepare(1, index));
     }

@@ -7,7 +7,7 @@ import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.BitFlip;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.Entries;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
 import io.varve.statemachine.store.LogStore;
@@ -31,11 +31,11 @@ class CheckedFilesTest {
   private static final int FLIPS_PER_FILE = 8;
 
   @TempDir Path root;
-  private LogCore core;
+  private StoreCore core;
 
   @BeforeEach
   void fill() {
-    core = LogCore.open(root.resolve("store"), StoreOptions.defaults());
+    core = StoreCore.open(root.resolve("store"), StoreOptions.defaults());
     Entries.fill(core, 2_000);
     core.flush();
   }

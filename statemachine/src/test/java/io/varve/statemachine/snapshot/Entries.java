@@ -6,7 +6,7 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 
 /** Commands for tests in which what they say does not matter. */
 public final class Entries {
@@ -47,7 +47,7 @@ public final class Entries {
   }
 
   /** Applies a founding at index 0 and appends from 1 up to an index, all in term 1. */
-  public static void fill(LogCore core, long upTo) {
+  public static void fill(StoreCore core, long upTo) {
     for (long index = core.appliedIndex() + 1; index <= upTo; index++) {
       core.apply(1, index, index == 0 ? founding() : append("s" + index % 7));
     }

@@ -12,7 +12,7 @@ import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.core.BitFlip;
-import io.varve.statemachine.core.LogCore;
+import io.varve.statemachine.core.StoreCore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class LiveStoreTest {
   /** A snapshot with a founding and so many events, at index {@code events}. */
   private Snapshot snapshot(long events) {
     SnapshotDirectory directory = SnapshotDirectory.open(root.resolve("sm"), root.resolve("tmp"));
-    try (LogCore core = LogCore.open(root.resolve("other"), StoreOptions.defaults())) {
+    try (StoreCore core = StoreCore.open(root.resolve("other"), StoreOptions.defaults())) {
       Entries.fill(core, events);
       core.checkpoint(directory.prepare(1, events));
       directory.complete(1, events, List.of());

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LogCoreTest {
+class StoreCoreTest {
 
   @TempDir private Path directory;
   private TestLog log;
@@ -209,7 +209,7 @@ class LogCoreTest {
     log.append(append(event("a", "T")));
     long applied = log.core().appliedIndex();
 
-    assertThat(log.core().apply(1, applied, command.toByteString())).isEmpty();
+    assertThat(log.core().apply(1, applied, command.toByteString()).outcomes()).isEmpty();
     log.core().advance(1, applied - 1);
     assertThat(log.core().appliedIndex()).isEqualTo(applied);
   }

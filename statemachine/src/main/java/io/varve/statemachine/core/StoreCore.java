@@ -1,0 +1,254 @@
+package io.varve.statemachine.core;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.varve.proto.replicated.v1.AppendBatch;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.Applied;
+import io.varve.statemachine.CorruptStoreException;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.StoreDiskException;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.UnknownCommandException;
+import io.varve.statemachine.store.CommittedLog;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.StagedStore;
+import io.varve.statemachine.store.StoreState;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The store of one node: applies commands in the order of the Raft log, each in one batch.
+ *
+ * <p>One thread at a time may call {@link #apply}, {@link #advance}, {@link #checkpoint} and {@link
+ * #close}. Whatever is read goes through {@link #reader()}, from any thread. After an exception
+ * from {@code apply} this core accepts no further command, and the node must halt.
+ */
+public final class StoreCore implements AutoCloseable {
+
+  /** The format of commands that need no higher {@link FormatLevel}: every release knows them. */
+  public static final int COMMAND_FORMAT = FormatLevel.FIRST.number();
+
+  private final LogStore store;
+  private final StagedStore staged;
+  private final LogCore log;
+  private final LogReader reader;
+
+  /** The highest format level that is known here. */
+  private final int knownLevel;
+
+  private volatile Published published;
+
+  /** Whether the applied index in memory is ahead of the store's. */
+  private boolean advanced;
+
+  private boolean failed;
+
+  private StoreCore(LogStore store, StoreOptions options) {
+    this.store = store;
+    this.knownLevel = options.formatLevel();
+    this.staged = new StagedStore(store, options);
+    CommittedLog committed = new CommittedLog(store);
+    this.log = new LogCore(staged.log(), committed);
+    this.published = new Published(store.state(), staged.log().settings(), staged.formatLevel());
+    this.reader = new CoreReader(committed, log.appends(), this::readable);
+  }
+
+  /**
+   * Opens the store in a directory, creating it when missing.
+   *
+   * @throws CorruptStoreException if it is damaged
+   * @throws StoreDiskException if the system refuses it for now, as when it is open already
+   * @throws StoreException if it has an unknown format
+   */
+  public static StoreCore open(Path directory, StoreOptions options) {
+    LogStore store = LogStore.open(directory, options);
+    try {
+      return new StoreCore(store, options);
+    } catch (RuntimeException e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Applies one committed entry of ours: decides its appends one after the other and writes what
+   * they leave in one batch.
+   *
+   * @param term the entry's Raft term
+   * @param index the entry's Raft index
+   * @param command an encoded {@code varve.replicated.v1.Command}
+   * @return {@link Applied.Skipped} for an entry at or below {@link #appliedIndex()}
+   * @throws UnknownCommandException if the command's format or kind is not known here, or its
+   *     format level is not active
+   */
+  public Applied apply(long term, long index, ByteString command) {
+    requireIntact();
+    if (index <= appliedIndex()) {
+      return new Applied.Skipped();
+    }
+    failed = true;
+    Applied applied = decide(parse(command));
+    publish(staged.commit(term, index));
+    advanced = false;
+    failed = false;
+    return applied;
+  }
+
+  private Applied decide(Command command) {
+    return switch (command.getKindCase()) {
+      case APPEND_BATCH -> {
+        requireActive(command.getFormat());
+        yield decide(command.getAppendBatch());
+      }
+      case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
+      case ACTIVATION -> activate(command.getFormat());
+      case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");
+    };
+  }
+
+  private Applied decide(AppendBatch batch) {
+    staged.seedSalts(batch.getSaltSeed());
+    List<Outcome> outcomes = new ArrayList<>(batch.getAppendsCount());
+    for (Append append : batch.getAppendsList()) {
+      outcomes.add(log.decide(append, batch.getRecordedMicros()));
+    }
+    return new Applied.Appends(outcomes);
+  }
+
+  private Applied activate(int level) {
+    staged.activate(level);
+    return new Applied.Level(staged.formatLevel());
+  }
+
+  private void requireActive(int format) {
+    if (format > staged.formatLevel()) {
+      throw new UnknownCommandException(
+          "the command has format " + format + "; the log has activated " + staged.formatLevel());
+    }
+  }
+
+  private Command parse(ByteString bytes) {
+    Command command;
+    try {
+      command = Command.parseFrom(bytes);
+    } catch (InvalidProtocolBufferException e) {
+      throw new UnknownCommandException("the command cannot be parsed: " + e.getMessage(), e);
+    }
+    if (command.getFormat() < FormatLevel.FIRST.number() || command.getFormat() > knownLevel) {
+      throw new UnknownCommandException(
+          "the command has format "
+              + Integer.toUnsignedString(command.getFormat())
+              + "; this version of Varve knows "
+              + knownLevel);
+    }
+    return command;
+  }
+
+  /**
+   * Passes an entry that is not ours (configuration, metadata). Moves the applied index in memory
+   * only; an index at or below {@link #appliedIndex()} changes nothing.
+   */
+  public void advance(long term, long index) {
+    if (index > appliedIndex()) {
+      publish(published.state().at(term, index));
+      advanced = true;
+    }
+  }
+
+  /** The Raft term of the newest applied entry; 0 = none. */
+  public long appliedTerm() {
+    return published.state().appliedTerm();
+  }
+
+  /** The Raft index of the newest applied entry; −1 = none (Raft's first index is 0). */
+  public long appliedIndex() {
+    return published.state().appliedIndex();
+  }
+
+  /** Reads what was applied; from any thread, until this core is closed. */
+  public LogReader reader() {
+    return reader;
+  }
+
+  /**
+   * Makes durable what is applied by now. From any thread, beside {@code apply}: a checkpoint soon
+   * after has little left to write, and holds apply for less.
+   *
+   * @throws LogClosedException if this core is closed
+   */
+  public void flush() {
+    store.flushBesideWrites();
+  }
+
+  /**
+   * Writes a consistent copy of the store, at the applied index, to a directory that must not exist
+   * (hard links where the file system has them).
+   */
+  public void checkpoint(Path target) {
+    requireIntact();
+    writeAdvanced();
+    store.checkpoint(target);
+  }
+
+  /**
+   * Names the files that hold what was flushed, without writing to this store, which may be past
+   * writing. They stay until this returns. From any thread.
+   */
+  public void forEachFlushedFile(LogStore.FileSink sink) {
+    store.forEachFlushedFile(sink);
+  }
+
+  /**
+   * Refuses new reads from now on, which throw {@link LogClosedException}. The store itself is
+   * closed at once, or when the last open cursor is closed. Closing twice does nothing.
+   *
+   * @throws StoreException if the last writes fail; the store is closed all the same
+   */
+  @Override
+  public void close() {
+    if (store.isClosed()) {
+      return;
+    }
+    try {
+      if (!failed) {
+        writeAdvanced();
+        staged.writeTails();
+      }
+    } finally {
+      staged.close();
+      store.close();
+    }
+  }
+
+  private void requireIntact() {
+    if (failed) {
+      throw new IllegalStateException("an entry could not be applied: this node must halt");
+    }
+  }
+
+  private Published readable() {
+    if (store.isClosed()) {
+      throw new LogClosedException();
+    }
+    return published;
+  }
+
+  private void writeAdvanced() {
+    if (advanced) {
+      staged.commit(appliedTerm(), appliedIndex());
+      advanced = false;
+    }
+  }
+
+  private void publish(StoreState state) {
+    published = new Published(state, staged.log().settings(), staged.formatLevel());
+    log.published(state.head());
+  }
+}
