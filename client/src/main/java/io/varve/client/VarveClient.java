@@ -1,7 +1,7 @@
 package io.varve.client;
 
-import io.varve.client.internal.ClientSettings;
 import io.varve.client.internal.DefaultVarveClient;
+import io.varve.client.internal.transport.ClientSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

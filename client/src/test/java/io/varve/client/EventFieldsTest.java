@@ -2,7 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.client.internal.Convert;
+import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.EventJson;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;

@@ -16,7 +16,7 @@ import io.varve.client.commands.EventSourceType;
 import io.varve.client.commands.EventStreamType;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Rejection;
-import io.varve.node.cluster.FoundingSettings;
+import io.varve.node.config.FoundingSettings;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;

@@ -1,15 +1,15 @@
 package io.varve.node;
 
 import io.varve.node.api.ApiOptions;
-import io.varve.node.cluster.ClusterConfig;
-import io.varve.node.cluster.FoundingSettings;
-import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.Joining;
-import io.varve.node.cluster.MemberConfig;
-import io.varve.node.cluster.RaftTuning;
+import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.ConfigException;
 import io.varve.node.config.ConfigKey;
+import io.varve.node.config.FoundingSettings;
+import io.varve.node.config.HostAndPort;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
+import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.ops.AdminOptions;
 import io.varve.node.pipeline.PipelineOptions;

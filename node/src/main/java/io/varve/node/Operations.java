@@ -1,6 +1,6 @@
 package io.varve.node;
 
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.ops.AdminServer;
 import io.varve.node.ops.JvmMetrics;

@@ -1,7 +1,7 @@
 package io.varve.node;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.statemachine.LogReader;

@@ -3,7 +3,7 @@ package io.varve.node;
 import static io.varve.node.Requests.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.cluster.MemberConfig;
+import io.varve.node.config.MemberConfig;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;

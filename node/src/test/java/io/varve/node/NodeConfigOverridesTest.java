@@ -3,10 +3,10 @@ package io.varve.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.MemberConfig;
 import io.varve.node.config.ConfigException;
 import io.varve.node.config.ConfigKey;
+import io.varve.node.config.HostAndPort;
+import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
 import io.varve.node.memory.MemoryBudget;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.node.api.ConnectionOptions;
-import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.Joining;
-import io.varve.node.cluster.MemberConfig;
-import io.varve.node.cluster.RaftTuning;
 import io.varve.node.config.ConfigException;
+import io.varve.node.config.HostAndPort;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
+import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.statemachine.StoreOptions;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.varve.client.internal;
 
 import io.grpc.MethodDescriptor;
 import io.varve.client.ClusterAdmin;
+import io.varve.client.internal.transport.Unary;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;

@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.StatusException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
+import io.varve.client.internal.transport.Failure;
 
 /** For calls to one node that the client has no method for, as the command line makes them. */
 public final class NodeCalls {

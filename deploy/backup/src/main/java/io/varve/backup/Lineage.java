@@ -1,6 +1,6 @@
 package io.varve.backup;
 
-import io.varve.node.cluster.RestoreLog;
+import io.varve.node.restore.RestoreLog;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.OwnSource;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.varve.cli;
 
 import io.varve.cli.demo.DemoPorts;
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import io.varve.testing.Ports;
 import java.util.stream.Stream;
 

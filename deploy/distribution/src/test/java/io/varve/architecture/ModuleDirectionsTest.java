@@ -40,7 +40,7 @@ class ModuleDirectionsTest {
   private static final String CORE = "io.varve.statemachine..";
   private static final String CORE_RATIS = "io.varve.statemachine.ratis..";
   private static final String NODE = "io.varve.node..";
-  private static final String NODE_CLUSTER = "io.varve.node.cluster..";
+  private static final String NODE_RAFT = "io.varve.node.raft..";
   private static final String CLIENT = "io.varve.client..";
   private static final String GATEWAY = "io.varve.gateway..";
   private static final String CLI = "io.varve.cli..";
@@ -95,8 +95,7 @@ class ModuleDirectionsTest {
 
   @Test
   void everyModuleWasSeen() {
-    for (String module :
-        List.of(PROTO, CORE, CORE_RATIS, NODE, NODE_CLUSTER, CLIENT, GATEWAY, CLI)) {
+    for (String module : List.of(PROTO, CORE, CORE_RATIS, NODE, NODE_RAFT, CLIENT, GATEWAY, CLI)) {
       assertThat(production.that(resideInAPackage(module))).as(module).isNotEmpty();
     }
   }
@@ -193,11 +192,11 @@ class ModuleDirectionsTest {
 
   private static final ArchRule NODE_KEEPS_RATIS_IN_ITS_ROOM =
       noClasses()
-          .that(resideInAPackage(NODE).and(not(resideInAPackage(NODE_CLUSTER))))
+          .that(resideInAPackage(NODE).and(not(resideInAPackage(NODE_RAFT))))
           .should()
           .dependOnClassesThat()
           .resideInAPackage(RATIS)
-          .as("within node only io.varve.node.cluster knows Ratis");
+          .as("within node only io.varve.node.raft knows Ratis");
 
   private static final ArchRule NODE_SEES_NO_ROCKSDB =
       noClasses()

@@ -10,7 +10,7 @@ import io.varve.cli.servers.GatewayConfigFile;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.SigningKeys;
 import io.varve.node.NodeConfig;
-import io.varve.node.cluster.MemberConfig;
+import io.varve.node.config.MemberConfig;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;

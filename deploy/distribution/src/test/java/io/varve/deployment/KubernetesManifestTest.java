@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.NodeConfig;
-import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.Joining;
-import io.varve.node.cluster.MemberConfig;
+import io.varve.node.config.HostAndPort;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import io.varve.node.NodeConfig;
 import io.varve.node.api.ApiOptions;
-import io.varve.node.cluster.RaftTuning;
+import io.varve.node.config.RaftTuning;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.Set;

@@ -23,7 +23,7 @@ public final class PackageCycles {
           .should()
           .beFreeOfCycles()
           .ignoreDependency(
-              resideInAPackage("io.varve.client"), resideInAPackage("io.varve.client.internal"))
+              resideInAPackage("io.varve.client"), resideInAPackage("io.varve.client.internal.."))
           .ignoreDependency(
               resideInAPackage("io.varve.client.serialization"),
               resideInAPackage("io.varve.client.commands"))

@@ -6,7 +6,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.varve.node.cluster.Administration;
+import io.varve.node.membership.Administration;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;

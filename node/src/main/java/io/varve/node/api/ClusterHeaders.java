@@ -6,7 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.varve.node.cluster.Administration;
+import io.varve.node.membership.Administration;
 import io.varve.node.routing.AppendRouter;
 import io.varve.proto.features.Feature;
 

@@ -1,8 +1,8 @@
 package io.varve.node.api;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.RestoreLog;
-import io.varve.node.cluster.RestoreLog.Restored;
+import io.varve.node.restore.RestoreLog;
+import io.varve.node.restore.RestoreLog.Restored;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;

@@ -1,6 +1,6 @@
 package io.varve.node.backup;
 
-import io.varve.node.cluster.Salvage;
+import io.varve.node.raft.Salvage;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.statemachine.snapshot.FileTrees;

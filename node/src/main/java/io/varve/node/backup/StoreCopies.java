@@ -1,7 +1,7 @@
 package io.varve.node.backup;
 
 import io.varve.node.cluster.ClusterNode;
-import io.varve.node.cluster.Salvage;
+import io.varve.node.raft.Salvage;
 import io.varve.node.read.MessageSink;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.BeginCopy;

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * evidently ahead. Recorded time never runs backwards, so one stamp from the future would stop it
  * until then. Thread-safe.
  */
-final class ClusterClock implements InstantSource {
+public final class ClusterClock implements InstantSource {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
   /** How far a stamp may be ahead of the clocks of a majority. */

@@ -1,5 +1,10 @@
 package io.varve.node.cluster;
 
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.disk.DiskRoom;
+import io.varve.node.membership.Members;
+import io.varve.node.membership.PeerCalls;
+import io.varve.node.raft.RaftMember;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
@@ -131,7 +136,7 @@ final class ClusterWatch implements AutoCloseable {
     for (ProbeResponse answer : answers.values()) {
       if (answer.getDiskFull()) {
         without++;
-      } else if (votes(answer)) {
+      } else if (Members.votes(answer)) {
         withRoom++;
       }
     }
@@ -147,12 +152,6 @@ final class ClusterWatch implements AutoCloseable {
   /**
    * Whether the member takes part: one without a whole copy, or standing aside, cannot stand in.
    */
-  static boolean votes(ProbeResponse answer) {
-    return switch (answer.getRole()) {
-      case MEMBER_ROLE_LEADER, MEMBER_ROLE_FOLLOWER, MEMBER_ROLE_CANDIDATE -> true;
-      default -> false;
-    };
-  }
 
   /** A majority goes on without this node's disk. */
   private void makeWay(RaftMember member, DiskRoom.State own) {
@@ -180,7 +179,7 @@ final class ClusterWatch implements AutoCloseable {
     }
     offeredNanos = System.nanoTime();
     answers.values().stream()
-        .filter(answer -> votes(answer) && !answer.getDiskFull())
+        .filter(answer -> Members.votes(answer) && !answer.getDiskFull())
         .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
         .map(ProbeResponse::getNodeId)
         .ifPresent(

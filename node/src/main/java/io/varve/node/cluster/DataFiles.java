@@ -1,5 +1,7 @@
 package io.varve.node.cluster;
 
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.raft.RaftLogFiles;
 import io.varve.node.scrub.ScrubTarget;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;

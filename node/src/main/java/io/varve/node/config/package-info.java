@@ -1,4 +1,6 @@
-/** The configuration file: YAML read with the line of every value, and refused precisely. */
+/**
+ * A node's settings, and their file: YAML read with the line of every value, and refused precisely.
+ */
 @NullMarked
 package io.varve.node.config;
 

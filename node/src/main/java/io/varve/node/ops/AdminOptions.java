@@ -1,6 +1,6 @@
 package io.varve.node.ops;
 
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package io.varve.node.pipeline;
 
-import io.varve.node.cluster.Replicator;
-import io.varve.node.cluster.Replicator.NotAppendedException;
+import io.varve.node.membership.Replicator;
+import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;

@@ -1,6 +1,6 @@
 package io.varve.node.read;
 
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.ReadConsistency;

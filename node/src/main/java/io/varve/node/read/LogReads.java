@@ -1,7 +1,7 @@
 package io.varve.node.read;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;

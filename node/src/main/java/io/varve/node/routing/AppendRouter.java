@@ -2,7 +2,7 @@ package io.varve.node.routing;
 
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PendingAppend;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.varve.node.routing;
 
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import java.util.Optional;
 import java.util.function.Function;
 

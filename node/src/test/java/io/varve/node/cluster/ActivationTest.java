@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.RaftTuning;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
 import io.varve.statemachine.FormatLevel;

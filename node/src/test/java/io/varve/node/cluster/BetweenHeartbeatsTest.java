@@ -3,7 +3,8 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.varve.node.cluster.Replicator.NotAppendedException;
+import io.varve.node.config.RaftTuning;
+import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.proto.v1.Append;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;

@@ -2,6 +2,9 @@ package io.varve.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.raft.RaftMember;
+import io.varve.node.raft.RaftStorageFiles;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;

@@ -3,7 +3,12 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.NodeIdentity.Stage;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.FoundingSettings;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.raft.RaftStorageFiles;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;

@@ -3,6 +3,10 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.membership.Membership;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.testing.Eventually;

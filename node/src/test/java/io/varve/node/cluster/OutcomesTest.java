@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.varve.node.cluster.Replicator.NotAppendedException;
-import io.varve.node.cluster.Replicator.OutcomeUnknownException;
+import io.varve.node.config.RaftTuning;
+import io.varve.node.membership.Replicator.NotAppendedException;
+import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Elections;

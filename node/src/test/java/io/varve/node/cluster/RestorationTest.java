@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.Restoration.Result;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.restore.Restoration;
+import io.varve.node.restore.Restoration.Result;
+import io.varve.node.restore.RestoreLog;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;

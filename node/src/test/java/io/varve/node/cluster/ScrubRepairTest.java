@@ -2,6 +2,9 @@ package io.varve.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.raft.RaftLogFiles;
+import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.scrub.Scrub;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.scrub.WholeFile;

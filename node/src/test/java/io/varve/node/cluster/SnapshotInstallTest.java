@@ -2,6 +2,7 @@ package io.varve.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.disk.NodeIdentity;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;

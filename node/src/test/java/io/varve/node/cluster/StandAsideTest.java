@@ -2,6 +2,8 @@ package io.varve.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.raft.RaftMember;
 import io.varve.statemachine.LogReader;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;

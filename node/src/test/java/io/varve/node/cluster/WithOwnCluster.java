@@ -8,12 +8,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that each start a cluster. It is closed after the test, which fails if a node halted. */
-abstract class WithOwnCluster {
+public abstract class WithOwnCluster {
   /** For the nodes' data. */
-  @TempDir Path directory;
+  public @TempDir Path directory;
 
   /** Set by the test. */
-  TestCluster cluster;
+  public TestCluster cluster;
 
   @AfterEach
   final void closeCluster() {

@@ -3,8 +3,8 @@ package io.varve.node.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.cluster.Replicator.NotAppendedException;
-import io.varve.node.cluster.Replicator.OutcomeUnknownException;
+import io.varve.node.membership.Replicator.NotAppendedException;
+import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.node.metrics.ExpositionCheck;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer.Decided;

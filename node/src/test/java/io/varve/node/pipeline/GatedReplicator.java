@@ -1,6 +1,6 @@
 package io.varve.node.pipeline;
 
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;

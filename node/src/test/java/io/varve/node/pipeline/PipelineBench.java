@@ -2,7 +2,7 @@ package io.varve.node.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;

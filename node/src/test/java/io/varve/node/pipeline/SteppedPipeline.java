@@ -1,6 +1,6 @@
 package io.varve.node.pipeline;
 
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
 import java.util.function.BiConsumer;
 

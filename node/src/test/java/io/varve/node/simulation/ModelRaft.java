@@ -1,6 +1,6 @@
 package io.varve.node.simulation;
 
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.statemachine.Outcome;
 import java.util.ArrayDeque;

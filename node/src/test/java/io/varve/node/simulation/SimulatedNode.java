@@ -5,7 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.varve.node.cluster.Replicator;
+import io.varve.node.membership.Replicator;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.pipeline.SteppedPipeline;
 import io.varve.node.routing.AppendRouter;

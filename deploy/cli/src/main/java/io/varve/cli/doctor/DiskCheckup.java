@@ -1,7 +1,7 @@
 package io.varve.cli.doctor;
 
 import io.varve.node.NodeConfig;
-import io.varve.node.cluster.DataDirectory;
+import io.varve.node.disk.DataDirectory;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;

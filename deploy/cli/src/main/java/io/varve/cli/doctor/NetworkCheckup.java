@@ -1,9 +1,9 @@
 package io.varve.cli.doctor;
 
 import io.varve.node.NodeConfig;
-import io.varve.node.cluster.HostAndPort;
-import io.varve.node.cluster.Joining;
-import io.varve.node.cluster.MemberConfig;
+import io.varve.node.config.HostAndPort;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -6,7 +6,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.Reasons;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.memory.MemoryReport;
 import io.varve.node.memory.ProcessMemory;

@@ -3,7 +3,7 @@ package io.varve.cli.transfer;
 import io.varve.cli.entries.Entry;
 import io.varve.cli.entries.EntryException;
 import io.varve.client.NewEvent;
-import io.varve.client.internal.Convert;
+import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.proto.v1.Append;
 import io.varve.sources.OwnSource;

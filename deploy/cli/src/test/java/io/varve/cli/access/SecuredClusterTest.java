@@ -23,7 +23,7 @@ import io.varve.client.UnauthenticatedException;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.peer.v1.ProbeRequest;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.gateway.identity.ClientKeyPair;
-import io.varve.node.cluster.HostAndPort;
+import io.varve.node.config.HostAndPort;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import io.varve.testing.Ports;

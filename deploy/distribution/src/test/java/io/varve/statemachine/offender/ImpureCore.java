@@ -1,7 +1,7 @@
 package io.varve.statemachine.offender;
 
 import io.grpc.Status;
-import io.varve.node.cluster.MemberConfig;
+import io.varve.node.config.MemberConfig;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Instant;
 import java.util.List;

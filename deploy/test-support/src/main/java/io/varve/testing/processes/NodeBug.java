@@ -39,8 +39,8 @@ public enum NodeBug {
           type ->
               type.method(named("appendEntriesComposeEnabled")).intercept(FixedValue.value(false)));
       alter(
-          "io.varve.node.cluster.AppendOrder",
-          "io.varve.node.cluster.ClusterConfig",
+          "io.varve.node.raft.AppendOrder",
+          "io.varve.node.raft.SharedRounds",
           type -> type.method(named("continues")).intercept(FixedValue.value(true)));
     }
   },
@@ -55,8 +55,8 @@ public enum NodeBug {
       Method syncAgain =
           NodeBug.class.getMethod("syncAgain", Path.class, Path.class, CopyOption[].class);
       alter(
-          "io.varve.node.cluster.RaftLogFiles",
-          "io.varve.node.cluster.ClusterConfig",
+          "io.varve.node.raft.RaftLogFiles",
+          "io.varve.node.raft.SharedRounds",
           type ->
               type.visit(
                   MemberSubstitution.relaxed()
@@ -64,8 +64,8 @@ public enum NodeBug {
                       .replaceWith(syncAgain)
                       .on(named("rewrite"))));
       alter(
-          "io.varve.node.cluster.SyncedMark",
-          "io.varve.node.cluster.ClusterConfig",
+          "io.varve.node.disk.SyncedMark",
+          "io.varve.node.disk.DiskFailure",
           type -> type.method(named("index")).intercept(FixedValue.value(-1L)));
     }
   },
@@ -75,8 +75,8 @@ public enum NodeBug {
     @Override
     void install() throws ReflectiveOperationException {
       alter(
-          "io.varve.node.cluster.RaftMember",
-          "io.varve.node.cluster.ClusterConfig",
+          "io.varve.node.raft.RaftMember",
+          "io.varve.node.raft.SharedRounds",
           type -> type.method(named("isMajority")).intercept(FixedValue.value(true)));
     }
   },

@@ -1,0 +1,216 @@
+package io.varve.client.internal.append;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import io.grpc.Drainable;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.varve.client.Condition;
+import io.varve.client.NewEvent;
+import io.varve.client.Origin;
+import io.varve.client.internal.transport.Convert;
+import io.varve.proto.features.Feature;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.AppendId;
+import io.varve.proto.v1.AppendStreamRequest;
+import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.LogServiceGrpc;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One {@code AppendStreamRequest} as bytes, with one append or several.
+ *
+ * <p>Events and conditions are encoded once, on the caller's thread; sending (again) only adds what
+ * belongs to the attempt. Protobuf allows a message's fields to be written one after the other, so
+ * this is plain concatenation.
+ */
+public final class AppendFrame {
+
+  /** {@code AppendStream}, with requests that are already bytes. */
+  static final MethodDescriptor<AppendFrame, AppendStreamResponse> METHOD =
+      LogServiceGrpc.getAppendStreamMethod().toBuilder(
+              new Marshaller(), LogServiceGrpc.getAppendStreamMethod().getResponseMarshaller())
+          .build();
+
+  private static final byte[] NONE = new byte[0];
+
+  private static final int LENGTH_DELIMITED = 2;
+
+  /** A larger append goes alone. */
+  private static final int MAX_BYTES = 256 << 10;
+
+  private final byte[] log;
+  private final List<Part> parts = new ArrayList<>();
+  private int size;
+
+  /** One append. Its fields have the same numbers in the request and in a further append. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  private record Part(byte[] body, byte[] id, int timeoutMillis) {
+    int size() {
+      return delimited(body.length + id.length)
+          + CodedOutputStream.computeUInt32Size(
+              AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, timeoutMillis);
+    }
+  }
+
+  /**
+   * Puts a request together, without copying.
+   *
+   * @param log from {@link #encodeLog}
+   * @param body from {@link #encodeBody}
+   * @param id from {@link #encodeId}, {@link #encodeOrigin} or {@link #noId}
+   * @param timeoutMillis how long the node may take, positive
+   */
+  AppendFrame(byte[] log, byte[] body, byte[] id, int timeoutMillis) {
+    this.log = log;
+    parts.add(new Part(body, id, timeoutMillis));
+    size = log.length + parts.get(0).size();
+  }
+
+  /** Adds a further append to the same log; false if there is no room for it. */
+  boolean add(byte[] body, byte[] id, int timeoutMillis) {
+    if (parts.size() == Feature.MAX_FRAME_APPENDS || size + body.length > MAX_BYTES) {
+      return false;
+    }
+    Part part = new Part(body, id, timeoutMillis);
+    parts.add(part);
+    size += delimited(part.size());
+    return true;
+  }
+
+  /** The size of a field with so many bytes, whose tag takes one. */
+  private static int delimited(int bytes) {
+    return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
+  }
+
+  /** Encodes the parts that are the same for every append: the log's name and identity. */
+  static byte[] encodeLog(String name, ByteString identity) {
+    return AppendStreamRequest.newBuilder()
+        .setLog(name)
+        .setLogIdentity(identity)
+        .build()
+        .toByteArray();
+  }
+
+  /** Encodes the parts that are the same for every attempt. */
+  public static byte[] encodeBody(
+      List<NewEvent> events, List<Condition> conditions, Optional<Instant> recorded) {
+    Append.Builder append = Append.newBuilder();
+    recorded.ifPresent(time -> append.setRecorded(Convert.timestamp(time)));
+    for (NewEvent event : events) {
+      append.addEvents(Convert.event(event));
+    }
+    for (Condition condition : conditions) {
+      append.addConditions(Convert.condition(condition));
+    }
+    return append.build().toByteArray();
+  }
+
+  /** Encodes an append id. */
+  static byte[] encodeId(ByteString id, long knownPosition) {
+    return Append.newBuilder()
+        .setAppendId(AppendId.newBuilder().setId(id).setKnownPosition(knownPosition))
+        .build()
+        .toByteArray();
+  }
+
+  /** Encodes an origin, which stands in an append id's stead. */
+  static byte[] encodeOrigin(Origin origin) {
+    return Append.newBuilder().setOrigin(Convert.origin(origin)).build().toByteArray();
+  }
+
+  /** Encodes that there is no append id. */
+  static byte[] noId() {
+    return NONE;
+  }
+
+  int size() {
+    return size;
+  }
+
+  void writeTo(OutputStream to) throws IOException {
+    CodedOutputStream out =
+        CodedOutputStream.newInstance(to, Math.min(size, CodedOutputStream.DEFAULT_BUFFER_SIZE));
+    out.writeRawBytes(log);
+    for (int i = 0; i < parts.size(); i++) {
+      Part part = parts.get(i);
+      if (i > 0) {
+        out.writeTag(AppendStreamRequest.FURTHER_FIELD_NUMBER, LENGTH_DELIMITED);
+        out.writeUInt32NoTag(part.size());
+      }
+      out.writeTag(AppendStreamRequest.APPEND_FIELD_NUMBER, LENGTH_DELIMITED);
+      out.writeUInt32NoTag(part.body.length + part.id.length);
+      out.writeRawBytes(part.body);
+      out.writeRawBytes(part.id);
+      out.writeUInt32(AppendStreamRequest.TIMEOUT_MILLIS_FIELD_NUMBER, part.timeoutMillis);
+    }
+    out.flush();
+  }
+
+  private static final class Marshaller implements MethodDescriptor.Marshaller<AppendFrame> {
+    @Override
+    public InputStream stream(AppendFrame frame) {
+      return new Stream(frame);
+    }
+
+    @Override
+    public AppendFrame parse(InputStream stream) {
+      throw new UnsupportedOperationException("clients send appends, they do not receive them");
+    }
+  }
+
+  /** Hands a frame to gRPC without an array in between. */
+  private static final class Stream extends InputStream implements Drainable, KnownLength {
+    private final AppendFrame frame;
+    private int remaining;
+    private @Nullable ByteArrayInputStream copied;
+
+    Stream(AppendFrame frame) {
+      this.frame = frame;
+      this.remaining = frame.size();
+    }
+
+    @Override
+    public int drainTo(OutputStream target) throws IOException {
+      frame.writeTo(target);
+      int drained = remaining;
+      remaining = 0;
+      return drained;
+    }
+
+    @Override
+    public int available() {
+      return copied == null ? remaining : copied.available();
+    }
+
+    // gRPC drains what can be drained; reading is only for whoever does not know that.
+
+    private ByteArrayInputStream copied() throws IOException {
+      if (copied == null) {
+        ByteArrayOutputStream copy = new ByteArrayOutputStream(remaining);
+        frame.writeTo(copy);
+        copied = new ByteArrayInputStream(copy.toByteArray());
+      }
+      return copied;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return copied().read();
+    }
+
+    @Override
+    public int read(byte[] to, int offset, int length) throws IOException {
+      return copied().read(to, offset, length);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.varve.client.internal.append;
+
+import io.varve.client.ClientClosedException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.OverloadedException;
+import io.varve.client.VarveException;
+import io.varve.client.internal.transport.Completions;
+import io.varve.client.internal.transport.TaskThread;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes appends from callers' threads and hands them to the append thread. All that arrive while
+ * that thread is busy are taken together. Thread-safe.
+ */
+final class AppendIntake {
+
+  /** A larger request would break the connection instead of being refused by the log's limits. */
+  private static final int MAX_APPEND_BYTES = 12 << 20;
+
+  private final OpenAppends openAppends;
+  private final Completions completions;
+  private final TaskThread thread;
+  private final Runnable take;
+  private final Queue<AppendOp> arrivals = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean awake = new AtomicBoolean();
+
+  /**
+   * An empty intake.
+   *
+   * @param take runs on the append thread after appends have arrived, and must {@link #poll} all
+   */
+  AppendIntake(OpenAppends openAppends, Completions completions, TaskThread thread, Runnable take) {
+    this.openAppends = openAppends;
+    this.completions = completions;
+    this.thread = thread;
+    this.take =
+        () -> {
+          awake.set(false);
+          take.run();
+        };
+  }
+
+  /** Queues an append, or fails it if it is too large or the client has too many. */
+  void add(AppendOp op) {
+    if (op.size() > MAX_APPEND_BYTES) {
+      refuse(
+          op,
+          new InvalidArgumentException(
+              "the append is "
+                  + op.size()
+                  + " bytes encoded, more than any node takes: "
+                  + MAX_APPEND_BYTES,
+              "append.events"));
+      return;
+    }
+    Optional<OverloadedException> noRoom = openAppends.add(op.size());
+    if (noRoom.isPresent()) {
+      refuse(op, noRoom.get());
+      return;
+    }
+    arrivals.add(op);
+    wake();
+  }
+
+  private void refuse(AppendOp op, VarveException reason) {
+    op.open = false;
+    completions.fail(op, reason);
+  }
+
+  /** The oldest append that was not taken yet. */
+  @Nullable AppendOp poll() {
+    return arrivals.poll();
+  }
+
+  /** Makes the append thread take what has arrived, unless it is about to. */
+  void wake() {
+    // Reading first spares most callers a write to the cache line that all of them share.
+    if (!awake.get() && awake.compareAndSet(false, true) && !thread.execute(take)) {
+      failArrivals();
+    }
+  }
+
+  /** The client is closed and its thread is gone, but callers still need an answer. */
+  private void failArrivals() {
+    AppendOp op;
+    while ((op = arrivals.poll()) != null) {
+      completions.fail(op, new ClientClosedException("the client is closed"));
+    }
+    awake.set(false);
+  }
+}

@@ -1,0 +1,310 @@
+package io.varve.client.internal.append;
+
+import io.varve.client.AppendIdReusedException;
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.AppendResult.ConflictingEvent;
+import io.varve.client.AppendResult.FailedCondition;
+import io.varve.client.ConcurrencyScope;
+import io.varve.client.Condition;
+import io.varve.client.Event;
+import io.varve.client.EventsPage;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.OutOfRangeException;
+import io.varve.client.OutcomeUnknownException;
+import io.varve.client.ReadOptions;
+import io.varve.client.ScopeTooWideException;
+import io.varve.client.UnavailableException;
+import io.varve.client.VarveException;
+import io.varve.client.internal.read.LookedThrough;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An append under concurrency scopes, which the log may refuse as they were asked for.
+ *
+ * <p>A scope that takes the log too many steps is looked through by reading first. If nothing
+ * matches up to a head, the append is sent again with that head as the scope's position: then
+ * exactly the same is checked, and the log need look only at what came since. If something matches,
+ * the append is a conflict for ever; what is left to learn is which other conditions fail too.
+ *
+ * <p>The steps follow one another, each on the thread that completed the one before.
+ */
+public final class CheckedAppend extends CompletableFuture<AppendResult> {
+
+  /** More looks than this never help: what comes between two is not what makes a scope wide. */
+  private static final int MAX_LOOKS = 3;
+
+  private final AppendRequest request;
+  private final long deadlineNanos;
+  private final Function<AppendOp, AppendOp> append;
+  private final Function<ReadOptions, CompletableFuture<EventsPage>> read;
+  private final LookedThrough before;
+
+  /** Up to where each scope that was looked through is known, by its index. */
+  private final Map<Integer, Long> lookedUpTo = new HashMap<>();
+
+  /** The newest match up to there, if there is one. */
+  private final Map<Integer, ConflictingEvent> found = new TreeMap<>();
+
+  private int looks;
+  private volatile AppendOp lastSent;
+  private volatile @Nullable CompletableFuture<EventsPage> lastRead;
+
+  /**
+   * Begins.
+   *
+   * @param append sends one append
+   * @param read reads a page
+   * @param before what earlier appends have looked through
+   */
+  public CheckedAppend(
+      AppendRequest request,
+      long deadlineNanos,
+      Function<AppendOp, AppendOp> append,
+      Function<ReadOptions, CompletableFuture<EventsPage>> read,
+      LookedThrough before) {
+    this.request = request;
+    this.deadlineNanos = deadlineNanos;
+    this.append = append;
+    this.read = read;
+    this.before = before;
+    for (int i = 0; i < request.conditions().size(); i++) {
+      if (request.conditions().get(i) instanceof ConcurrencyScope scope) {
+        long after = before.after(scope);
+        if (after > scope.after()) {
+          lookedUpTo.put(i, after);
+        }
+      }
+    }
+    SentConditions conditions = SentConditions.inParts(conditions());
+    this.lastSent = op(conditions, true);
+    send(lastSent, conditions, Optional.empty());
+  }
+
+  /** What was sent last. */
+  public AppendOp lastSent() {
+    return lastSent;
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    boolean cancelled = super.cancel(mayInterruptIfRunning);
+    if (cancelled) {
+      lastSent.cancel(false);
+      CompletableFuture<EventsPage> reading = lastRead;
+      if (reading != null) {
+        reading.cancel(false);
+      }
+    }
+    return cancelled;
+  }
+
+  // ---- sending ----
+
+  private AppendOp op(SentConditions conditions, boolean withEvents) {
+    return new AppendOp(
+        request.identity(),
+        AppendFrame.encodeBody(
+            withEvents ? request.events() : List.of(), conditions.sent(), request.recorded()),
+        deadlineNanos);
+  }
+
+  /** Sends the conditions as far as they are undecided, with the events if they may land. */
+  private void sendAgain(SentConditions conditions, Optional<VarveException> refusedInParts) {
+    // A conflict appends nothing, so what remains is to check the other conditions. The caller's
+    // own append id goes with them, in case another attempt has landed.
+    AppendOp op = op(conditions, found.isEmpty());
+    lastSent = op;
+    if (!isCancelled()) {
+      send(op, conditions, refusedInParts);
+    }
+  }
+
+  /**
+   * Sends an append.
+   *
+   * @param refusedInParts why the same was refused when it was sent in parts
+   */
+  private void send(
+      AppendOp op, SentConditions conditions, Optional<VarveException> refusedInParts) {
+    CompletableFuture<AppendResult> unused =
+        append
+            .apply(op)
+            .whenComplete(
+                (result, failure) -> {
+                  try {
+                    if (failure instanceof InvalidArgumentException && refusedInParts.isPresent()) {
+                      completeExceptionally(refusedInParts.get());
+                    } else if (failure != null) {
+                      failed(conditions, failure);
+                    } else {
+                      answered(conditions, result);
+                    }
+                  } catch (RuntimeException | Error broken) {
+                    completeExceptionally(broken);
+                  }
+                });
+  }
+
+  private void answered(SentConditions conditions, AppendResult result) {
+    if (result instanceof AppendResult.Conflict conflict) {
+      conflict(conditions.failed(conflict.failed()));
+    } else if (found.isEmpty()) {
+      complete(result);
+    } else {
+      conflict(new TreeMap<>());
+    }
+  }
+
+  private void failed(SentConditions conditions, Throwable failure) {
+    if (!(failure instanceof VarveException sent)) {
+      completeExceptionally(failure);
+      return;
+    }
+    VarveException refused = conditions.refused(sent);
+    if (conditions.areTooManyParts(sent)) {
+      sendAgain(SentConditions.whole(conditions()), Optional.of(refused));
+    } else if (refused instanceof OutOfRangeException && !lookedUpTo.isEmpty()) {
+      // The log was put back to an earlier state: only what the caller says counts.
+      forget();
+      sendAgain(SentConditions.inParts(conditions()), Optional.empty());
+    } else if (refused instanceof ScopeTooWideException tooWide && looks < MAX_LOOKS) {
+      looks++;
+      look(0, tooWide);
+    } else if (refused instanceof AppendIdReusedException && !found.isEmpty()) {
+      // Another attempt has landed meanwhile, perhaps as the very match that was found. The log
+      // tells a repeated append its answer before it looks at conditions.
+      forget();
+      sendAgain(SentConditions.inParts(conditions()), Optional.empty());
+    } else if (refused instanceof OutcomeUnknownException && !found.isEmpty()) {
+      completeExceptionally(
+          new UnavailableException("not appended: " + refused.getMessage(), refused));
+    } else {
+      completeExceptionally(refused);
+    }
+  }
+
+  private void forget() {
+    lookedUpTo.forEach(
+        (index, position) ->
+            before.remove(((ConcurrencyScope) request.conditions().get(index)).filter()));
+    lookedUpTo.clear();
+    found.clear();
+  }
+
+  /** Those asked for, each scope from where nothing is known of it. */
+  private List<Condition> conditions() {
+    List<Condition> conditions = new ArrayList<>(request.conditions());
+    lookedUpTo.forEach(
+        (index, position) ->
+            conditions.set(
+                index,
+                new ConcurrencyScope(
+                    ((ConcurrencyScope) conditions.get(index)).filter(), position)));
+    return conditions;
+  }
+
+  private void conflict(SortedMap<Integer, FailedCondition> failed) {
+    found.forEach(
+        (index, event) ->
+            failed.putIfAbsent(
+                index,
+                new FailedCondition(
+                    index, request.conditions().get(index), 0, Optional.of(event))));
+    complete(
+        new AppendResult.Conflict(
+            failed.values().stream()
+                .map(
+                    condition ->
+                        new FailedCondition(
+                            condition.index(),
+                            request.conditions().get(condition.index()),
+                            condition.foundVersion(),
+                            condition.newest()))
+                .toList()));
+  }
+
+  // ---- looking ----
+
+  /** Looks through the scopes from this index on, and then sends the append again. */
+  private void look(int index, ScopeTooWideException refused) {
+    int next = index;
+    while (next < request.conditions().size()
+        && !(request.conditions().get(next) instanceof ConcurrencyScope)) {
+      next++;
+    }
+    if (next == request.conditions().size()) {
+      sendAgain(SentConditions.inParts(conditions()), Optional.empty());
+      return;
+    }
+    int scope = next;
+    CompletableFuture<Void> unused =
+        look(scope)
+            .thenRun(() -> look(scope + 1, refused))
+            .exceptionally(
+                failure -> {
+                  completeExceptionally(unfinished(refused, failure));
+                  return null;
+                });
+  }
+
+  private CompletableFuture<Void> look(int index) {
+    ConcurrencyScope scope = (ConcurrencyScope) request.conditions().get(index);
+    long after = lookedUpTo.getOrDefault(index, scope.after());
+    if (after == Long.MAX_VALUE) {
+      return CompletableFuture.completedFuture(null); // above every head, as the log will say
+    }
+    ReadOptions.Builder first = ReadOptions.builder().filter(scope.filter()).limit(1);
+    return read(first.fromPosition(after + 1))
+        .thenCompose(
+            page ->
+                page.events().isEmpty()
+                    ? CompletableFuture.completedFuture(page)
+                    : read(ReadOptions.builder().filter(scope.filter()).limit(1).backward()))
+        .thenAccept(
+            page -> {
+              lookedUpTo.put(index, Math.max(after, page.head()));
+              if (page.events().isEmpty() && !found.containsKey(index)) {
+                before.add(scope, page.head());
+              }
+              for (Event event : page.events()) {
+                found.put(
+                    index, new ConflictingEvent(event.position(), event.source(), event.type()));
+              }
+            });
+  }
+
+  private CompletableFuture<EventsPage> read(ReadOptions.Builder options) {
+    long left = Math.max(1, deadlineNanos - System.nanoTime());
+    CompletableFuture<EventsPage> page =
+        read.apply(options.deadline(Duration.ofNanos(left)).build());
+    lastRead = page;
+    return page;
+  }
+
+  private static Throwable unfinished(ScopeTooWideException refused, Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    ScopeTooWideException unfinished =
+        new ScopeTooWideException(
+            refused.getMessage()
+                + "; reading what it matches, to decide it all the same, failed: "
+                + cause.getMessage(),
+            refused.field());
+    unfinished.addSuppressed(cause);
+    return unfinished;
+  }
+}

@@ -1,0 +1,87 @@
+package io.varve.client.internal.read;
+
+import io.varve.client.Event;
+import io.varve.client.EventsPage;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
+import io.varve.client.internal.transport.Completions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Collects a short read into a page. */
+public final class CollectedRead implements Sink {
+
+  private final Completions completions;
+  private final ReadOptions options;
+  private final List<Event> events = new ArrayList<>();
+  private final CompletableFuture<EventsPage> future = new CompletableFuture<>();
+  private long head;
+
+  CollectedRead(Completions completions, ReadOptions options) {
+    this.completions = completions;
+    this.options = options;
+  }
+
+  CompletableFuture<EventsPage> future() {
+    return future;
+  }
+
+  /** The head the read answers from; called before it ends. */
+  void head(long position) {
+    head = position;
+  }
+
+  @Override
+  public boolean take(Chunk chunk) {
+    while (chunk.hasNext()) {
+      events.add((Event) chunk.next());
+    }
+    return false;
+  }
+
+  @Override
+  public void ended() {
+    completions.complete(future, page(options, events, head));
+  }
+
+  /**
+   * A page of these events.
+   *
+   * @param options what was asked for
+   * @param events all there are up to the head, or as many as the limit allows
+   */
+  public static EventsPage page(ReadOptions options, List<Event> events, long head) {
+    return new EventsPage(events, head, next(options, events, head));
+  }
+
+  private static Optional<ReadOptions> next(ReadOptions options, List<Event> events, long head) {
+    if (events.size() < options.limit()) {
+      return Optional.empty();
+    }
+    Event last = events.get(events.size() - 1);
+    boolean first = last.position() == 1 || (options.source().isPresent() && last.version() == 1);
+    if (options.backward() ? first : last.position() >= head) {
+      return Optional.empty();
+    }
+    int step = options.backward() ? -1 : 1;
+    ReadOptions.Builder next =
+        ReadOptions.builder()
+            .limit(options.limit())
+            .consistency(ReadConsistency.atLeast(head)); // no page is older than the one before
+    options.filter().ifPresent(next::filter);
+    options.deadline().ifPresent(next::deadline);
+    if (options.source().isPresent()) {
+      next.source(options.source().get()).fromVersion(last.version() + step);
+    } else {
+      next.fromPosition(last.position() + step);
+    }
+    return Optional.of(options.backward() ? next.backward().build() : next.build());
+  }
+
+  @Override
+  public void failed(Throwable error) {
+    completions.fail(future, error);
+  }
+}

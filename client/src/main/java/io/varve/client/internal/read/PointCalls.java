@@ -1,0 +1,355 @@
+package io.varve.client.internal.read;
+
+import io.varve.client.AppendId;
+import io.varve.client.AppendLookup;
+import io.varve.client.ChainHash;
+import io.varve.client.ClusterDescription;
+import io.varve.client.EventsPage;
+import io.varve.client.Head;
+import io.varve.client.InternalException;
+import io.varve.client.LatestOptions;
+import io.varve.client.LatestPage;
+import io.varve.client.ListSourcesOptions;
+import io.varve.client.NodeReport;
+import io.varve.client.OriginProgress;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
+import io.varve.client.SourceState;
+import io.varve.client.SourcesPage;
+import io.varve.client.internal.transport.Convert;
+import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Unary;
+import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.GetAppendRequest;
+import io.varve.proto.v1.GetChainHashRequest;
+import io.varve.proto.v1.GetHeadRequest;
+import io.varve.proto.v1.GetHeadResponse;
+import io.varve.proto.v1.GetOriginRequest;
+import io.varve.proto.v1.GetPositionRequest;
+import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.ListSourcesRequest;
+import io.varve.proto.v1.ListSourcesResponse;
+import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadLatestRequest;
+import io.varve.proto.v1.ReadLatestResponse;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.SmallRead;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The calls with one answer, in the client's terms. What an answer tells of the log is learned.
+ * Thread-safe.
+ */
+public final class PointCalls {
+
+  /** As many events as a node puts into one message. */
+  private static final int SMALL_READ = 256;
+
+  private final Unary unary;
+  private final ReadBatches batches;
+  private final LogState log;
+  private final Duration deadline;
+
+  /** Calls that have so long each, unless their options say otherwise. */
+  public PointCalls(Unary unary, ReadBatches batches, LogState log, Duration deadline) {
+    this.batches = batches;
+    this.unary = unary;
+    this.log = log;
+    this.deadline = deadline;
+  }
+
+  /** What became of an append. */
+  public CompletableFuture<AppendLookup> append(AppendId appendId) {
+    Objects.requireNonNull(appendId, "appendId");
+    return unary.call(
+        LogServiceGrpc.getGetAppendMethod(),
+        () ->
+            GetAppendRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setAppendId(
+                    io.varve.proto.v1.AppendId.newBuilder()
+                        .setId(Uuids.toBytes(appendId.id()))
+                        .setKnownPosition(appendId.knownPosition()))
+                .build(),
+        response -> {
+          // A restored log tells of what it took over, whatever identity it had then.
+          if (!response.hasAppended() || !log.isAnother(response.getLogIdentity())) {
+            log.learn(response.getLogIdentity(), response.getHead());
+          }
+          return new AppendLookup(
+              response.getHead(),
+              response.hasAppended()
+                  ? Optional.of(Convert.appended(response.getAppended()))
+                  : Optional.empty());
+        },
+        true,
+        deadline);
+  }
+
+  /** The head. */
+  public CompletableFuture<Head> head(ReadConsistency consistency) {
+    return unary.call(
+        LogServiceGrpc.getGetHeadMethod(),
+        () ->
+            GetHeadRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setConsistency(Convert.consistency(consistency))
+                .build(),
+        this::head,
+        !consistency.answersLocally(),
+        deadline);
+  }
+
+  private Head head(GetHeadResponse response) {
+    log.learn(response.getLogIdentity(), response.getHead());
+    return new Head(
+        response.getHead(),
+        response.hasRecorded()
+            ? Optional.of(Convert.instant(response.getRecorded()))
+            : Optional.empty(),
+        Uuids.fromBytes(response.getLogIdentity())
+            .orElseThrow(
+                () -> new InternalException("the node answered without a log identity", null)));
+  }
+
+  /** How far a source is. */
+  public CompletableFuture<SourceState> source(String source, ReadConsistency consistency) {
+    Objects.requireNonNull(source, "source");
+    Objects.requireNonNull(consistency, "consistency");
+    Supplier<GetSourceRequest> request =
+        () ->
+            GetSourceRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setSource(source)
+                .setConsistency(Convert.consistency(consistency))
+                .build();
+    Function<GetSourceResponse, SourceState> convert =
+        response -> {
+          log.learn(response.getLogIdentity(), response.getHead());
+          return new SourceState(
+              source, response.getVersion(), response.getLastPosition(), response.getHead());
+        };
+    return batches.read(
+        SmallRead.newBuilder().setSource(request.get()).build(),
+        consistency,
+        deadline,
+        answer -> convert.apply(answer.getSource()),
+        left ->
+            unary.call(
+                LogServiceGrpc.getGetSourceMethod(),
+                request,
+                convert,
+                !consistency.answersLocally(),
+                left));
+  }
+
+  /**
+   * A page of events, in one answer if it is small.
+   *
+   * @param streamed reads it by a stream of its own, within a time
+   */
+  CompletableFuture<EventsPage> events(
+      ReadOptions options, Function<Duration, CompletableFuture<EventsPage>> streamed) {
+    Duration time = options.deadline().orElse(deadline);
+    if (options.limit() > SMALL_READ || options.filter().isPresent()) {
+      return streamed.apply(time);
+    }
+    return batches.read(
+        SmallRead.newBuilder().setEvents(ReadCall.whole(log, options)).build(),
+        options.consistency(),
+        time,
+        answer -> {
+          ReadResponse response = answer.getEvents();
+          ReadCall.checkOrder(options, ReadCall.NONE, response.getEventsList());
+          log.learn(response.getLogIdentity(), response.getHead());
+          return CollectedRead.page(
+              options,
+              response.getEventsList().stream().map(Convert::event).toList(),
+              response.getHead());
+        },
+        streamed);
+  }
+
+  /** A page of the newest events of a source's keys. */
+  public CompletableFuture<LatestPage> latest(LatestOptions options) {
+    Objects.requireNonNull(options, "options");
+    return unary.call(
+        LogServiceGrpc.getReadLatestMethod(),
+        () ->
+            ReadLatestRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setSource(options.source())
+                .setKeyPrefix(options.keyPrefix())
+                .setAfterKey(options.afterKey())
+                .setLimit(options.pageSize())
+                .setAsOf(options.asOf())
+                .setConsistency(Convert.consistency(options.consistency()))
+                .build(),
+        response -> page(options, response),
+        !options.consistency().answersLocally() && options.asOf() == 0,
+        options.deadline().orElse(deadline));
+  }
+
+  private LatestPage page(LatestOptions asked, ReadLatestResponse response) {
+    log.learn(response.getLogIdentity(), response.getAsOf());
+    return new LatestPage(
+        response.getEventsList().stream().map(Convert::event).toList(),
+        response.getAsOf(),
+        response.getMore()
+            ? Optional.of(
+                new LatestOptions(
+                    asked.source(),
+                    asked.keyPrefix(),
+                    response.getLastKey(),
+                    response.getAsOf(),
+                    asked.pageSize(),
+                    asked.consistency(),
+                    asked.deadline()))
+            : Optional.empty());
+  }
+
+  /** A page of sources. */
+  public CompletableFuture<SourcesPage> sources(ListSourcesOptions options) {
+    Objects.requireNonNull(options, "options");
+    return unary.call(
+        LogServiceGrpc.getListSourcesMethod(),
+        () ->
+            ListSourcesRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setPrefix(options.prefix())
+                .setAfterSource(options.afterSource())
+                .setLimit(options.pageSize())
+                .setConsistency(Convert.consistency(options.consistency()))
+                .build(),
+        response -> page(options, response),
+        !options.consistency().answersLocally(),
+        options.deadline().orElse(deadline));
+  }
+
+  private SourcesPage page(ListSourcesOptions asked, ListSourcesResponse response) {
+    long head = response.getHead();
+    log.learn(response.getLogIdentity(), head);
+    List<SourceState> sources =
+        response.getSourcesList().stream()
+            .map(
+                source ->
+                    new SourceState(
+                        source.getSource(), source.getVersion(), source.getLastPosition(), head))
+            .toList();
+    if (!response.getMore() || sources.isEmpty()) {
+      return new SourcesPage(sources, head, Optional.empty());
+    }
+    return new SourcesPage(
+        sources,
+        head,
+        Optional.of(
+            new ListSourcesOptions(
+                asked.prefix(),
+                sources.get(sources.size() - 1).source(),
+                asked.pageSize(),
+                ReadConsistency.atLeast(head), // no page is older than the one before
+                asked.deadline())));
+  }
+
+  /** The position of the first event that was recorded at a time or later. */
+  public CompletableFuture<Long> positionAt(Instant recorded, ReadConsistency consistency) {
+    Objects.requireNonNull(recorded, "recorded");
+    Objects.requireNonNull(consistency, "consistency");
+    return unary.call(
+        LogServiceGrpc.getGetPositionMethod(),
+        () ->
+            GetPositionRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setRecorded(Convert.timestamp(recorded))
+                .setConsistency(Convert.consistency(consistency))
+                .build(),
+        response -> {
+          log.learn(response.getLogIdentity(), response.getHead());
+          return response.getPosition();
+        },
+        !consistency.answersLocally(),
+        deadline);
+  }
+
+  /** How much of a buffer has landed. */
+  public CompletableFuture<OriginProgress> origin(
+      String clientId, String bufferId, ReadConsistency consistency) {
+    Objects.requireNonNull(clientId, "clientId");
+    Objects.requireNonNull(bufferId, "bufferId");
+    Objects.requireNonNull(consistency, "consistency");
+    return unary.call(
+        LogServiceGrpc.getGetOriginMethod(),
+        () ->
+            GetOriginRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setClientId(clientId)
+                .setBufferId(bufferId)
+                .setConsistency(Convert.consistency(consistency))
+                .build(),
+        response -> {
+          log.learn(response.getLogIdentity(), response.getHead());
+          return new OriginProgress(response.getLastSequence(), response.getHead());
+        },
+        !consistency.answersLocally(),
+        deadline);
+  }
+
+  /** The chain hash of the node that answers. */
+  public CompletableFuture<ChainHash> chainHash(long position) {
+    if (position < 0) {
+      throw new IllegalArgumentException("a position is never negative: " + position);
+    }
+    return unary.call(
+        LogServiceGrpc.getGetChainHashMethod(),
+        () ->
+            GetChainHashRequest.newBuilder()
+                .setLog(log.name())
+                .setLogIdentity(log.identity())
+                .setPosition(position)
+                .build(),
+        response -> {
+          log.learn(response.getLogIdentity(), response.getPosition());
+          return new ChainHash(
+              response.getPosition(), Convert.bytes(response.getChainHash()), response.getNodeId());
+        },
+        false,
+        deadline);
+  }
+
+  /** The cluster as the node that answers sees it. */
+  public CompletableFuture<ClusterDescription> describe() {
+    return unary.call(
+        ClusterServiceGrpc.getDescribeMethod(),
+        DescribeRequest::getDefaultInstance,
+        Convert::description,
+        false,
+        deadline);
+  }
+
+  /** How the node that answers is itself. */
+  public CompletableFuture<NodeReport> nodeReport() {
+    return unary.call(
+        ClusterServiceGrpc.getDescribeMethod(),
+        DescribeRequest::getDefaultInstance,
+        Convert::nodeReport,
+        false,
+        deadline);
+  }
+}

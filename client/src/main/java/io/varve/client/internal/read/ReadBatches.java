@@ -1,0 +1,212 @@
+package io.varve.client.internal.read;
+
+import io.grpc.Metadata;
+import io.varve.client.ClientClosedException;
+import io.varve.client.ReadConsistency;
+import io.varve.client.UnimplementedException;
+import io.varve.client.internal.transport.Address;
+import io.varve.client.internal.transport.Completions;
+import io.varve.client.internal.transport.Failure;
+import io.varve.client.internal.transport.Network;
+import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.TaskThread;
+import io.varve.client.internal.transport.UnaryCall;
+import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadBatchRequest;
+import io.varve.proto.v1.ReadBatchResponse;
+import io.varve.proto.v1.SmallAnswer;
+import io.varve.proto.v1.SmallRead;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * Sends the small reads that have gathered in one call. Nothing waits for a timer or for an earlier
+ * batch: reads gather only while this one's thread is busy.
+ *
+ * <p>A batch is one attempt. A read that it leaves unanswered, for whatever reason, is made alone,
+ * with the retries and errors of any other. Thread-safe.
+ */
+public final class ReadBatches {
+  /** Half of what a node takes, so that node and client work side by side on a few hundred. */
+  private static final int MAX_READS = 128;
+
+  /** After so long, or a third of their time, the reads of a batch try another node. */
+  private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  private final Nodes nodes;
+  private final Network network;
+  private final Completions completions;
+  private final TaskThread thread;
+  private final Queue<Read<?>> arrivals = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean awake = new AtomicBoolean();
+  private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
+  private volatile boolean closed;
+
+  public ReadBatches(Nodes nodes, Network network, Completions completions) {
+    this.nodes = nodes;
+    this.network = network;
+    this.completions = completions;
+    this.thread = network.networkThread();
+  }
+
+  /**
+   * Reads.
+   *
+   * @param convert turns the answer into the result; what it throws is the caller's error
+   * @param alone makes the read by itself, within the time that is left
+   */
+  <T> CompletableFuture<T> read(
+      SmallRead request,
+      ReadConsistency consistency,
+      Duration deadline,
+      Function<SmallAnswer, T> convert,
+      Function<Duration, CompletableFuture<T>> alone) {
+    Address node = consistency.answersLocally() ? nodes.any() : nodes.leaderOrAny();
+    if (!nodes.takesBatches(node)) {
+      return alone.apply(deadline);
+    }
+    Read<T> read =
+        new Read<>(
+            new Way(node, consistency.answersLocally()),
+            request,
+            network.clock().nanoTime() + deadline.toNanos(),
+            convert,
+            alone,
+            new CompletableFuture<>());
+    arrivals.add(read);
+    if (closed || (awake.compareAndSet(false, true) && !thread.execute(this::send))) {
+      close();
+    }
+    return read.result;
+  }
+
+  /** Local reads do not wait with others for a read index. */
+  private record Way(Address node, boolean local) {}
+
+  private record Read<T>(
+      Way way,
+      SmallRead request,
+      long deadlineNanos,
+      Function<SmallAnswer, T> convert,
+      Function<Duration, CompletableFuture<T>> alone,
+      CompletableFuture<T> result) {}
+
+  private void send() {
+    awake.set(false);
+    Map<Way, Batch> filling = new HashMap<>();
+    for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
+      Batch batch = filling.computeIfAbsent(read.way, way -> new Batch(way.node));
+      batch.reads.add(read);
+      if (batch.reads.size() == MAX_READS) {
+        filling.remove(read.way).start();
+      }
+    }
+    filling.values().forEach(Batch::start);
+  }
+
+  private <T> void settle(Read<T> read, SmallAnswer answer) {
+    if (read.result.isDone()) {
+      return;
+    }
+    try {
+      if (answer.hasEvents() || answer.hasSource()) {
+        completions.complete(read.result, read.convert.apply(answer));
+        return;
+      }
+      CompletableFuture<T> alone =
+          read.alone.apply(
+              Duration.ofNanos(Math.max(1, read.deadlineNanos - network.clock().nanoTime())));
+      var unused =
+          alone.whenComplete(
+              (result, failure) -> {
+                if (failure == null) {
+                  read.result.complete(result);
+                } else {
+                  read.result.completeExceptionally(failure);
+                }
+              });
+    } catch (RuntimeException refused) {
+      completions.fail(read.result, refused);
+    }
+  }
+
+  /** Fails what is under way and what is still to come: no thread may be there to do it later. */
+  public void close() {
+    closed = true;
+    for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
+      failClosed(read);
+    }
+    underWay.forEach(batch -> batch.reads.forEach(this::failClosed));
+  }
+
+  private void failClosed(Read<?> read) {
+    completions.fail(read.result, new ClientClosedException("the client is closed"));
+  }
+
+  private final class Batch implements UnaryCall.Callback<ReadBatchResponse> {
+    private final Address node;
+    private final List<Read<?>> reads = new ArrayList<>();
+
+    Batch(Address node) {
+      this.node = node;
+    }
+
+    void start() {
+      underWay.add(this);
+      if (closed) {
+        close();
+        return;
+      }
+      ReadBatchRequest.Builder request = ReadBatchRequest.newBuilder();
+      long now = network.clock().nanoTime();
+      long attempt = MAX_ATTEMPT_NANOS;
+      for (Read<?> read : reads) {
+        request.addReads(read.request);
+        attempt = Math.min(attempt, (read.deadlineNanos - now) / 3);
+      }
+      UnaryCall.start(
+          nodes, node, LogServiceGrpc.getReadBatchMethod(), request.build(), attempt, this);
+    }
+
+    @Override
+    public void answered(ReadBatchResponse response, Optional<Address> leader) {
+      // On the thread that sends, so that what callers ask in return gathers. Not once it is
+      // closed.
+      boolean unused =
+          thread.execute(
+              () -> {
+                for (int i = 0; i < reads.size(); i++) {
+                  settle(
+                      reads.get(i),
+                      i < response.getAnswersCount()
+                          ? response.getAnswers(i)
+                          : SmallAnswer.getDefaultInstance());
+                }
+                underWay.remove(this);
+              });
+    }
+
+    @Override
+    public void failed(Failure failure, Optional<Address> leader) {
+      if (failure.exception() instanceof UnimplementedException) {
+        // It has gone back to an older release.
+        nodes.learnFeatures(node, new Metadata());
+      } else if (failure.blamesNode()) {
+        nodes.failed(node);
+      }
+      answered(ReadBatchResponse.getDefaultInstance(), leader);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.varve.client.internal.read;
+
+import io.varve.client.InternalException;
+import io.varve.client.ReadOptions;
+import io.varve.client.RetryPolicy;
+import io.varve.client.internal.transport.Convert;
+import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.TaskThread;
+import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.ReadConsistency;
+import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.ReadResponse;
+import io.varve.proto.v1.RecordedEvent;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * One read, whatever node answers it: ends at the head it was given, or that its first response
+ * named.
+ */
+final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
+
+  /** No position. */
+  static final long NONE = -1;
+
+  private final LogState log;
+  private final ReadOptions options;
+  private final Sink sink;
+  private final CompletableFuture<Long> headFuture = new CompletableFuture<>();
+
+  // Guarded by this.
+  private long head;
+  private long lastPosition = NONE;
+  private long lastVersion = NONE;
+  private long received;
+
+  /** How often a node said that it looked at more, whether it found anything or not. */
+  private long progress;
+
+  /**
+   * A read that waits to be started.
+   *
+   * @param head the head it is to answer from; {@link #NONE} = that of the node that answers first
+   */
+  ReadCall(
+      Nodes nodes,
+      LogState log,
+      TaskThread thread,
+      RetryPolicy policy,
+      ReadOptions options,
+      long head,
+      Sink sink) {
+    super(nodes, log, thread, policy, LogServiceGrpc.getReadMethod());
+    this.log = log;
+    this.options = options;
+    this.head = head;
+    this.sink = sink;
+    if (head != NONE) {
+      headFuture.complete(head);
+    }
+  }
+
+  /** The head the read answers from, once it is known. */
+  CompletableFuture<Long> head() {
+    return headFuture;
+  }
+
+  /** The request for all that the options say. */
+  static ReadRequest.Builder whole(LogState log, ReadOptions options) {
+    ReadRequest.Builder request =
+        ReadRequest.newBuilder()
+            .setLog(log.name())
+            .setLogIdentity(log.identity())
+            .setBackward(options.backward())
+            .setLimit(options.limit())
+            .setConsistency(Convert.consistency(options.consistency()));
+    options.source().ifPresent(request::setSource);
+    options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));
+    options.fromPosition().ifPresent(request::setFromPosition);
+    options.fromVersion().ifPresent(request::setFromVersion);
+    return request;
+  }
+
+  @Override
+  ReadRequest request() {
+    ReadRequest.Builder request = whole(log, options);
+    if (options.limit() > 0) {
+      request.setLimit(options.limit() - received);
+    }
+    ReadConsistency.Builder consistency = request.getConsistency().toBuilder();
+    if (head != NONE) {
+      // A node that takes over must have applied as far as the read reaches.
+      consistency.setAtLeast(Math.max(consistency.getAtLeast(), head));
+    }
+    request.setConsistency(consistency);
+    int step = options.backward() ? -1 : 1;
+    if (lastPosition == NONE) {
+
+      if (options.backward() && head != NONE && options.fromVersion().isEmpty()) {
+        request.setFromPosition(Math.min(head, options.fromPosition().orElse(head)));
+      }
+    } else if (options.source().isPresent()) {
+      request.setFromVersion(lastVersion + step);
+    } else {
+      request.setFromPosition(lastPosition + step);
+    }
+    return request.build();
+  }
+
+  @Override
+  boolean accept(ReadResponse response) {
+    log.learn(response.getLogIdentity(), response.getHead());
+    if (head == NONE) {
+      head = response.getHead();
+      headFuture.complete(head);
+    }
+    List<RecordedEvent> events = response.getEventsList();
+    boolean pastHead = false;
+    if (!options.backward()) {
+      // Only after a change of nodes: the second one's head may be newer than the read's.
+      int within = events.size();
+      while (within > 0 && events.get(within - 1).getPosition() > head) {
+        within--;
+      }
+      pastHead = within < events.size();
+      events = events.subList(0, within);
+    }
+    boolean buffered = false;
+    if (!events.isEmpty()) {
+      checkOrder(options, lastPosition, events);
+      RecordedEvent last = events.get(events.size() - 1);
+      lastPosition = last.getPosition();
+      lastVersion = last.getVersion();
+      received += events.size();
+      buffered = sink.take(Chunk.of(events));
+    }
+    if (response.getLookedAt() > 0 && !pastHead) {
+      lastPosition = response.getLookedAt();
+      progress++;
+    }
+    if (pastHead) {
+      finish();
+    }
+    return buffered;
+  }
+
+  /** What a node may never get wrong is checked rather than handed on. */
+  static void checkOrder(ReadOptions options, long lastPosition, List<RecordedEvent> events) {
+    boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
+    long before = lastPosition;
+    for (RecordedEvent event : events) {
+      long position = event.getPosition();
+      if (before != NONE) {
+        long step = options.backward() ? before - position : position - before;
+        if (step < 1 || (gapless && step != 1)) {
+          throw new InternalException(
+              "the node sent position " + position + " after " + before, null);
+        }
+      }
+      before = position;
+    }
+  }
+
+  /** Changes whenever a node says that it has looked at more. */
+  synchronized long progress() {
+    return progress;
+  }
+
+  @Override
+  boolean complete() {
+    if (lastPosition == NONE) {
+      return false;
+    }
+    return (options.limit() > 0 && received >= options.limit())
+        || (options.backward() ? lastPosition <= 1 : lastPosition >= head);
+  }
+
+  @Override
+  boolean endless() {
+    return false;
+  }
+
+  @Override
+  long resumePosition() {
+    return lastPosition == NONE ? 0 : lastPosition;
+  }
+
+  @Override
+  void ended() {
+    headFuture.complete(Math.max(head, 0));
+    sink.ended();
+  }
+
+  @Override
+  void failed(Throwable error) {
+    Throwable told = BroadFilters.told(options.filter(), error);
+    headFuture.completeExceptionally(told);
+    sink.failed(told);
+  }
+}

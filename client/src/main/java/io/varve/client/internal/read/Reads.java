@@ -1,0 +1,144 @@
+package io.varve.client.internal.read;
+
+import io.varve.client.ClientClosedException;
+import io.varve.client.EventStream;
+import io.varve.client.EventsPage;
+import io.varve.client.Head;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.Paged;
+import io.varve.client.ReadConsistency;
+import io.varve.client.ReadOptions;
+import io.varve.client.internal.transport.ClientSettings;
+import io.varve.client.internal.transport.Completions;
+import io.varve.client.internal.transport.Deadlines;
+import io.varve.client.internal.transport.LogState;
+import io.varve.client.internal.transport.Nodes;
+import io.varve.client.internal.transport.Transport;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Starts finite reads: as a stream, as one page in memory, or page by page. Thread-safe. */
+public final class Reads {
+
+  /** How many events {@link #page} holds in memory. */
+  private static final long MAX_COLLECTED = 10_000;
+
+  private final ClientSettings settings;
+  private final Transport transport;
+  private final Nodes nodes;
+  private final LogState log;
+  private final PointCalls calls;
+  private final Completions completions;
+  private final OpenReads open;
+  private final Function<ReadConsistency, CompletableFuture<Head>> readHead;
+  private final Deadlines deadlines;
+
+  public Reads(
+      ClientSettings settings,
+      Transport transport,
+      Nodes nodes,
+      LogState log,
+      PointCalls calls,
+      Completions completions,
+      Deadlines deadlines,
+      OpenReads open,
+      Function<ReadConsistency, CompletableFuture<Head>> readHead) {
+    this.settings = settings;
+    this.transport = transport;
+    this.nodes = nodes;
+    this.log = log;
+    this.calls = calls;
+    this.completions = completions;
+    this.open = open;
+    this.readHead = readHead;
+    this.deadlines = deadlines;
+  }
+
+  public EventStream stream(ReadOptions options) {
+    open.requireClientOpen();
+    if (!isWide(options)) {
+      return read(options, ReadCall.NONE);
+    }
+    MergedEventStream merged =
+        new MergedEventStream(
+            options, headOfWide(options), this::read, transport::requireMayWait, open::remove);
+    open.add(merged);
+    return merged;
+  }
+
+  /** Reads what the options say, up to a head that was asked for before. */
+  private EventStream read(ReadOptions options, long head) {
+    BlockingItems items = new BlockingItems(transport);
+    ReadCall call = readCall(options, head, items);
+    items.of(call);
+    DefaultEventStream stream =
+        new DefaultEventStream(
+            call, items, options.deadline().orElse(settings.deadline()).toNanos(), open::remove);
+    open.add(stream);
+    call.start();
+    return stream;
+  }
+
+  private ReadCall readCall(ReadOptions options, long head, Sink sink) {
+    return new ReadCall(
+        nodes, log, transport.networkThread(), settings.retry(), options, head, sink);
+  }
+
+  private static boolean isWide(ReadOptions options) {
+    return options.filter().isPresent() && WideFilters.isWide(options.filter().get());
+  }
+
+  /** The one head that all parts of a wide read answer from. */
+  private CompletableFuture<Long> headOfWide(ReadOptions options) {
+    try {
+      WideFilters.requireReadable(options.filter().orElseThrow());
+    } catch (InvalidArgumentException tooWide) {
+      return CompletableFuture.failedFuture(tooWide);
+    }
+    return readHead.apply(options.consistency()).thenApply(Head::position);
+  }
+
+  public CompletableFuture<EventsPage> page(ReadOptions options) {
+    if (options.limit() < 1 || options.limit() > MAX_COLLECTED) {
+      throw new IllegalArgumentException(
+          "a read into memory needs a limit of 1 to " + MAX_COLLECTED + ": " + options.limit());
+    }
+    open.requireClientOpen();
+    return isWide(options)
+        ? MergedPage.read(
+            options,
+            headOfWide(options),
+            (part, head) -> readPage(part, head, part.deadline().orElse(settings.deadline())))
+        : calls.events(options, left -> readPage(options, ReadCall.NONE, left));
+  }
+
+  private CompletableFuture<EventsPage> readPage(
+      ReadOptions options, long head, Duration deadline) {
+    CollectedRead collected = new CollectedRead(completions, options);
+    CompletableFuture<EventsPage> future = collected.future();
+    ReadCall call = readCall(options, head, collected);
+    CompletableFuture<Void> unused = call.head().thenAccept(collected::head);
+    deadlines.failAfter(future, deadline, "the read was not complete");
+    AutoCloseable closeable =
+        () -> completions.fail(future, new ClientClosedException("the client was closed"));
+    open.add(closeable);
+    call.start();
+    return future.whenComplete(
+        (page, error) -> {
+          open.remove(closeable);
+          call.cancel();
+        });
+  }
+
+  /** Fetches pages as they are consumed. */
+  public <O, P, T> Paged<T> paged(
+      O options, Function<O, CompletableFuture<P>> fetch, Function<P, Pages.Page<O, T>> convert) {
+    open.requireClientOpen();
+    Pages<O, T> pages =
+        new Pages<>(
+            options, asked -> fetch.apply(asked).thenApply(convert), transport, open::remove);
+    open.add(pages);
+    return pages;
+  }
+}

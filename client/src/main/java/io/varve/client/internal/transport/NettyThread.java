@@ -1,0 +1,53 @@
+package io.varve.client.internal.transport;
+
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A thread of Netty's, which also carries connections. */
+record NettyThread(EventLoop loop) implements TaskThread {
+
+  private static final Logger LOG = LoggerFactory.getLogger(NettyThread.class);
+
+  @Override
+  public boolean execute(Runnable task) {
+    try {
+      loop.execute(guarded(task));
+      return true;
+    } catch (RejectedExecutionException closed) {
+      return false;
+    }
+  }
+
+  @Override
+  public @Nullable Timer schedule(Runnable task, long nanos) {
+    try {
+      ScheduledFuture<?> scheduled =
+          loop.schedule(guarded(task), Math.max(0, nanos), TimeUnit.NANOSECONDS);
+      return () -> scheduled.cancel(false);
+    } catch (RejectedExecutionException closed) {
+      return null;
+    }
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return loop.inEventLoop();
+  }
+
+  /** A fault of ours must show: the thread itself would swallow it. */
+  private static Runnable guarded(Runnable task) {
+    return () -> {
+      try {
+        task.run();
+      } catch (RuntimeException | AssertionError fault) {
+        LOG.error("a fault in the client", fault);
+        throw fault;
+      }
+    };
+  }
+}

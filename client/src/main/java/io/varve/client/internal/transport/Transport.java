@@ -1,0 +1,228 @@
+package io.varve.client.internal.transport;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
+import io.grpc.Deadline;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
+import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutorGroup;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+import io.grpc.stub.MetadataUtils;
+import io.varve.client.TlsOptions;
+import io.varve.tls.OwnCertificate;
+import io.varve.tls.Trust;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The client's threads and how it connects.
+ *
+ * <p>One thread carries the append stream and nothing else, so that neither a bulk read nor a slow
+ * subscriber is ever in the way of an append; a second pool of two carries everything else. All are
+ * daemons.
+ */
+public final class Transport implements Network {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
+
+  /** Larger than any batch of events a node sends. */
+  private static final int MAX_MESSAGE_BYTES = 64 << 20;
+
+  /** What may lie unread on one connection. */
+  private static final int WINDOW_BYTES = 2 << 20;
+
+  /** A node that is gone without a word is noticed after this and {@link #KEEPALIVE_TIMEOUT}. */
+  private static final Duration KEEPALIVE = Duration.ofSeconds(10);
+
+  private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final int NETWORK_THREADS = 2;
+
+  private static final Metadata.Key<String> AUTHORIZATION =
+      Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final EventLoopGroup appendGroup;
+  private final TaskThread appendThread;
+  private final EventLoopGroup networkGroup;
+  private final ChannelCredentials credentials;
+  private final List<ClientInterceptor> interceptors;
+  private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
+  private final Duration connectTimeout;
+
+  public Transport(Optional<TlsOptions> tls, Optional<String> token, Duration connectTimeout) {
+    this.credentials =
+        tls.map(Transport::credentials).orElseGet(InsecureChannelCredentials::create);
+    this.interceptors = token.map(Transport::authorization).stream().toList();
+    this.connectTimeout = connectTimeout;
+    this.appendGroup = group(1, "varve-client-append");
+    this.appendThread = new NettyThread(appendGroup.next());
+    this.networkGroup = group(NETWORK_THREADS, "varve-client-network");
+  }
+
+  private static EventLoopGroup group(int threads, String name) {
+    return new MultiThreadIoEventLoopGroup(
+        threads, new DefaultThreadFactory(name, true), NioIoHandler.newFactory());
+  }
+
+  private static ChannelCredentials credentials(TlsOptions tls) {
+    TlsChannelCredentials.Builder builder =
+        TlsChannelCredentials.newBuilder().trustManager(Trust.of(tls.trustedCertificates()));
+    tls.certificateChain()
+        .ifPresent(
+            chain -> builder.keyManager(new OwnCertificate(chain, tls.privateKey().orElseThrow())));
+    return builder.build();
+  }
+
+  private static ClientInterceptor authorization(String token) {
+    Metadata headers = new Metadata();
+    headers.put(AUTHORIZATION, "Bearer " + token);
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  @Override
+  public TaskThread appendThread() {
+    return appendThread;
+  }
+
+  @Override
+  public TaskThread networkThread() {
+    return new NettyThread(networkGroup.next());
+  }
+
+  /** Runs what callers have given no executor of their own for. */
+  public Executor networkExecutor() {
+    return networkGroup.next();
+  }
+
+  @Override
+  public ManagedChannel appendChannel(Address address) {
+    return channel(address, appendGroup);
+  }
+
+  @Override
+  public ManagedChannel networkChannel(Address address) {
+    return channel(address, networkGroup);
+  }
+
+  private ManagedChannel channel(Address address, EventLoopGroup group) {
+    // Those that have ended since are swept here, so the set stays as small as what is in use.
+    channels.removeIf(ManagedChannel::isTerminated);
+    ManagedChannel channel = newChannel(address, group);
+    channels.add(channel);
+    return channel;
+  }
+
+  private ManagedChannel newChannel(Address address, EventLoopGroup group) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forAddress(address.host(), address.port(), credentials)
+            .intercept(interceptors)
+            .eventLoopGroup(group)
+            .channelType(NioSocketChannel.class)
+            .withOption(
+                ChannelOption.CONNECT_TIMEOUT_MILLIS,
+                (int) Math.min(connectTimeout.toMillis(), Integer.MAX_VALUE))
+            // Callbacks run on the network thread itself: a hop to another costs more than they do.
+            .directExecutor()
+            // Retrying is this client's business: it knows what may be repeated.
+            .disableRetry()
+            .disableServiceConfigLookUp()
+            // Fixed: measuring the line instead costs a ping for every burst, and memory beyond
+            // bounds.
+            .flowControlWindow(WINDOW_BYTES)
+            .maxInboundMessageSize(MAX_MESSAGE_BYTES)
+            .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
+            .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    TcpKeepAlive.enable(builder);
+    return builder.build();
+  }
+
+  @Override
+  public Deadline.Ticker clock() {
+    return Deadline.getSystemTicker();
+  }
+
+  @Override
+  public Random random() {
+    return ThreadLocalRandom.current();
+  }
+
+  @Override
+  public Duration connectTimeout() {
+    return connectTimeout;
+  }
+
+  /** Whether the calling thread is one of the client's own, which must never wait. */
+  boolean onOwnThread() {
+    return isIn(appendGroup) || isIn(networkGroup);
+  }
+
+  /**
+   * Refuses to wait on one of the client's own threads.
+   *
+   * @throws IllegalStateException if this is one
+   */
+  public void requireMayWait() {
+    if (onOwnThread()) {
+      throw new IllegalStateException(
+          "this is one of the client's own threads, which must not wait; see VarveClient");
+    }
+  }
+
+  private static boolean isIn(EventExecutorGroup group) {
+    for (EventExecutor executor : group) {
+      if (executor.inEventLoop()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Ends connections and threads, waiting a moment for them unless this is one of them. */
+  public void close() {
+    boolean wait = !onOwnThread();
+    channels.forEach(ManagedChannel::shutdownNow);
+    if (wait) {
+      // Their last words need the threads.
+      long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+      try {
+        for (ManagedChannel channel : channels) {
+          boolean unused =
+              channel.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+    // No quiet period: nothing is submitted any more, and a caller of close() waits for this.
+    Future<?> appends = appendGroup.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    Future<?> network = networkGroup.shutdownGracefully(0, 2, TimeUnit.SECONDS);
+    if (wait) {
+      try {
+        if (!appends.await(2, TimeUnit.SECONDS) || !network.await(2, TimeUnit.SECONDS)) {
+          LOG.warn("the client's network threads are still busy, perhaps in a caller's code");
+        }
+      } catch (InterruptedException interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

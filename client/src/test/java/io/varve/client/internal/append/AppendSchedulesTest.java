@@ -1,0 +1,113 @@
+package io.varve.client.internal.append;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.membership.Replicator;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.Outcome;
+import io.varve.testing.StartsFirst;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Appends through real clients, nodes' sessions, forwarding and pipelines, over a model of the
+ * network and of Raft, in virtual time. {@code -Dvarve.simulation.seed=N} repeats one run; {@code
+ * -Dvarve.simulation.runs=N} plays more.
+ */
+@StartsFirst
+class AppendSchedulesTest {
+
+  private static final int RUNS = Integer.getInteger("varve.simulation.runs", 150);
+
+  @Test
+  void everyAppendIsAnsweredTrulyWhateverBreaks() {
+    Long given = Long.getLong("varve.simulation.seed");
+    long first = given == null ? new Random().nextInt(1 << 30) : given;
+    for (long seed = first; seed < first + (given == null ? RUNS : 1); seed++) {
+      assertThat(new AppendSchedule(seed, raft -> raft).play())
+          .as("-Dvarve.simulation.seed=%d", seed)
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aSeedRepeatsARunExactly() {
+    AppendSchedule one = new AppendSchedule(7, raft -> raft);
+    AppendSchedule other = new AppendSchedule(7, raft -> raft);
+    one.play();
+    other.play();
+    assertThat(one.trace()).hasSizeGreaterThan(100).isEqualTo(other.trace());
+  }
+
+  @Test
+  void aNodeThatCallsUnknownOutcomesNotAppendedIsConvicted() {
+    assertThat(findingsWith(raft -> new Replaced(raft, UnaryOperator.identity(), true)))
+        .anyMatch(finding -> finding.startsWith("denied: "));
+  }
+
+  @Test
+  void aNodeThatForgetsAppendIdsIsConvicted() {
+    UnaryOperator<Command> withoutIds =
+        command -> {
+          Command.Builder changed = command.toBuilder();
+          changed
+              .getAppendBatchBuilder()
+              .getAppendsBuilderList()
+              .forEach(Append.Builder::clearAppendId);
+          return changed.build();
+        };
+    assertThat(findingsWith(raft -> new Replaced(raft, withoutIds, false)))
+        .anyMatch(finding -> finding.startsWith("twice: "));
+  }
+
+  private static List<String> findingsWith(UnaryOperator<Replicator> bug) {
+    List<String> findings = new ArrayList<>();
+    for (int seed = 1; findings.isEmpty() && seed <= 100; seed++) {
+      findings.addAll(new AppendSchedule(seed, bug).play());
+    }
+    return findings;
+  }
+
+  /** A way to Raft with a mistake in it. */
+  private record Replaced(
+      Replicator raft, UnaryOperator<Command> command, boolean unknownIsNotAppended)
+      implements Replicator {
+
+    @Override
+    public boolean leads() {
+      return raft.leads();
+    }
+
+    @Override
+    public Optional<String> leader() {
+      return raft.leader();
+    }
+
+    @Override
+    public CompletableFuture<List<Outcome>> replicate(Command entry) {
+      return raft.replicate(command.apply(entry))
+          .exceptionallyCompose(
+              failure ->
+                  CompletableFuture.failedFuture(
+                      unknownIsNotAppended
+                          ? new NotAppendedException("wrongly: " + failure)
+                          : failure));
+    }
+
+    @Override
+    public CompletableFuture<Void> readBarrier() {
+      return raft.readBarrier();
+    }
+
+    @Override
+    public void announceCommit() {
+      raft.announceCommit();
+    }
+  }
+}

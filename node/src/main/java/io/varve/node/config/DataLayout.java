@@ -1,0 +1,31 @@
+package io.varve.node.config;
+
+import java.nio.file.Path;
+
+/** Where a node keeps what, below its data directory. */
+public record DataLayout(Path directory) {
+  public Path identityFile() {
+    return directory.resolve("identity");
+  }
+
+  public Path syncedMarkFile() {
+    return directory.resolve("raft-synced");
+  }
+
+  public Path committedMarkFile() {
+    return directory.resolve("raft-committed");
+  }
+
+  /** There once a leader has contradicted what this node knew as committed; says how. */
+  public Path divergedFile() {
+    return directory.resolve("diverged");
+  }
+
+  public Path raftDirectory() {
+    return directory.resolve("raft");
+  }
+
+  public Path storeDirectory() {
+    return directory.resolve("store");
+  }
+}

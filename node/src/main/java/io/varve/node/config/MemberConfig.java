@@ -1,0 +1,23 @@
+package io.varve.node.config;
+
+import java.util.regex.Pattern;
+
+/**
+ * One configured member.
+ *
+ * @param id its node id, 1 to 64 characters of {@code [A-Za-z0-9._-]}, unique in the cluster
+ * @param peerAddress where peers reach its Raft server, HOST:PORT
+ * @param clientAddress where clients and peers reach its gRPC API, HOST:PORT
+ */
+public record MemberConfig(String id, String peerAddress, String clientAddress) {
+
+  /** What an id must be. */
+  public static final String ID_RULE = "an id has 1 to 64 characters of A-Za-z0-9._-";
+
+  private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+  /** Whether a text can be a node's id. */
+  public static boolean isId(String text) {
+    return ID.matcher(text).matches();
+  }
+}

@@ -1,0 +1,725 @@
+package io.varve.node.formation;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.disk.Abstention;
+import io.varve.node.disk.DiskDamage;
+import io.varve.node.disk.DiskFailure;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.Members;
+import io.varve.node.membership.Membership;
+import io.varve.node.membership.PeerCalls;
+import io.varve.node.membership.Reads;
+import io.varve.node.membership.SharedSettings;
+import io.varve.node.membership.Waits;
+import io.varve.proto.peer.v1.Belonging;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Founding;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.StoreDiskException;
+import io.varve.statemachine.ratis.Halt;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a node into its cluster, in the background, and keeps it there: founds it, resumes, or
+ * finds its way back after a lost disk.
+ *
+ * <p>An empty directory never votes outside the founding. Before a node takes any step, the step's
+ * entitlement is durable in its {@link NodeIdentity}, so that a kill between any two resumes
+ * rightly.
+ *
+ * <table>
+ * <caption>Stages</caption>
+ * <tr><th>the node is</th><th>what it does</th><th>what comes next</th></tr>
+ * <tr><td>nobody: its disk is empty</td><td>asks the members who they are</td>
+ *     <td>none has a history and this node founds, or is told of a founding: FOUNDING;
+ *     there is a cluster, whose leader has forgotten this node: JOINING</td></tr>
+ * <tr><td>FOUNDING</td><td>tells the others, if it founds; formats its Raft log</td><td>VOTER</td></tr>
+ * <tr><td>VOTER</td><td>runs its Raft server, and votes</td>
+ *     <td>its disk is lost or damaged, and the leader has forgotten it: JOINING</td></tr>
+ * <tr><td>JOINING</td><td>formats its Raft log</td><td>LISTENER</td></tr>
+ * <tr><td>LISTENER</td><td>runs its Raft server, and catches up without a vote</td>
+ *     <td>it has everything that was acknowledged when it joined: VOTER</td></tr>
+ * </table>
+ *
+ * <p>In any stage it stands aside while its disk cannot be written, and waits while the cluster has
+ * removed it. If a leader lacks what it knew as committed, it leaves the group for good and keeps
+ * its files as they are.
+ */
+public final class Formation {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final Duration STEP_DEADLINE = Duration.ofSeconds(15);
+  private static final long RETRY_MILLIS = 200;
+  private static final long WATCH_MILLIS = 20;
+
+  /** How often a node that stands aside tries its disk. */
+  private static final long DISK_MILLIS = 1_000;
+
+  /** A Raft server that ends by itself more often than this in a minute is past helping. */
+  private static final int ENDINGS_A_MINUTE = 5;
+
+  /** How often a voter that does not catch up asks whether it is among strangers. */
+  private static final long STRANGERS_MILLIS = 5_000;
+
+  /**
+   * What the formation works with.
+   *
+   * @param damage what was found damaged on this node's disk
+   * @param abstention that this node takes part in nothing, because of its disk
+   */
+  public record Parts(
+      ClusterConfig config,
+      Members members,
+      PeerCalls peers,
+      OwnNode own,
+      Reads reads,
+      SharedSettings settings,
+      DiskDamage damage,
+      Abstention abstention,
+      Waits waits,
+      Random random,
+      Halt halt) {}
+
+  private final ClusterConfig config;
+  private final Members members;
+  private final PeerCalls peers;
+  private final OwnNode own;
+  private final Reads reads;
+  private final DiskDamage damage;
+  private final Abstention abstention;
+  private final Waits waits;
+  private final Halt halt;
+  private final Progress progress;
+  private final FoundingSteps founding;
+  private final JoiningSteps joining;
+  private final Strangers strangers;
+  private final PeerRequests requests;
+  private final Thread thread;
+
+  private volatile @Nullable GroupMember member;
+  private volatile @Nullable Membership membership;
+  private volatile boolean caughtUp;
+  private volatile Optional<String> diverged = Optional.empty();
+  private volatile boolean closed;
+
+  /** Whether a Raft server that does not run yet need not start any more. */
+  private volatile boolean closingSoon;
+
+  /** Whether the store must be opened anew, since a write to it may have failed. */
+  private boolean storeIsStale;
+
+  private final Deque<Long> endings = new ArrayDeque<>();
+
+  public Formation(Parts parts, Optional<NodeIdentity> identity) {
+    this.config = parts.config();
+    this.members = parts.members();
+    this.peers = parts.peers();
+    this.own = parts.own();
+    this.reads = parts.reads();
+    this.damage = parts.damage();
+    this.abstention = parts.abstention();
+    this.waits = parts.waits();
+    this.halt = parts.halt();
+    this.progress = new Progress(identity, own, waits);
+    this.founding =
+        new FoundingSteps(config, peers, own, parts.settings(), progress, parts.random());
+    this.joining = new JoiningSteps(config, peers, progress, waits, () -> closed);
+    this.strangers = new Strangers(peers, members);
+    this.requests =
+        new PeerRequests(
+            config,
+            members,
+            own,
+            parts.settings(),
+            abstention::isShortOfRoom,
+            founding,
+            progress,
+            reads,
+            this);
+    this.thread = new Thread(this::run, "varve-formation-" + config.nodeId());
+    this.thread.setDaemon(true);
+  }
+
+  public void start() {
+    damage.tell(waits::wake);
+    thread.start();
+  }
+
+  /** What peers ask of this node. */
+  public PeerRequests requests() {
+    return requests;
+  }
+
+  /** The running Raft server, if there is one. */
+  public Optional<GroupMember> member() {
+    return Optional.ofNullable(member);
+  }
+
+  /** Changes of membership, if this node's Raft server runs; they need a leader. */
+  public Membership membership() {
+    Membership now = membership;
+    if (now == null) {
+      throw PeerRequests.starting();
+    }
+    return now;
+  }
+
+  /** The same, for a caller that means a certain cluster. */
+  Membership membership(ByteString clusterId) {
+    Membership now = membership();
+    NodeIdentity identity = progress.identity().orElseThrow(PeerRequests::starting);
+    if (!identity.clusterIdBytes().equals(clusterId)) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription("this is cluster " + identity.clusterId())
+          .asRuntimeException();
+    }
+    return now;
+  }
+
+  /** Whether this node votes, the log is founded, and a read index was once applied here. */
+  public boolean caughtUp() {
+    return caughtUp;
+  }
+
+  /** Why this node stands aside: its disk does not take what it must write; empty = it does not. */
+  public Optional<String> aside() {
+    return abstention.why();
+  }
+
+  /** Why this node has left its group to keep committed entries; empty = it has not. */
+  Optional<String> diverged() {
+    return diverged;
+  }
+
+  /** What a node that has not caught up is waiting for. */
+  public String waitsFor() {
+    if (diverged.isPresent()) {
+      return diverged.get();
+    }
+    Optional<String> aside = aside();
+    if (aside.isPresent()) {
+      return "it stands aside until its disk can be written: " + aside.get();
+    }
+    Optional<NodeIdentity> now = progress.identity();
+    String waiting = progress.reported();
+    if (member == null && now.filter(known -> known.stage() != Stage.FOUNDING).isPresent()) {
+      return "it takes no part in its cluster yet: "
+          + (waiting.isEmpty() ? "it is opening its Raft log" : waiting);
+    }
+    if (now.isEmpty() || member == null) {
+      return "it takes no part in a cluster yet: "
+          + (waiting.isEmpty()
+              ? config.founds()
+                  ? config.founder() + " founds one as soon as every member answers"
+                  : "it joins one as soon as a member answers"
+              : waiting);
+    }
+    if (now.get().stage() != Stage.VOTER) {
+      return "it does not vote yet: it is catching up from its peers";
+    }
+    if (!own.founded()) {
+      return "it has applied no entry yet: that takes a leader";
+    }
+    return "it has not caught up yet: it waits for a read index of the leader";
+  }
+
+  /** The thread's work: one step after the other, until the node is closed. */
+  void run() {
+    try {
+      while (!closed && !(closingSoon && member == null)) {
+        try {
+          nextStep();
+        } catch (UncheckedIOException | StoreDiskException e) {
+          String why = "the disk failed: " + e.getMessage();
+          GroupMember running = member;
+          if (running != null) {
+            abstention.begin(why, e);
+            leaveGroup(running);
+            storeIsStale = true;
+          }
+          standAside(why, e);
+        }
+      }
+    } catch (InterruptedException e) {
+      if (!closed) {
+        halt.halt("the node's formation was interrupted", e);
+      }
+    } catch (RuntimeException | Error e) {
+      if (!closed) {
+        halt.halt("the node cannot take its place in the cluster", e);
+      }
+    }
+  }
+
+  private void nextStep() throws InterruptedException {
+    NodeIdentity now = progress.identity().orElse(null);
+    if (now == null) {
+      seekCluster();
+      return;
+    }
+    switch (now.stage()) {
+      case FOUNDING -> {
+        if (!founding.takePart(now)) {
+          waits.pause(RETRY_MILLIS);
+        }
+      }
+      case VOTER, LISTENER -> resume(now);
+      case JOINING -> {
+        own.beginAnew(now);
+        progress.become(now, now.at(Stage.LISTENER));
+      }
+    }
+  }
+
+  /** Waits until the disk takes writes again. */
+  private void standAside(String why, Throwable cause) throws InterruptedException {
+    if (closed) {
+      return;
+    }
+    abstention.begin(why, cause);
+    do {
+      waits.pause(DISK_MILLIS);
+    } while (!closed && !abstention.mayEnd());
+  }
+
+  private Map<String, ProbeResponse> probe() {
+    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    members.learn(answers.values());
+    return answers;
+  }
+
+  // ---- without a Raft server ----
+
+  private void seekCluster() throws InterruptedException {
+    Map<String, ProbeResponse> answers = probe();
+    Map<ByteString, String> clusters = new HashMap<>();
+    answers.forEach(
+        (id, answer) -> {
+          if (!answer.getClusterId().isEmpty()) {
+            clusters.put(answer.getClusterId(), id);
+          }
+        });
+    if (clusters.size() > 1) {
+      progress.report(
+          "the peers belong to different clusters, not joining any: " + clusters.values());
+    } else if (clusters.size() == 1) {
+      ByteString cluster = clusters.keySet().iterator().next();
+      if (joining.beForgotten(NodeIdentity.uuid(cluster), answers)) {
+        return;
+      }
+    } else if (founding.beginIfDue(answers)) {
+      return;
+    }
+    waits.pause(RETRY_MILLIS);
+  }
+
+  private void resume(NodeIdentity now) throws InterruptedException {
+    if (staysOutIfDiverged()) {
+      return;
+    }
+    Collection<ProbeResponse> answers = strangers.refuse(now);
+    members.learn(answers);
+    if (waitsWhileRemoved(now, answers)) {
+      return;
+    }
+    if (storeIsStale) {
+      own.reopenStore();
+      storeIsStale = false;
+    }
+    Optional<String> lost;
+    try {
+      lost = own.lostDisk(now);
+    } catch (IOException e) {
+      standAside("the Raft log cannot be read or written: " + e.getMessage(), e);
+      return;
+    }
+    if (lost.isPresent()) {
+      abstention.end();
+      progress.report(
+          "this node's disk is lost, it does not vote until it has caught up from its peers: "
+              + lost.get());
+      if (!joining.beForgotten(now.clusterId(), probe())) {
+        waits.pause(RETRY_MILLIS);
+      }
+      return;
+    }
+    if (closingSoon) {
+      return;
+    }
+    GroupMember started;
+    try {
+      started = own.start(now, waits::wake);
+    } catch (IllegalStateException e) {
+      if (own.mendLog(now)) {
+        return;
+      }
+      if (!comesFromDisk(e) && abstention.mayEnd()) {
+        throw e;
+      }
+      standAside(e.getMessage(), e);
+      return;
+    }
+    abstention.end();
+    reads.member(now.clusterIdBytes(), started);
+    member = started;
+    membership = new Membership(config.nodeId(), members, peers, started, reads, waits);
+    if (now.stage() == Stage.VOTER || catchUp(started, now)) {
+      watch(started, progress.identity().orElseThrow());
+    } else {
+      leave(started);
+    }
+  }
+
+  /** Every other way on, a refill included, would destroy what only this node has. */
+  private boolean staysOutIfDiverged() throws InterruptedException {
+    Optional<String> how = own.diverged();
+    if (how.isEmpty()) {
+      return false;
+    }
+    diverged =
+        how.map(
+            text ->
+                "it has stopped taking part, to keep acknowledged events that the others have lost: "
+                    + text
+                    + "; docs/runbook.md#acknowledged-events-are-missing");
+    LOG.error("{}: {}", config.nodeId(), diverged.get());
+    while (!closed) {
+      waits.pause(DISK_MILLIS);
+    }
+    return true;
+  }
+
+  /**
+   * A node that was removed takes no part, once the group goes on without it: until then its vote
+   * may be needed to let it go. One that is taken back begins anew: what it knew of the group, and
+   * the group of it, no longer holds.
+   */
+  private boolean waitsWhileRemoved(NodeIdentity now, Collection<ProbeResponse> answers)
+      throws InterruptedException {
+    if (!isRemoved() || !isOutsideGroup(now, answers)) {
+      return false;
+    }
+    progress.report(
+        config.nodeId()
+            + " was removed from this cluster. Delete its data, or take it back: varve cluster add "
+            + config.nodeId());
+    do {
+      waits.pause(DISK_MILLIS);
+    } while (!closed && isOutsideGroup(now, probe().values()) && isRemoved());
+    if (!isRemoved()) {
+      own.declareLost(now, "it was removed from the cluster, and taken back");
+    }
+    return true;
+  }
+
+  private boolean isRemoved() {
+    return members
+        .refresh()
+        .belonging(config.nodeId())
+        .filter(belonging -> belonging == Belonging.BELONGING_REMOVED)
+        .isPresent();
+  }
+
+  private boolean isListener() {
+    return members.refresh().listensOnly(config.nodeId());
+  }
+
+  /** Whether a leader goes on without this node. */
+  private boolean isOutsideGroup(NodeIdentity now, Collection<ProbeResponse> answers) {
+    return answers.stream()
+        .filter(answer -> answer.getClusterId().equals(now.clusterIdBytes()))
+        .anyMatch(
+            answer ->
+                answer.getGroupCount() > 0 && !answer.getGroupList().contains(config.nodeId()));
+  }
+
+  private static boolean comesFromDisk(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof UncheckedIOException || cause instanceof StoreDiskException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // ---- with a running Raft server ----
+
+  /** A listener's way to its vote; whether it has it. */
+  private boolean catchUp(GroupMember started, NodeIdentity now) throws InterruptedException {
+    while (!closed && started.isWell() && !isLetGo(started, now)) {
+      if (joining.winVote(started, now)) {
+        return true;
+      }
+      if (!caughtUp && own.founded() && isListener()) {
+        // It stays one, and is of use once it has everything.
+        awaitReadIndex();
+      }
+      waits.pause(RETRY_MILLIS);
+    }
+    return false;
+  }
+
+  /** A voter's life: founds the log if this node leads and it is not founded. */
+  private void watch(GroupMember started, NodeIdentity now) throws InterruptedException {
+    long askedNanos = waits.nanoTime();
+    long triedNanos = askedNanos;
+    while (!closed && started.isWell() && !isLetGo(started, now)) {
+      started.disk().noteSynced();
+      if (started.leader().isEmpty()
+          && waits.nanoTime() - triedNanos > TimeUnit.MILLISECONDS.toNanos(DISK_MILLIS)) {
+        // Ratis gives an election up for good when it cannot write this node's own vote.
+        started.disk().onSuspicion(new IOException("no leader is elected"));
+        if (isLeftBehind(started, now)) {
+          leaveGroup(started);
+          return;
+        }
+        triedNanos = waits.nanoTime();
+      }
+      if (!own.founded() && started.leads() && now.founding().isPresent()) {
+        foundLog(started, now.founding().get());
+      }
+      if (!caughtUp && own.founded()) {
+        awaitReadIndex();
+      }
+      if (started.leads()) {
+        started.keepSending();
+        tidyGroup();
+      }
+      if (damage.found().isPresent() && caughtUp && leftForRepair(started, now)) {
+        return;
+      }
+      // Its peers may not have answered when it started; among strangers it never catches up.
+      if (!caughtUp
+          && waits.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(STRANGERS_MILLIS)) {
+        members.learn(strangers.refuse(now));
+        askedNanos = waits.nanoTime();
+      }
+      waits.pause(caughtUp ? RETRY_MILLIS : WATCH_MILLIS);
+    }
+    leave(started);
+  }
+
+  /** The same, but not said by one that led before the term this node is in. */
+  private boolean isOutsideGroup(GroupMember started, NodeIdentity now) {
+    long term = started.term();
+    return isOutsideGroup(
+        now, probe().values().stream().filter(answer -> answer.getTerm() >= term).toList());
+  }
+
+  /**
+   * Whether a leader goes on without this node, which voted. It may have been removed and taken
+   * back while it could not hear of either; then it begins anew.
+   */
+  private boolean isLeftBehind(GroupMember started, NodeIdentity now) {
+    boolean outside = isOutsideGroup(started, now);
+    if (outside) {
+      own.declareLost(now, "the cluster removed this node and took it back meanwhile");
+    }
+    return outside;
+  }
+
+  /**
+   * Whether the cluster has removed this node, and the group goes on without it: until then, its
+   * vote may be needed for the very change that leaves it out.
+   */
+  private boolean isLetGo(GroupMember started, NodeIdentity now) {
+    return isRemoved() && isOutsideGroup(started, now);
+  }
+
+  private void foundLog(GroupMember started, Founding settings) throws InterruptedException {
+    int level = Math.max(FormatLevel.FIRST.number(), settings.getFormatLevel());
+    Command command = Command.newBuilder().setFormat(level).setFounding(settings).build();
+    try {
+      waits.await(started.replicate(command.toByteString()), STEP_DEADLINE);
+      LOG.info("the log is founded");
+    } catch (ExecutionException | TimeoutException e) {
+      LOG.info("the log is not founded yet: {}", e.toString());
+    }
+  }
+
+  /** A leader may have gone between noting a removal and carrying it out. */
+  private void tidyGroup() {
+    try {
+      membership().dropRemoved();
+    } catch (StatusRuntimeException e) {
+      LOG.debug("a removed member still takes part in the group: {}", e.toString());
+    }
+  }
+
+  private void awaitReadIndex() throws InterruptedException {
+    try {
+      waits.await(reads.barrier(), STEP_DEADLINE);
+      own.deleteDamagedStore();
+      caughtUp = true;
+    } catch (ExecutionException | TimeoutException | CompletionException e) {
+      LOG.debug("not caught up yet", e);
+    }
+  }
+
+  /**
+   * The Raft server has ended, or its disk has failed. Ratis closes a server that finds itself
+   * outside the configuration, as a listener may that missed a change; it starts again. One whose
+   * disk has failed goes on answering its peers from memory until it is closed here.
+   */
+  private void leave(GroupMember ended) throws InterruptedException {
+    if (closed) {
+      return;
+    }
+    DiskFailure failure = ended.disk().failure();
+    if (failure != null) {
+      // Before the server is closed, which may take a while.
+      abstention.begin(failure.text(), failure.cause());
+    }
+    leaveGroup(ended);
+    if (staysOutIfDiverged()) {
+      return;
+    }
+    if (ended.disk().unusable()) {
+      if (othersCanSpareThisNode(probe())) {
+        progress
+            .identity()
+            .ifPresent(now -> own.declareLost(now, damage.found().orElse("damaged")));
+      } else {
+        // The disk may give back next time what it did not give now.
+        storeIsStale = true;
+        waits.pause(DISK_MILLIS);
+      }
+      return;
+    }
+    if (failure != null) {
+      storeIsStale = true;
+      standAside(failure.text(), failure.cause());
+      return;
+    }
+    if (isRemoved()) {
+      return;
+    }
+    NodeIdentity now = progress.identity().orElseThrow();
+    if (now.stage() == Stage.VOTER && isLeftBehind(ended, now)) {
+      return;
+    }
+    LOG.warn("the Raft server has ended by itself; starting it again");
+    if (endsTooOften()) {
+      closed = true;
+      halt.halt(
+          "the Raft server ends by itself again and again",
+          new IllegalStateException("see the log before"));
+      return;
+    }
+    waits.pause(RETRY_MILLIS);
+  }
+
+  private void leaveGroup(GroupMember ended) {
+    caughtUp = false;
+    member = null;
+    membership = null;
+    reads.noMember();
+    boolean hasEnded = ended.closeWithin(STEP_DEADLINE.multipliedBy(2));
+    own.entriesLost("the node left its Raft group");
+    if (!hasEnded) {
+      throw new IllegalStateException("the Raft server does not end; only a new process helps");
+    }
+  }
+
+  /**
+   * Leaves a group that can spare this node, to be given a fresh copy: what is damaged here is
+   * refused when it is read, and everything else goes on until then.
+   */
+  private boolean leftForRepair(GroupMember started, NodeIdentity now) {
+    Map<String, ProbeResponse> answers = probe();
+    if (!othersCanSpareThisNode(answers)) {
+      // A leader may have gone before it let this node go.
+      own.withdrawLost(now);
+      return false;
+    }
+    if (started.leads()) {
+      answers.values().stream()
+          .filter(Members::votes)
+          .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
+          .ifPresent(best -> started.handOver(best.getNodeId()));
+      return false;
+    }
+    own.declareLost(now, damage.found().orElse("damaged"));
+    if (!joining.beForgotten(now.clusterId(), answers)) {
+      return false;
+    }
+    leaveGroup(started);
+    return true;
+  }
+
+  /** Whether a majority votes without this node; says so if not. */
+  private boolean othersCanSpareThisNode(Map<String, ProbeResponse> answers) {
+    long voting = answers.values().stream().filter(Members::votes).count();
+    if (voting <= members.voters() / 2) {
+      progress.report(
+          "damaged, but the others cannot spare this node: " + damage.found().orElse(""));
+      return false;
+    }
+    return true;
+  }
+
+  private boolean endsTooOften() {
+    long now = waits.nanoTime();
+    endings.add(now);
+    while (now - endings.getFirst() > TimeUnit.MINUTES.toNanos(1)) {
+      endings.removeFirst();
+    }
+    return endings.size() > ENDINGS_A_MINUTE;
+  }
+
+  // ---- the end ----
+
+  /** The node will be closed: it takes no new part in anything, and goes on with what it does. */
+  public void closeSoon() {
+    closingSoon = true;
+  }
+
+  /**
+   * Ends the thread and the Raft server.
+   *
+   * @param callsEnd ends the calls that the thread may be waiting for
+   */
+  public void close(Runnable callsEnd) {
+    closed = true;
+    waits.wake();
+    // Not interrupted: it may be writing. Whatever it waits for ends with the calls.
+    callsEnd.run();
+    own.entriesLost("the node is closed");
+    boolean interrupted = false;
+    try {
+      thread.join(TimeUnit.SECONDS.toMillis(30));
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    GroupMember running = member;
+    if (running != null && !running.closeWithin(Duration.ofMinutes(1))) {
+      LOG.error("the Raft server does not end");
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

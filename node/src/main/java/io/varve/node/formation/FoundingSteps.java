@@ -1,0 +1,198 @@
+package io.varve.node.formation;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.membership.FormatLevels;
+import io.varve.node.membership.PeerCalls;
+import io.varve.node.membership.Peers.PeerException;
+import io.varve.node.membership.SharedSettings;
+import io.varve.proto.peer.v1.FoundRequest;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.replicated.v1.Founding;
+import io.varve.proto.v1.MemberRole;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a cluster is founded. The member with the lowest id decides, once all have answered and have
+ * no history, and tells each of them. An empty node votes only if it belongs to a founding: so two
+ * that have lost their disks never form a cluster that buries the history of the third.
+ */
+final class FoundingSteps {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final Duration DEADLINE = Duration.ofSeconds(15);
+
+  private final ClusterConfig config;
+  private final PeerCalls peers;
+  private final OwnNode own;
+  private final SharedSettings settings;
+  private final Progress progress;
+  private final Random random;
+
+  FoundingSteps(
+      ClusterConfig config,
+      PeerCalls peers,
+      OwnNode own,
+      SharedSettings settings,
+      Progress progress,
+      Random random) {
+    this.config = config;
+    this.peers = peers;
+    this.own = own;
+    this.settings = settings;
+    this.progress = progress;
+    this.random = random;
+  }
+
+  /**
+   * Begins a founding, if this node is to and may.
+   *
+   * @param answers those of the members that have answered
+   * @return whether it has begun
+   */
+  boolean beginIfDue(Map<String, ProbeResponse> answers) {
+    if (!config.founds()
+        || config.joinsLaterMembers()
+        || !config.founder().equals(config.nodeId())
+        || answers.size() != config.others().size()
+        || !answers.values().stream().allMatch(ProbeResponse::getEmpty)
+        // Others would refuse the founding, and its members cannot be changed once it has begun.
+        || !settings.sameMembers(answers.values())) {
+      return false;
+    }
+    UUID clusterId = randomId();
+    Founding founding =
+        Founding.newBuilder()
+            .setLogIdentity(NodeIdentity.bytes(randomId()))
+            .setLog(config.founding().log())
+            .setDedupWindow(config.founding().dedupWindow())
+            .setScopeStepLimit(config.founding().scopeStepLimit())
+            .setFormatLevel(formatLevel(answers.values()))
+            .build();
+    progress.become(null, identity(clusterId, config.memberIds(), founding));
+    LOG.info("founding cluster {} with voters {}", clusterId, config.memberIds());
+    return true;
+  }
+
+  /** The highest that all founding members know. */
+  private int formatLevel(Collection<ProbeResponse> answers) {
+    return answers.stream()
+        .mapToInt(FormatLevels::known)
+        .reduce(FormatLevels.known(config), Math::min);
+  }
+
+  private UUID randomId() {
+    return new UUID(random.nextLong(), random.nextLong());
+  }
+
+  private NodeIdentity identity(UUID clusterId, List<String> voters, Founding founding) {
+    return new NodeIdentity(
+        config.nodeId(), clusterId, Stage.FOUNDING, voters, Optional.of(founding));
+  }
+
+  /**
+   * Tells the others, if this node founds, and gets ready to vote.
+   *
+   * @return whether it votes now; if not, somebody has not heard yet
+   */
+  boolean takePart(NodeIdentity now) {
+    if (config.founder().equals(config.nodeId()) && !haveHeard(now)) {
+      return false;
+    }
+    own.format(now);
+    progress.become(now, now.at(Stage.VOTER));
+    return true;
+  }
+
+  /**
+   * Tells the others. One that is empty is told only while nobody was elected: later, it may have
+   * voted already and lost its disk, and were it to vote again, acknowledged events could be lost.
+   * It comes in through the leader then.
+   *
+   * @return whether all have heard, or a majority goes on already
+   */
+  private boolean haveHeard(NodeIdentity now) {
+    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    List<ProbeResponse> told =
+        answers.values().stream()
+            .filter(answer -> answer.getClusterId().equals(now.clusterIdBytes()))
+            .toList();
+    if (told.stream().anyMatch(answer -> answer.getTerm() > 0)) {
+      return true;
+    }
+    if (told.stream().anyMatch(answer -> answer.getRole() == MemberRole.MEMBER_ROLE_WAITING)) {
+      // Its Raft server does not run yet, so it cannot say whether somebody was elected.
+      return false;
+    }
+    for (MemberConfig member : config.others()) {
+      if (!answers.containsKey(member.id())) {
+        progress.report(
+            member.id() + " has not taken part in the founding yet: it does not answer");
+        return false;
+      }
+    }
+    FoundRequest request =
+        FoundRequest.newBuilder()
+            .setClusterId(now.clusterIdBytes())
+            .addAllVoters(now.voters())
+            .setFounding(now.founding().orElseThrow())
+            .setFrom(config.nodeId())
+            .build();
+    for (MemberConfig member : config.others()) {
+      try {
+        peers.found(member.id(), request, DEADLINE);
+      } catch (PeerException e) {
+        progress.report(member.id() + " has not taken part in the founding yet: " + e.getMessage());
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** What the founder tells this node; durable when it returns. */
+  void heard(FoundRequest request) {
+    UUID clusterId = NodeIdentity.uuid(request.getClusterId());
+    synchronized (progress) {
+      Optional<NodeIdentity> now = progress.identity();
+      if (now.isPresent()) {
+        if (now.get().clusterId().equals(clusterId)) {
+          return;
+        }
+        throw refused(config.nodeId() + " belongs to cluster " + now.get().clusterId());
+      }
+      if (!config.founds() || !request.getFrom().equals(config.founder())) {
+        throw refused(
+            "the founder is "
+                + (config.founds() ? config.founder() : "nobody, as this node joins a cluster")
+                + ", not "
+                + request.getFrom());
+      }
+      if (!request.getVotersList().equals(config.memberIds())) {
+        throw refused(
+            "configured here are "
+                + config.memberIds()
+                + ", but the founding is of "
+                + request.getVotersList());
+      }
+      progress.become(null, identity(clusterId, request.getVotersList(), request.getFounding()));
+    }
+    LOG.info("taking part in the founding of cluster {}", clusterId);
+  }
+
+  private static StatusRuntimeException refused(String why) {
+    return Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException();
+  }
+}

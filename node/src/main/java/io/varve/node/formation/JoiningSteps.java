@@ -1,0 +1,151 @@
+package io.varve.node.formation;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.membership.FormatLevels;
+import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.PeerCalls;
+import io.varve.node.membership.Peers.PeerException;
+import io.varve.node.membership.Waits;
+import io.varve.proto.peer.v1.JoinRequest;
+import io.varve.proto.peer.v1.JoinResponse;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.PromoteRequest;
+import io.varve.proto.v1.MemberRole;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a node without a history comes into a cluster that has one, for the first time or after it
+ * lost its disk: the leader forgets whatever it was before, takes it in as a listener, and lets it
+ * vote once it has everything that was acknowledged before it asked.
+ */
+public final class JoiningSteps {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final Duration STEP_DEADLINE = Duration.ofSeconds(15);
+  private static final long LOOK_MILLIS = 20;
+
+  private final ClusterConfig config;
+  private final PeerCalls peers;
+  private final Progress progress;
+  private final Waits waits;
+  private final BooleanSupplier closed;
+
+  JoiningSteps(
+      ClusterConfig config,
+      PeerCalls peers,
+      Progress progress,
+      Waits waits,
+      BooleanSupplier closed) {
+    this.closed = closed;
+    this.config = config;
+    this.peers = peers;
+    this.progress = progress;
+    this.waits = waits;
+  }
+
+  /**
+   * Asks the leader to forget this node, so that it may begin anew.
+   *
+   * @return whether it has, and this node is {@link Stage#JOINING}
+   */
+  boolean beForgotten(UUID clusterId, Map<String, ProbeResponse> answers) {
+    Optional<String> leader = leaderOf(answers, NodeIdentity.bytes(clusterId));
+    if (leader.isEmpty()) {
+      progress.report(
+          "waiting: no leader of cluster " + clusterId + " that could take this node in");
+      return false;
+    }
+    try {
+      peers.join(leader.get(), request(clusterId, true), STEP_DEADLINE);
+    } catch (PeerException e) {
+      progress.report(leader.get() + " cannot take this node in yet: " + e.getMessage());
+      return false;
+    }
+    NodeIdentity before = progress.identity().orElse(null);
+    if (before != null && !before.clusterId().equals(clusterId)) {
+      return false;
+    }
+    progress.become(
+        before,
+        new NodeIdentity(config.nodeId(), clusterId, Stage.JOINING, List.of(), Optional.empty()));
+    LOG.info("cluster {} has forgotten this node; it joins as a listener", clusterId);
+    return true;
+  }
+
+  private JoinRequest request(UUID clusterId, boolean diskEmpty) {
+    return JoinRequest.newBuilder()
+        .setNodeId(config.nodeId())
+        .setClusterId(NodeIdentity.bytes(clusterId))
+        .setPeerAddress(config.self().peerAddress())
+        .setClientAddress(config.self().clientAddress())
+        .setDiskEmpty(diskEmpty)
+        .setFormatLevel(FormatLevels.known(config))
+        .build();
+  }
+
+  /** The peer that says it leads; a node outside the group knows it by that only. */
+  public static Optional<String> leaderOf(
+      Map<String, ProbeResponse> answers, ByteString clusterId) {
+    return answers.values().stream()
+        .filter(answer -> answer.getClusterId().equals(clusterId))
+        .filter(answer -> answer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
+        .max((a, b) -> Long.compare(a.getTerm(), b.getTerm()))
+        .map(ProbeResponse::getNodeId);
+  }
+
+  /**
+   * Joins as a listener, catches up, and asks to vote.
+   *
+   * @return whether this node votes now
+   */
+  boolean winVote(GroupMember started, NodeIdentity now) throws InterruptedException {
+    if (started.leads()) {
+      // The leader's answer was lost, and this node was elected since.
+      return vote(now);
+    }
+    Optional<String> leader = leaderOf(peers.probe(PROBE_DEADLINE), now.clusterIdBytes());
+    if (leader.isEmpty()) {
+      return false;
+    }
+    try {
+      JoinResponse joined =
+          peers.join(leader.get(), request(now.clusterId(), false), STEP_DEADLINE);
+      while (!closed.getAsBoolean()
+          && started.isWell()
+          && started.appliedIndex() < joined.getReadIndex()) {
+        waits.pause(LOOK_MILLIS);
+      }
+      if (closed.getAsBoolean() || !started.isWell()) {
+        return false;
+      }
+      peers.promote(
+          leader.get(),
+          PromoteRequest.newBuilder()
+              .setNodeId(config.nodeId())
+              .setAppliedIndex(started.appliedIndex())
+              .build(),
+          STEP_DEADLINE);
+    } catch (PeerException e) {
+      progress.report("catching up: " + e.getMessage());
+      return false;
+    }
+    return vote(now);
+  }
+
+  private boolean vote(NodeIdentity now) {
+    progress.become(now, now.at(Stage.VOTER));
+    LOG.info("caught up; this node votes");
+    return true;
+  }
+}

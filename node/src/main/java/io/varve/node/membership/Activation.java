@@ -1,0 +1,113 @@
+package io.varve.node.membership;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.MemberConfig;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.replicated.v1.Command;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Activates the highest format level that this release knows, by a replicated command, once every
+ * member has told that it knows it. A member that is stopped may come back with any release, so it
+ * is waited for, too. Refusals are {@link StatusRuntimeException}s: {@code FAILED_PRECONDITION}
+ * until members change, {@code UNAVAILABLE} for now or on a node that does not lead.
+ */
+public final class Activation {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  private final ClusterConfig config;
+  private final Members members;
+  private final PeerCalls peers;
+  private final IntSupplier active;
+
+  /**
+   * Activates nothing yet.
+   *
+   * @param active the format level that this node has applied
+   */
+  public Activation(ClusterConfig config, Members members, PeerCalls peers, IntSupplier active) {
+    this.config = config;
+    this.members = members;
+    this.peers = peers;
+    this.active = active;
+  }
+
+  /**
+   * Activates it, unless it is active already. Blocks a bounded time.
+   *
+   * @return the level that is active now
+   */
+  public int run(Membership membership, Replicator raft) {
+    int level = FormatLevels.known(config);
+    // Nobody comes in meanwhile who was not asked.
+    synchronized (membership) {
+      if (!raft.leads()) {
+        throw Status.UNAVAILABLE
+            .withDescription("not the leader; it is " + raft.leader().orElse("not known"))
+            .asRuntimeException();
+      }
+      if (active.getAsInt() < level) {
+        requireEverybodyKnows(level);
+        replicate(level, raft);
+        LOG.info("format level {} is active: older releases refuse this log from now on", level);
+      }
+    }
+    return active.getAsInt();
+  }
+
+  private void requireEverybodyKnows(int level) {
+    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    List<String> missing = new ArrayList<>();
+    for (MemberConfig member : members.refresh().others()) {
+      ProbeResponse answer = answers.get(member.id());
+      if (answer == null) {
+        missing.add(member.id() + " does not answer");
+      } else if (FormatLevels.known(answer) < level) {
+        missing.add(
+            member.id() + " runs an older release, which knows " + FormatLevels.known(answer));
+      }
+    }
+    if (!missing.isEmpty()) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription(
+              "format level "
+                  + level
+                  + " waits until every member runs and knows it: "
+                  + String.join("; ", missing))
+          .asRuntimeException();
+    }
+  }
+
+  private static void replicate(int level, Replicator raft) {
+    Command command =
+        Command.newBuilder()
+            .setFormat(level)
+            .setActivation(io.varve.proto.replicated.v1.Activation.getDefaultInstance())
+            .build();
+    try {
+      raft.replicate(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw Status.UNAVAILABLE
+          .withDescription("it is not known whether format level " + level + " is active: " + e)
+          .withCause(e)
+          .asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.UNAVAILABLE.withDescription("interrupted").withCause(e).asRuntimeException();
+    }
+  }
+}

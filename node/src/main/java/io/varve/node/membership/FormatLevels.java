@@ -1,0 +1,39 @@
+package io.varve.node.membership;
+
+import io.grpc.Status;
+import io.varve.node.config.ClusterConfig;
+import io.varve.proto.peer.v1.JoinRequest;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.statemachine.FormatLevel;
+
+/** Which {@link FormatLevel} nodes know: those of the first releases tell of none, and know one. */
+public final class FormatLevels {
+
+  private FormatLevels() {}
+
+  /** What this node knows. */
+  public static int known(ClusterConfig config) {
+    return config.tuning().store().formatLevel();
+  }
+
+  /** What a peer knows. */
+  public static int known(ProbeResponse peer) {
+    return Math.max(FormatLevel.FIRST.number(), peer.getFormatLevel());
+  }
+
+  /** Refuses a node that could not read the log. */
+  public static void requireKnown(JoinRequest asking, int active) {
+    int known = Math.max(FormatLevel.FIRST.number(), asking.getFormatLevel());
+    if (known < active) {
+      throw Status.FAILED_PRECONDITION
+          .withDescription(
+              asking.getNodeId()
+                  + " runs a release that knows format level "
+                  + known
+                  + "; this log has "
+                  + active
+                  + ": install the release that the other members run")
+          .asRuntimeException();
+    }
+  }
+}

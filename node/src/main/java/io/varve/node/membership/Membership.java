@@ -1,0 +1,423 @@
+package io.varve.node.membership;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.wire.ErrorException;
+import io.varve.proto.peer.v1.Belonging;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.RosterEntry;
+import io.varve.statemachine.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the leader does to change who belongs to the cluster and who votes. Every step may be
+ * repeated, on this leader or another. Blocks its caller; one step at a time.
+ *
+ * <p>Who belongs to the cluster stands in the log ({@link RosterLog}); who takes part in the Raft
+ * group follows from it, one node at a time. Refusals are {@link StatusRuntimeException}s: {@code
+ * FAILED_PRECONDITION} for good, {@code UNAVAILABLE} for now.
+ */
+public final class Membership implements MembershipChanges {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+
+  /** A step that takes longer goes on by itself; the node that asked asks again. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final long LOOK_MILLIS = 20;
+
+  private final String nodeId;
+  private final Members members;
+  private final PeerCalls peers;
+  private final GroupMember raft;
+  private final Reads reads;
+  private final Waits waits;
+
+  public Membership(
+      String nodeId, Members members, PeerCalls peers, GroupMember raft, Reads reads, Waits waits) {
+    this.nodeId = nodeId;
+    this.members = members;
+    this.peers = peers;
+    this.raft = raft;
+    this.reads = reads;
+    this.waits = waits;
+  }
+
+  // ---- a node without a history comes in, or comes back ----
+
+  /**
+   * Removes a node from the voters and the listeners, as its disk is empty. As long as it was a
+   * voter, the leader held what it once acknowledged against it, and could send it nothing it
+   * believed it to have. A node that nobody knows yet becomes a member.
+   *
+   * <p>A majority of the members must go on voting, or what only they acknowledged from then on
+   * could be lost with fewer disks than promised.
+   */
+  public synchronized void forget(MemberConfig asking) {
+    requireLeader();
+    letIn(asking);
+    String id = asking.id();
+    GroupConfiguration now = raft.configuration();
+    if (now.has(id)) {
+      GroupConfiguration without = now.without(id);
+      int left = without.voters().size();
+      if (now.voters().contains(id) && left <= members.voters() / 2) {
+        throw refused("only " + left + " of " + members.voters() + " members would go on voting");
+      }
+      LOG.warn("{} has lost its disk: it neither votes nor listens until it has caught up", id);
+      change(now, without);
+    }
+  }
+
+  private void letIn(MemberConfig asking) {
+    Optional<Belonging> belonging = members.refresh().belonging(asking.id());
+    if (belonging.isEmpty()) {
+      note(List.of(Members.entry(complete(asking), Belonging.BELONGING_VOTER)));
+      LOG.info("{} joins the cluster", asking.id());
+      return;
+    }
+    if (belonging.get() == Belonging.BELONGING_REMOVED) {
+      throw refused(
+          asking.id()
+              + " was removed from this cluster. Start the machine under another id, or take it"
+              + " back: varve cluster add "
+              + asking.id());
+    }
+    // Until the membership is first changed, the configuration alone says where members are.
+    if (members.version() > 0) {
+      MemberConfig known = members.member(asking.id()).orElseThrow();
+      requirePeerAddress(known, asking);
+      if (!known.equals(asking)) {
+        note(List.of(Members.entry(asking, belonging.get())));
+      }
+    }
+  }
+
+  private MemberConfig complete(MemberConfig asking) {
+    try {
+      return members.complete(asking);
+    } catch (ErrorException e) {
+      throw refused(e.getMessage());
+    }
+  }
+
+  /** Ratis goes on sending to the address it first knew. */
+  private static void requirePeerAddress(MemberConfig known, MemberConfig said) {
+    if (!known.peerAddress().equals(said.peerAddress())) {
+      throw refused(
+          known.id()
+              + " has the peer address "
+              + known.peerAddress()
+              + ", not "
+              + said.peerAddress()
+              + ", and a member keeps its own: another address needs another id");
+    }
+  }
+
+  /**
+   * Takes a forgotten node in as a listener.
+   *
+   * @return the Raft index it must have applied before it may vote
+   */
+  public synchronized long listen(String id) {
+    requireLeader();
+    GroupConfiguration now = raft.configuration();
+    if (!now.has(id)) {
+      if (members.refresh().member(id).isEmpty()) {
+        throw refused(id + " is no member of this cluster");
+      }
+      requireSnapshotPast(now.index());
+      change(now, now.withListener(id));
+      LOG.info("{} listens", id);
+    }
+    return await(reads.asLeader(), "take a read index");
+  }
+
+  /** Lets a listener vote that has applied the given index. */
+  public synchronized void promote(String id, long appliedIndex) {
+    requireLeader();
+    GroupConfiguration now = raft.configuration();
+    if (now.voters().contains(id)) {
+      return;
+    }
+    if (!now.listeners().contains(id)) {
+      throw refused(id + " is not a listener");
+    }
+    if (members.refresh().belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER))) {
+      throw refused(id + " stays a listener until it is promoted: varve cluster promote " + id);
+    }
+    if (appliedIndex < now.index()) {
+      throw refused(
+          id
+              + " has applied "
+              + appliedIndex
+              + ", less than the index at which it became a listener, "
+              + now.index());
+    }
+    change(now, now.withVoter(id));
+    LOG.info("{} votes", id);
+  }
+
+  /**
+   * A listener starts with the newest snapshot. It must hold the configuration that forgot the
+   * node: were the node sent the log from before, it would meet the configurations in which it
+   * voted, and take itself for a voter again while it is still behind.
+   */
+  private void requireSnapshotPast(long index) {
+    long deadline = waits.nanoTime() + PATIENCE.toNanos();
+    while (raft.snapshotIndex() < index) {
+      if (waits.nanoTime() - deadline > 0) {
+        throw unavailable("waiting for a snapshot at or after index " + index, null);
+      }
+      raft.requestSnapshot();
+      sleep();
+    }
+  }
+
+  // ---- an operator changes the members ----
+
+  @Override
+  public synchronized void add(MemberConfig asked, boolean listener, Collection<String> expected) {
+    requireLeader();
+    Belonging wanted = listener ? Belonging.BELONGING_LISTENER : Belonging.BELONGING_VOTER;
+    Optional<Belonging> belonging = members.refresh().belonging(asked.id());
+    MemberConfig member = members.complete(asked);
+    Optional<MemberConfig> known = members.member(member.id());
+    if (belonging.equals(Optional.of(wanted)) && known.equals(Optional.of(member))) {
+      return;
+    }
+    requireExpected(expected);
+    if (known.isPresent()) {
+      requirePeerAddress(known.get(), member);
+      if (belonging.equals(Optional.of(Belonging.BELONGING_VOTER)) && listener) {
+        throw refused(member.id() + " votes already; remove it first if it is to listen only");
+      }
+    }
+    note(List.of(Members.entry(member, wanted)));
+    LOG.info("{} is a member now", member.id());
+  }
+
+  @Override
+  public synchronized void remove(
+      String id, Collection<String> expected, boolean evenWithoutMajority) {
+    requireLeader();
+    Optional<Belonging> belonging = members.refresh().belonging(id);
+    if (belonging.isEmpty()) {
+      throw refused("there is no member " + id + "; the members are " + ids());
+    }
+    if (belonging.get() == Belonging.BELONGING_REMOVED) {
+      letGo(id, evenWithoutMajority);
+      return;
+    }
+    requireExpected(expected);
+    GroupConfiguration now = raft.configuration();
+    GroupConfiguration left = now.without(id);
+    if (left.voters().isEmpty()) {
+      throw refused(id + " is the only member that votes");
+    }
+    requireMajority(id, left, evenWithoutMajority);
+    if (id.equals(nodeId)) {
+      String next = transfer("", nodeId);
+      throw unavailable(id + " led until now; " + next + " leads, and can remove it", null);
+    }
+    MemberConfig member = members.member(id).orElseThrow();
+    note(List.of(Members.entry(member, Belonging.BELONGING_REMOVED)));
+    LOG.info("{} is no member any more", id);
+    letGo(id, evenWithoutMajority);
+  }
+
+  private void letGo(String id, boolean evenWithoutMajority) {
+    try {
+      dropRemoved();
+    } catch (StatusRuntimeException e) {
+      if (!evenWithoutMajority) {
+        throw e;
+      }
+      // As the caller was told: the log says who is removed, and the leader to come carries it out.
+      LOG.warn("{} leaves the group once a majority of the other voters answers", id);
+    }
+  }
+
+  private void requireMajority(String id, GroupConfiguration left, boolean evenWithoutMajority) {
+    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    long answering =
+        left.voters().stream()
+            .filter(
+                voter ->
+                    voter.equals(nodeId)
+                        || (answers.containsKey(voter) && Members.votes(answers.get(voter))))
+            .count();
+    if (answering <= left.voters().size() / 2 && !evenWithoutMajority) {
+      throw refused(
+          "without "
+              + id
+              + " only "
+              + answering
+              + " of "
+              + left.voters().size()
+              + " voters would answer, and nothing could be appended until a majority does");
+    }
+  }
+
+  @Override
+  public synchronized void promote(String id, Collection<String> expected) {
+    requireLeader();
+    Optional<Belonging> belonging = members.refresh().belonging(id);
+    if (belonging.equals(Optional.of(Belonging.BELONGING_VOTER))) {
+      return;
+    }
+    MemberConfig member =
+        members
+            .member(id)
+            .orElseThrow(() -> refused("there is no member " + id + "; the members are " + ids()));
+    requireExpected(expected);
+    note(List.of(Members.entry(member, Belonging.BELONGING_VOTER)));
+  }
+
+  @Override
+  public synchronized String transfer(String to, String from) {
+    requireLeader();
+    if (to.equals(nodeId) || !(from.isEmpty() || from.equals(nodeId))) {
+      return nodeId;
+    }
+    List<String> voters = raft.configuration().voters();
+    if (!to.isEmpty() && !voters.contains(to)) {
+      throw refused(to + " does not vote; those that do are " + new TreeSet<>(voters));
+    }
+    String next =
+        to.isEmpty()
+            ? peers.probe(PROBE_DEADLINE).values().stream()
+                .filter(answer -> voters.contains(answer.getNodeId()))
+                .filter(answer -> Members.votes(answer) && !answer.getDiskFull())
+                .max((a, b) -> Long.compare(a.getAppliedIndex(), b.getAppliedIndex()))
+                .map(ProbeResponse::getNodeId)
+                .orElseThrow(() -> refused("no other member could lead"))
+            : to;
+    raft.handOver(next);
+    long deadline = waits.nanoTime() + PATIENCE.toNanos();
+    while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
+      if (waits.nanoTime() - deadline > 0) {
+        throw unavailable(
+            next + " has not taken over in time; " + nodeId + " goes on leading", null);
+      }
+      sleep();
+    }
+    return raft.leader().orElse(next);
+  }
+
+  /**
+   * Removes from the group whoever is no member any more. A leader that is to go itself hands over:
+   * the next one removes it.
+   */
+  public synchronized void dropRemoved() {
+    if (members.version() == 0 || !raft.leads()) {
+      return;
+    }
+    GroupConfiguration now = raft.configuration();
+    GroupConfiguration left = now;
+    for (RosterEntry entry : members.roster().getEntriesList()) {
+      if (entry.getBelonging() == Belonging.BELONGING_REMOVED && !entry.getId().equals(nodeId)) {
+        left = left.without(entry.getId());
+      }
+    }
+    if (!left.equals(now)) {
+      change(now, left);
+    }
+    if (members.belonging(nodeId).equals(Optional.of(Belonging.BELONGING_REMOVED))) {
+      String unused = transfer("", nodeId);
+    }
+  }
+
+  // ---- steps ----
+
+  private void requireExpected(Collection<String> expected) {
+    Set<String> now = ids();
+    if (!expected.isEmpty() && !now.equals(new TreeSet<>(expected))) {
+      throw refused(
+          "the members are " + now + ", not " + new TreeSet<>(expected) + " as the caller expects");
+    }
+  }
+
+  private Set<String> ids() {
+    Set<String> ids = new TreeSet<>();
+    members.all().forEach(member -> ids.add(member.id()));
+    return ids;
+  }
+
+  /** Writes a change into the log; with the first one, everybody who was configured. */
+  private void note(List<RosterEntry> changes) {
+    long version = members.version();
+    List<RosterEntry> entries = new ArrayList<>();
+    if (version == 0) {
+      List<String> changed = changes.stream().map(RosterEntry::getId).toList();
+      members.roster().getEntriesList().stream()
+          .filter(entry -> !changed.contains(entry.getId()))
+          .forEach(entries::add);
+    }
+    entries.addAll(changes);
+    List<Outcome> outcomes =
+        await(
+            raft.replicate(RosterLog.change(version, entries, raft.now()).toByteString()),
+            "write the change to the log");
+    if (!(outcomes.get(0) instanceof Outcome.Appended)) {
+      throw unavailable("the membership was changed at the same time: " + outcomes.get(0), null);
+    }
+    members.refresh();
+  }
+
+  private void change(GroupConfiguration from, GroupConfiguration to) {
+    raft.keepSending();
+    Void unused = await(raft.change(from, to, members), "change the configuration");
+  }
+
+  private <T> T await(CompletableFuture<T> future, String what) {
+    try {
+      return waits.await(future, PATIENCE);
+    } catch (TimeoutException e) {
+      throw unavailable("it takes long to " + what, e);
+    } catch (ExecutionException e) {
+      throw unavailable("cannot " + what + ": " + e.getCause(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable("interrupted", e);
+    }
+  }
+
+  private void sleep() {
+    try {
+      waits.sleep(LOOK_MILLIS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unavailable("interrupted", e);
+    }
+  }
+
+  private void requireLeader() {
+    if (!raft.leads()) {
+      throw unavailable("not the leader; it is " + raft.leader().orElse("not known"), null);
+    }
+  }
+
+  private static StatusRuntimeException refused(String why) {
+    return Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException();
+  }
+
+  private static StatusRuntimeException unavailable(String why, @Nullable Exception cause) {
+    return Status.UNAVAILABLE.withDescription(why).withCause(cause).asRuntimeException();
+  }
+}

@@ -1,0 +1,307 @@
+package io.varve.node.membership;
+
+import com.google.common.util.concurrent.FutureCallback;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.Joining;
+import io.varve.node.config.MemberConfig;
+import io.varve.proto.peer.v1.FoundRequest;
+import io.varve.proto.peer.v1.JoinRequest;
+import io.varve.proto.peer.v1.JoinResponse;
+import io.varve.proto.peer.v1.PeerServiceGrpc;
+import io.varve.proto.peer.v1.PeerServiceGrpc.PeerServiceFutureStub;
+import io.varve.proto.peer.v1.ProbeRequest;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.PromoteRequest;
+import io.varve.proto.peer.v1.ReadIndexRequest;
+import io.varve.proto.peer.v1.ReadIndexResponse;
+import io.varve.tls.TlsFailures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/** Connections to the other members' peer service, whoever they are now. Thread-safe. */
+public final class Peers implements PeerCalls, AutoCloseable {
+
+  /** How long a probe waits for a peer that did not answer the last time. */
+  private static final long SILENT_MILLIS = 100;
+
+  private final ClusterConfig config;
+  private final Members members;
+  private final PeerClocks clocks;
+
+  /** By address. */
+  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+  private final Map<String, String> absent = new ConcurrentSkipListMap<>();
+
+  /** Addresses at which the newest deadline passed without an answer. */
+  private final Set<String> silent = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean closed;
+
+  /** Somebody to ask: a member, or the address of one whose id is not known yet. */
+  private record Asked(String id, String address, Future<ProbeResponse> answer) {}
+
+  public Peers(ClusterConfig config, Members members, PeerClocks clocks) {
+    this.config = config;
+    this.members = members;
+    this.clocks = clocks;
+  }
+
+  private ManagedChannel channel(String address) {
+    ManagedChannel channel =
+        channels.computeIfAbsent(
+            address, to -> NodeChannels.open(NodeChannels.to(address, config.tls())));
+    if (closed) {
+      channel.shutdownNow();
+    }
+    return channel;
+  }
+
+  private <T> ListenableFuture<T> call(
+      String address,
+      Duration deadline,
+      Function<PeerServiceFutureStub, ListenableFuture<T>> method) {
+    ManagedChannel channel = channel(address);
+    // Whether it answers matters now, not when gRPC's back-off, of up to two minutes, is over.
+    channel.resetConnectBackoff();
+    ListenableFuture<T> answer =
+        method.apply(
+            PeerServiceGrpc.newFutureStub(channel)
+                .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS));
+    Futures.addCallback(
+        answer,
+        new FutureCallback<>() {
+          @Override
+          public void onSuccess(T response) {
+            silent.remove(address);
+          }
+
+          @Override
+          public void onFailure(Throwable e) {
+            if (Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+              silent.add(address);
+              // Its machine may be gone, or back elsewhere: the next call connects anew.
+              channel.enterIdle();
+            }
+          }
+        },
+        MoreExecutors.directExecutor());
+    return answer;
+  }
+
+  private <T> ListenableFuture<T> callMember(
+      String id, Duration deadline, Function<PeerServiceFutureStub, ListenableFuture<T>> method) {
+    return members
+        .member(id)
+        .map(member -> call(member.clientAddress(), deadline, method))
+        .orElseGet(() -> Futures.immediateFailedFuture(noMember(id)));
+  }
+
+  /** What a call of a node fails with that was removed since it was chosen. */
+  public static StatusRuntimeException noMember(String id) {
+    return Status.UNAVAILABLE
+        .withDescription(id + " is no member, as far as is known here")
+        .asRuntimeException();
+  }
+
+  /**
+   * Asks all others at once; the answers of those that answer in time. Those that did not the last
+   * time are waited for no longer than a moment: what they say then counts the next time. A node
+   * that joins a cluster asks its contacts, too, until it knows the members.
+   */
+  @Override
+  public Map<String, ProbeResponse> probe(Duration deadline) {
+    Set<String> silentBefore = Set.copyOf(silent);
+    ProbeRequest request =
+        ProbeRequest.newBuilder()
+            .setFrom(config.nodeId())
+            .setClockMillis(System.currentTimeMillis())
+            .build();
+    List<Asked> asked = new ArrayList<>();
+    Set<String> addresses = new HashSet<>();
+    for (MemberConfig member : members.others()) {
+      ListenableFuture<ProbeResponse> answer =
+          call(member.clientAddress(), deadline, stub -> stub.probe(request));
+      clocks.measure(member.id(), answer);
+      asked.add(new Asked(member.id(), member.clientAddress(), answer));
+      addresses.add(member.clientAddress());
+    }
+    String own = config.self().clientAddress();
+    config.joining().map(Joining::contacts).orElse(List.of()).stream()
+        .filter(address -> !address.equals(own) && addresses.add(address))
+        .forEach(
+            address ->
+                asked.add(
+                    new Asked("", address, call(address, deadline, stub -> stub.probe(request)))));
+    Map<String, ProbeResponse> answers = new LinkedHashMap<>();
+    for (Asked one : asked) {
+      boolean wasSilent = silentBefore.contains(one.address);
+      hear(one, wasSilent ? SILENT_MILLIS : patience(deadline), answers);
+    }
+    forgetOthers(addresses);
+    return answers;
+  }
+
+  private void hear(Asked asked, long millis, Map<String, ProbeResponse> answers) {
+    String label = asked.id.isEmpty() ? asked.address : asked.id;
+    try {
+      ProbeResponse answer = get(asked.answer, millis);
+      if (asked.id.isEmpty()) {
+        absent.remove(label);
+        if (!answer.getNodeId().equals(config.nodeId())) {
+          answers.putIfAbsent(answer.getNodeId(), answer);
+        }
+      } else if (answer.getNodeId().equals(asked.id)) {
+        answers.put(asked.id, answer);
+        absent.remove(label);
+      } else {
+        isAbsent(asked, "is answered by " + answer.getNodeId());
+      }
+    } catch (PeerException e) {
+      // Without what the network said: that changes with each attempt.
+      isAbsent(asked, e.reason());
+    }
+  }
+
+  private void isAbsent(Asked asked, String why) {
+    if (asked.id.isEmpty()) {
+      absent.put(asked.address, "the member at " + asked.address + " " + why);
+    } else {
+      absent.put(asked.id, asked.id + " at " + asked.address + " " + why);
+    }
+  }
+
+  /** Those that are members no more, or moved. */
+  private void forgetOthers(Set<String> addresses) {
+    channels
+        .entrySet()
+        .removeIf(
+            channel -> {
+              boolean old = !addresses.contains(channel.getKey());
+              if (old) {
+                channel.getValue().shutdown();
+                silent.remove(channel.getKey());
+              }
+              return old;
+            });
+    Set<String> labels = new HashSet<>(addresses);
+    members.others().forEach(member -> labels.add(member.id()));
+    absent.keySet().retainAll(labels);
+  }
+
+  /** Who did not answer the last time it was asked, by id, with a sentence that says why. */
+  public Map<String, String> absent() {
+    return Collections.unmodifiableMap(absent);
+  }
+
+  @Override
+  public void found(String id, FoundRequest request, Duration deadline) throws PeerException {
+    get(callMember(id, deadline, stub -> stub.found(request)), patience(deadline));
+  }
+
+  @Override
+  public JoinResponse join(String id, JoinRequest request, Duration deadline) throws PeerException {
+    return get(callMember(id, deadline, stub -> stub.join(request)), patience(deadline));
+  }
+
+  @Override
+  public void promote(String id, PromoteRequest request, Duration deadline) throws PeerException {
+    get(callMember(id, deadline, stub -> stub.promote(request)), patience(deadline));
+  }
+
+  /** Asks the node taken for the leader for a read index. */
+  public CompletableFuture<Long> readIndex(String id, ByteString clusterId, Duration deadline) {
+    CompletableFuture<Long> index = new CompletableFuture<>();
+    ReadIndexRequest request = ReadIndexRequest.newBuilder().setClusterId(clusterId).build();
+    ListenableFuture<ReadIndexResponse> asked =
+        callMember(id, deadline, stub -> stub.readIndex(request));
+    Futures.addCallback(
+        asked,
+        new FutureCallback<>() {
+          @Override
+          public void onSuccess(ReadIndexResponse response) {
+            index.complete(response.getReadIndex());
+          }
+
+          @Override
+          public void onFailure(Throwable e) {
+            index.completeExceptionally(e);
+          }
+        },
+        MoreExecutors.directExecutor());
+    return index;
+  }
+
+  /** The call has its own deadline; this one is for what it may fail to see. */
+  private static long patience(Duration deadline) {
+    return deadline.toMillis() + 500;
+  }
+
+  private static <T> T get(Future<T> future, long millis) throws PeerException {
+    try {
+      return future.get(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new PeerException(e);
+    } catch (ExecutionException e) {
+      throw new PeerException(e.getCause() == null ? e : e.getCause());
+    } catch (TimeoutException e) {
+      throw new PeerException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    try {
+      for (ManagedChannel channel : channels.values()) {
+        channel.awaitTermination(5, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A peer did not answer, or refused. */
+  public static final class PeerException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public PeerException(Throwable cause) {
+      super(cause.toString(), cause);
+    }
+
+    /** What follows the peer's name in a sentence that says why. */
+    String reason() {
+      if (NodeChannels.isRefusal(Status.fromThrowable(this))) {
+        return "refuses this node: " + Status.fromThrowable(this).getDescription();
+      }
+      // gRPC tells it by these words only.
+      if (String.valueOf(getMessage()).contains("Unable to resolve host")) {
+        return "has a name that cannot be resolved";
+      }
+      return TlsFailures.explain(this).map(why -> "is refused: " + why).orElse("does not answer");
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.varve.node.membership;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Waits of real threads, in real time. */
+public final class ThreadWaits implements Waits {
+
+  private boolean woken;
+
+  @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
+  public synchronized void pause(long millis) throws InterruptedException {
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long left;
+    while (!woken && (left = deadline - System.nanoTime()) > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, left);
+    }
+    woken = false;
+  }
+
+  @Override
+  public void sleep(long millis) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep(millis);
+  }
+
+  @Override
+  public synchronized void wake() {
+    woken = true;
+    notifyAll();
+  }
+
+  @Override
+  public <T> T await(CompletableFuture<T> result, Duration patience)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return result.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+  }
+}

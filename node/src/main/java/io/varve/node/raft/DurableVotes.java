@@ -1,0 +1,71 @@
+package io.varve.node.raft;
+
+import java.io.IOException;
+import org.apache.ratis.protocol.exceptions.RaftException;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/**
+ * Holds a vote back until it is on the disk. Ratis syncs the file that says for whom a node voted,
+ * but not its name: after a power cut the node could vote a second time in the same term.
+ */
+final class DurableVotes implements ServerInterceptor {
+
+  private static final String VOTE = "requestVote";
+
+  private final MemberDisk disk;
+
+  DurableVotes(MemberDisk disk) {
+    this.disk = disk;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    boolean vote = VOTE.equals(call.getMethodDescriptor().getBareMethodName());
+    return next.startCall(new Answering<>(call, vote), headers);
+  }
+
+  private final class Answering<Q, A> extends SimpleForwardingServerCall<Q, A> {
+
+    private final boolean vote;
+    private boolean refused;
+
+    Answering(ServerCall<Q, A> call, boolean vote) {
+      super(call);
+      this.vote = vote;
+    }
+
+    @Override
+    public void sendMessage(A message) {
+      if (vote) {
+        try {
+          disk.syncNames();
+        } catch (IOException e) {
+          disk.onDiskFailure("a vote cannot be written", e);
+          refused = true;
+          super.close(Status.UNAVAILABLE.withDescription("the disk failed"), new Metadata());
+          return;
+        }
+      }
+      super.sendMessage(message);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (refused) {
+        return;
+      }
+      // Whatever Raft itself refuses has an exception of its own; what is left is the disk's.
+      Throwable cause = status.getCause();
+      if (cause instanceof IOException && !(cause instanceof RaftException)) {
+        disk.onSuspicion(cause);
+      }
+      super.close(status, trailers);
+    }
+  }
+}

@@ -1,0 +1,205 @@
+package io.varve.node.raft;
+
+import io.varve.node.config.HostAndPort;
+import io.varve.node.membership.Members;
+import io.varve.node.membership.PeerCalls;
+import io.varve.proto.peer.v1.LeaderLoss;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.v1.MemberRole;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.ratis.client.impl.ClientProtoUtils;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Elects a leader without waiting for the election timeout when the old one's process is gone.
+ *
+ * <p>A follower that loses a connection tries its leader's port. If that is refused, the machine is
+ * there and the process is not; a leader that only pauses, or is cut off, refuses nothing. Once a
+ * majority has seen the refusal, the one among them with the newest log stands for election. In
+ * every other case the timeout applies as usual.
+ */
+public final class EarlyElection implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
+
+  /** A process that ends may close its connections a moment before its port. */
+  private static final List<Integer> PAUSES_MILLIS = List.of(0, 20, 60, 200);
+
+  private static final int CONNECT_MILLIS = 200;
+  private static final long LOOK_MILLIS = 10;
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
+  private static final long NONE = -1;
+
+  private static final Comparator<ProbeResponse> BY_LOG =
+      Comparator.comparingLong((ProbeResponse one) -> one.getLeaderLoss().getLastTerm())
+          .thenComparingLong(one -> one.getLeaderLoss().getLastIndex())
+          .thenComparing(ProbeResponse::getNodeId);
+
+  private final RaftServer.Division division;
+  private final Members members;
+  private final PeerCalls peers;
+  private final Predicate<Set<String>> isMajority;
+  private final Semaphore connectionsEnded;
+  private final Thread thread;
+
+  /** The term whose leader refuses connections. */
+  private volatile long refusedTerm = NONE;
+
+  private volatile boolean closed;
+
+  /**
+   * Begins to watch.
+   *
+   * @param isMajority whether these voters, with this node, are one
+   * @param connectionsEnded is released whenever a peer's connection to this node ends
+   */
+  EarlyElection(
+      RaftServer.Division division,
+      Members members,
+      PeerCalls peers,
+      Predicate<Set<String>> isMajority,
+      Semaphore connectionsEnded) {
+    this.division = division;
+    this.members = members;
+    this.peers = peers;
+    this.isMajority = isMajority;
+    this.connectionsEnded = connectionsEnded;
+    this.thread = new Thread(this::run, "varve-early-election-" + division.getId());
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** What this node tells its peers while its leader refuses connections. Any thread. */
+  Optional<LeaderLoss> loss() {
+    if (!follows(refusedTerm)) {
+      return Optional.empty();
+    }
+    return Optional.ofNullable(division.getRaftLog().getLastEntryTermIndex())
+        .map(
+            last ->
+                LeaderLoss.newBuilder()
+                    .setLastTerm(last.getTerm())
+                    .setLastIndex(last.getIndex())
+                    .build());
+  }
+
+  private boolean follows(long term) {
+    return !closed
+        && division.getInfo().isAlive()
+        && division.getInfo().isFollower()
+        && division.getInfo().getCurrentTerm() == term;
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        connectionsEnded.acquire();
+        connectionsEnded.drainPermits();
+        try {
+          look();
+        } catch (IOException | RuntimeException e) {
+          LOG.debug("no early election; the timeout applies", e);
+        } finally {
+          refusedTerm = NONE;
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void look() throws IOException, InterruptedException {
+    long term = division.getInfo().getCurrentTerm();
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    if (leader == null || !refuses(leader.toString(), term)) {
+      return;
+    }
+    refusedTerm = term;
+    long end =
+        System.nanoTime() + division.properties().minRpcTimeout().toLong(TimeUnit.NANOSECONDS);
+    while (follows(term) && System.nanoTime() - end < 0) {
+      if (isToStand(term)) {
+        LOG.info("the leader {} refuses connections; standing for election at once", leader);
+        stand(leader);
+        return;
+      }
+      Thread.sleep(LOOK_MILLIS);
+    }
+  }
+
+  private boolean refuses(String leader, long term) throws IOException, InterruptedException {
+    for (int pause : PAUSES_MILLIS) {
+      Thread.sleep(pause);
+      if (!follows(term)) {
+        return false;
+      }
+      // Not the address in Ratis's configuration, which stays the first that the member had.
+      HostAndPort address = HostAndPort.parse(members.member(leader).orElseThrow().peerAddress());
+      try (Socket socket = new Socket()) {
+        socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
+      } catch (ConnectException refused) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isToStand(long term) {
+    List<ProbeResponse> agreeing =
+        peers.probe(PROBE_DEADLINE).values().stream()
+            .filter(peer -> peer.hasLeaderLoss() && peer.getTerm() == term)
+            .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_FOLLOWER)
+            .toList();
+    Optional<ProbeResponse> own =
+        loss()
+            .map(
+                loss ->
+                    ProbeResponse.newBuilder()
+                        .setNodeId(division.getId().toString())
+                        .setLeaderLoss(loss)
+                        .build());
+    return own.isPresent()
+        && isMajority.test(
+            agreeing.stream().map(ProbeResponse::getNodeId).collect(Collectors.toSet()))
+        && agreeing.stream().allMatch(peer -> BY_LOG.compare(peer, own.get()) < 0);
+  }
+
+  /** As if the leader had handed over: the others vote although they have heard from it lately. */
+  private void stand(RaftPeerId leader) throws IOException {
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    RaftGroupMemberId from = RaftGroupMemberId.valueOf(leader, division.getMemberId().getGroupId());
+    var unused =
+        division
+            .getRaftServer()
+            .startLeaderElection(
+                StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(
+                        ClientProtoUtils.toRaftRpcRequestProtoBuilder(from, division.getId()))
+                    .setLeaderLastEntry(last.toProto())
+                    .build());
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    // Not interrupted: Ratis may be writing on this thread.
+    connectionsEnded.release();
+  }
+}

@@ -1,0 +1,107 @@
+package io.varve.node.raft;
+
+import io.varve.node.membership.GroupMember;
+import io.varve.proto.v1.MemberLink;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader's newest sender to each member, running or not, and when each member last answered.
+ * Starts a sender again that Ratis has stopped although its member is in the group. Thread-safe.
+ */
+final class MemberLinks {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
+
+  private final Map<String, TrackedAppender> senders = new HashMap<>();
+
+  /** A member that has not answered in this term counts as silent since it was first missed. */
+  private final Map<String, Timestamp> heard = new HashMap<>();
+
+  private long term;
+
+  /** Ratis has made a sender. */
+  synchronized void add(TrackedAppender sender) {
+    enter(sender.term());
+    String id = sender.getFollowerId().toString();
+    noteAnswer(id);
+    senders.put(id, sender);
+  }
+
+  private void enter(long newTerm) {
+    if (newTerm > term) {
+      term = newTerm;
+      senders.clear();
+      heard.clear();
+    }
+  }
+
+  private Timestamp noteAnswer(String id) {
+    TrackedAppender sender = senders.get(id);
+    if (sender != null) {
+      sender.lastAnswer().ifPresent(time -> heard.put(id, time));
+    }
+    return heard.computeIfAbsent(id, missed -> Timestamp.currentTime());
+  }
+
+  /** How these members take entries from the leader of a term, by id. */
+  synchronized Map<String, MemberLink> of(long leaderTerm, Collection<String> members) {
+    enter(leaderTerm);
+    Map<String, MemberLink> links = new TreeMap<>();
+    for (String id : members) {
+      MemberLink.Builder link =
+          MemberLink.newBuilder().setSilentMillis(noteAnswer(id).elapsedTimeMs());
+      TrackedAppender sender = senders.get(id);
+      if (sender != null && sender.isRunning()) {
+        sender
+            .refill()
+            .ifPresent(
+                refill ->
+                    link.setRefillBytes(refill.bytes()).setRefillSentBytes(refill.sentBytes()));
+      }
+      links.put(id, link.build());
+    }
+    return links;
+  }
+
+  /** See {@link GroupMember#keepSending}. */
+  void keepSending(RaftServer.Division leader) {
+    RaftConfiguration group = leader.getRaftConf();
+    Stream.concat(
+            group.getCurrentPeers().stream(), group.getCurrentPeers(RaftPeerRole.LISTENER).stream())
+        .forEach(peer -> keepSending(leader, peer));
+  }
+
+  private void keepSending(RaftServer.Division leader, RaftPeer peer) {
+    TrackedAppender sender = senderTo(peer);
+    if (sender == null) {
+      return;
+    }
+    boolean unused = sender.markIfMember();
+    if (sender.isAbandoned()) {
+      // Ratis ends its leadership under this lock.
+      synchronized (leader) {
+        if (leader.getInfo().isLeader()
+            && leader.getInfo().getCurrentTerm() == sender.term()
+            && senderTo(peer) == sender) {
+          LOG.warn("the sender to {} had stopped; starting it again", peer.getId());
+          sender.getLeaderState().restart(sender);
+        }
+      }
+    }
+  }
+
+  private synchronized @Nullable TrackedAppender senderTo(RaftPeer peer) {
+    return senders.get(peer.getId().toString());
+  }
+}

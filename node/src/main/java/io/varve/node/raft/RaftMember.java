@@ -1,0 +1,544 @@
+package io.varve.node.raft;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.membership.GroupConfiguration;
+import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.Members;
+import io.varve.node.membership.PeerCalls;
+import io.varve.node.membership.Replicator.NotAppendedException;
+import io.varve.node.metrics.Samples;
+import io.varve.node.raft.PendingEntries.Pending;
+import io.varve.proto.peer.v1.LeaderLoss;
+import io.varve.proto.v1.MemberLink;
+import io.varve.proto.v1.MemberRole;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.ratis.Halt;
+import io.varve.statemachine.ratis.RatisSnapshots;
+import io.varve.statemachine.ratis.SnapshotPolicy;
+import io.varve.statemachine.ratis.VarveStateMachine;
+import io.varve.statemachine.snapshot.LiveStore;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.LifeCycle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's running Raft server. Thread-safe. */
+public final class RaftMember implements GroupMember {
+
+  private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
+
+  private final ClusterConfig config;
+  private final PendingEntries pending;
+  private final LogAppenders appenders;
+  private final VarveStateMachine stateMachine;
+  private final MemberDisk disk;
+  private final RaftGroupId groupId;
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final RatisFigures figures;
+  private final RaftClientAsynchronousProtocol requests;
+  private final PeerKeepAlive keepAlive;
+  private final LogCache logCache;
+  private final InstantSource clock;
+  private final EarlyElection earlyElection;
+
+  /** What a member needs of the rest of the cluster, beside Raft. */
+  public record Surroundings(Members members, PeerCalls peers, InstantSource clock) {}
+
+  private RaftMember(
+      ClusterConfig config,
+      PendingEntries pending,
+      LogAppenders appenders,
+      VarveStateMachine stateMachine,
+      MemberDisk disk,
+      RaftGroupId groupId,
+      RaftServer server,
+      Surroundings surroundings,
+      Semaphore connectionsEnded)
+      throws IOException {
+    this.config = config;
+    this.pending = pending;
+    this.appenders = appenders;
+    this.stateMachine = stateMachine;
+    this.disk = disk;
+    this.groupId = groupId;
+    this.server = server;
+    this.division = server.getDivision(groupId);
+    this.figures = new RatisFigures(division.getMemberId());
+    // The division takes requests on the caller's thread. The server's own entry point would hand
+    // each to a pool and wait for it.
+    this.requests = (RaftClientAsynchronousProtocol) division;
+    this.keepAlive =
+        PeerKeepAlive.start(server, division, 2 * config.tuning().electionTimeoutMin().toMillis());
+    this.logCache = new LogCache(division.getRaftLog());
+    this.clock = surroundings.clock();
+    this.earlyElection =
+        new EarlyElection(
+            division,
+            surroundings.members(),
+            surroundings.peers(),
+            this::isMajority,
+            connectionsEnded);
+  }
+
+  /**
+   * Starts the server on a storage that exists.
+   *
+   * @param members who takes part, unless the storage knows better
+   * @param votes whether this node starts as a voter, unless the storage knows better, or as a
+   *     listener
+   * @param disk looks after what is written; closed with the member
+   * @throws IllegalStateException if the server cannot start; the disk is closed then
+   */
+  public static RaftMember start(
+      ClusterConfig config,
+      List<MemberConfig> members,
+      UUID clusterId,
+      boolean votes,
+      LiveStore store,
+      PendingEntries pending,
+      Halt halt,
+      MemberDisk disk,
+      Surroundings surroundings) {
+    LogAppenders appenders = new LogAppenders();
+    Semaphore connectionsEnded = new Semaphore(0);
+    VarveStateMachine stateMachine =
+        new VarveStateMachine(
+            store,
+            pending,
+            halt,
+            disk,
+            new SnapshotPolicy(
+                config.tuning().snapshotLogBytes(), config.tuning().snapshotsKept()));
+    RaftGroupId groupId = RaftGroupId.valueOf(clusterId);
+    List<RaftPeer> peers = new ArrayList<>();
+    for (MemberConfig member : members) {
+      boolean listens = member.id().equals(config.nodeId()) && !votes;
+      peers.add(peer(member, listens ? RaftPeerRole.LISTENER : RaftPeerRole.FOLLOWER));
+    }
+    try {
+      RaftServer server =
+          RaftServer.newBuilder()
+              .setServerId(RaftPeerId.valueOf(config.nodeId()))
+              .setGroup(RaftGroup.valueOf(groupId, peers))
+              .setProperties(RaftProps.of(config))
+              .setParameters(
+                  TrackingRpcType.parameters(config, appenders, disk, connectionsEnded::release))
+              .setOption(RaftStorage.StartupOption.RECOVER)
+              .setStateMachineRegistry(
+                  id -> {
+                    if (!id.equals(groupId)) {
+                      throw new IllegalArgumentException(
+                          "the Raft directory holds another cluster: " + id);
+                    }
+                    return stateMachine;
+                  })
+              .build();
+      try {
+        RaftServer.Division division = server.getDivision(groupId);
+        // Asked once entries are written: before that, there is no log.
+        disk.follow(() -> division.getRaftLog().getFlushIndex());
+        server.start();
+        return new RaftMember(
+            config,
+            pending,
+            appenders,
+            stateMachine,
+            disk,
+            groupId,
+            server,
+            surroundings,
+            connectionsEnded);
+      } catch (IOException | RuntimeException e) {
+        server.close();
+        throw e;
+      }
+    } catch (IOException | RuntimeException e) {
+      disk.close();
+      throw new IllegalStateException("cannot start the Raft server: " + e, e);
+    }
+  }
+
+  static RaftPeer peer(MemberConfig member, RaftPeerRole startupRole) {
+    // Equal priorities: a node that returns does not pull leadership back.
+    return RaftPeer.newBuilder()
+        .setId(member.id())
+        .setAddress(member.peerAddress())
+        .setStartupRole(startupRole)
+        .build();
+  }
+
+  @Override
+  public boolean leads() {
+    return division.getInfo().isLeader() && division.getInfo().isLeaderReady();
+  }
+
+  @Override
+  public Optional<String> leader() {
+    return Optional.ofNullable(division.getInfo().getLeaderId()).map(RaftPeerId::toString);
+  }
+
+  @Override
+  public long term() {
+    return division.getInfo().getCurrentTerm();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return division.getInfo().getLastAppliedIndex();
+  }
+
+  /** The newest entry known to be committed. */
+  long commitIndex() {
+    return Math.max(0, division.getRaftLog().getLastCommittedIndex());
+  }
+
+  /** The newest entry in the log. */
+  public long lastIndex() {
+    TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+    return last == null ? 0 : last.getIndex();
+  }
+
+  /** The newest entry that is on this node's disk for good. */
+  public long syncedIndex() {
+    return division.getRaftLog().getFlushIndex();
+  }
+
+  /**
+   * By how many entries each follower lags behind this log; empty where this node does not lead.
+   */
+  Samples peerLags() {
+    Samples samples = new Samples();
+    long last = lastIndex();
+    appenders.forEach(
+        follower ->
+            samples.add(
+                Math.max(0, last - follower.getMatchIndex()),
+                "peer",
+                follower.getPeer().getId().toString()));
+    return samples;
+  }
+
+  @Override
+  public Map<String, MemberLink> links(Collection<String> members) {
+    return division.getInfo().isLeader() ? appenders.links().of(term(), members) : Map.of();
+  }
+
+  @Override
+  public void keepSending() {
+    if (leads()) {
+      appenders.links().keepSending(division);
+    }
+  }
+
+  @Override
+  public Optional<LeaderLoss> leaderLoss() {
+    return earlyElection.loss();
+  }
+
+  @Override
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** What Ratis measures. */
+  public RatisFigures figures() {
+    return figures;
+  }
+
+  @Override
+  public MemberDisk disk() {
+    return disk;
+  }
+
+  @Override
+  public boolean isWell() {
+    return disk.failure() == null
+        && !disk.unusable()
+        && !disk.hasDiverged()
+        && division.getInfo().isAlive();
+  }
+
+  /** Whether the Raft server has finished closing, and so receives no more entries. */
+  public boolean isClosed() {
+    return server.getLifeCycleState() == LifeCycle.State.CLOSED;
+  }
+
+  /** How many snapshots this node was sent and has adopted. */
+  public long snapshotsInstalled() {
+    return stateMachine.snapshotsInstalled();
+  }
+
+  public RatisSnapshots snapshots() {
+    return stateMachine.snapshots();
+  }
+
+  @Override
+  public MemberRole role() {
+    return switch (division.getInfo().getCurrentRole()) {
+      case LEADER -> MemberRole.MEMBER_ROLE_LEADER;
+      case CANDIDATE -> MemberRole.MEMBER_ROLE_CANDIDATE;
+      case FOLLOWER -> MemberRole.MEMBER_ROLE_FOLLOWER;
+      case LISTENER -> MemberRole.MEMBER_ROLE_LISTENER;
+      case UNRECOGNIZED -> MemberRole.MEMBER_ROLE_UNSPECIFIED;
+    };
+  }
+
+  @Override
+  public long snapshotIndex() {
+    return snapshots().newest().map(snapshot -> snapshot.index()).orElse(-1L);
+  }
+
+  @Override
+  public void requestSnapshot() {
+    snapshots().request();
+  }
+
+  @Override
+  public GroupConfiguration configuration() {
+    return configuration(division.getRaftConf());
+  }
+
+  private static GroupConfiguration configuration(RaftConfiguration conf) {
+    return new GroupConfiguration(
+        conf.getLogEntryIndex(),
+        ids(conf.getCurrentPeers(RaftPeerRole.FOLLOWER)),
+        ids(conf.getCurrentPeers(RaftPeerRole.LISTENER)));
+  }
+
+  @Override
+  public Optional<GroupConfiguration> settledConfiguration() {
+    RaftConfiguration conf = division.getRaftConf();
+    return conf.getPreviousPeers().isEmpty() && conf.getLogEntryIndex() <= commitIndex()
+        ? Optional.of(configuration(conf))
+        : Optional.empty();
+  }
+
+  private static List<String> ids(Collection<RaftPeer> peers) {
+    return peers.stream().map(peer -> peer.getId().toString()).toList();
+  }
+
+  @Override
+  public CompletableFuture<List<Outcome>> replicate(ByteString command) {
+    if (command.size() > config.tuning().entryBytes() - 1024) {
+      return CompletableFuture.failedFuture(
+          new NotAppendedException(
+              "the entry has "
+                  + command.size()
+                  + " bytes; the limit (entryBytes) is "
+                  + config.tuning().entryBytes()));
+    }
+    Pending entry = pending.add();
+    RaftClientRequest request =
+        RaftClientRequest.newBuilder()
+            .setClientId(pending.clientId())
+            .setServerId(division.getId())
+            .setGroupId(groupId)
+            .setCallId(entry.callId())
+            .setMessage(
+                Message.valueOf(UnsafeByteOperations.unsafeWrap(command.asReadOnlyByteBuffer())))
+            .setType(RaftClientRequest.writeRequestType())
+            .build();
+    CompletableFuture<RaftClientReply> reply;
+    try {
+      reply = requests.submitClientRequestAsync(request);
+    } catch (IOException | RuntimeException e) {
+      pending.fail(entry, e);
+      return entry.future();
+    }
+    var unused =
+        reply.whenComplete(
+            (answer, e) -> {
+              Throwable cause = e != null ? e : answer.getException();
+              if (cause == null && !entry.future().isDone()) {
+                cause = new IllegalStateException("Ratis answered without applying the entry here");
+              }
+              if (cause != null) {
+                pending.fail(entry, cause);
+              }
+            });
+    return entry.future();
+  }
+
+  /**
+   * A read index: the commit index at the time of the call, once a majority has confirmed that this
+   * node led after that. Fails at once where it does not lead, and in the time of an election when
+   * no majority answers.
+   *
+   * <p>Not Ratis's own: that one answers at once if the same index was ever confirmed before, so
+   * that a leader that was cut off, or stopped for a while, and was replaced meanwhile serves what
+   * is no longer the newest.
+   */
+  @Override
+  public CompletableFuture<Long> readIndex() {
+    if (!leads()) {
+      return CompletableFuture.failedFuture(
+          new IllegalStateException("not the leader; it is " + leader().orElse("not known")));
+    }
+    long term = term();
+    long index = division.getRaftLog().getLastCommittedIndex();
+    return appenders
+        .confirm(term, this::isMajority, config.tuning().electionTimeoutMin())
+        .thenApply(
+            nothing -> {
+              // It led in that term before the index was read, and a majority knows of no later
+              // one.
+              if (term() != term) {
+                throw new IllegalStateException("the term has changed");
+              }
+              return index;
+            });
+  }
+
+  /**
+   * Whether these followers, with this node, are a majority of the voters, before and after any
+   * change.
+   */
+  private boolean isMajority(Set<String> followers) {
+    RaftConfiguration conf = division.getRaftConf();
+    return isMajority(conf.getCurrentPeers(), followers)
+        && isMajority(conf.getPreviousPeers(), followers);
+  }
+
+  private boolean isMajority(Collection<RaftPeer> voters, Set<String> followers) {
+    if (voters.isEmpty()) {
+      return true;
+    }
+    long agreed =
+        voters.stream()
+            .map(peer -> peer.getId().toString())
+            .filter(id -> id.equals(config.nodeId()) || followers.contains(id))
+            .count();
+    return agreed > voters.size() / 2;
+  }
+
+  @Override
+  public void handOver(String id) {
+    long patience = config.tuning().electionTimeoutMax().toMillis();
+    try {
+      var unused =
+          server.transferLeadershipAsync(
+              new TransferLeadershipRequest(
+                  pending.clientId(),
+                  division.getId(),
+                  groupId,
+                  pending.nextCallId(),
+                  RaftPeerId.valueOf(id),
+                  patience));
+    } catch (IOException e) {
+      LOG.warn("cannot hand leadership over to {}", id, e);
+    }
+  }
+
+  public void announceCommit() {
+    appenders.announceCommit();
+  }
+
+  @Override
+  public CompletableFuture<Void> change(
+      GroupConfiguration from, GroupConfiguration to, Members members) {
+    RaftConfiguration now = division.getRaftConf();
+    SetConfigurationRequest request =
+        new SetConfigurationRequest(
+            pending.clientId(),
+            division.getId(),
+            groupId,
+            pending.nextCallId(),
+            SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(peers(from.voters(), RaftPeerRole.FOLLOWER, now, members))
+                .setListenersInCurrentConf(
+                    peers(from.listeners(), RaftPeerRole.LISTENER, now, members))
+                .setServersInNewConf(peers(to.voters(), RaftPeerRole.FOLLOWER, now, members))
+                .setListenersInNewConf(peers(to.listeners(), RaftPeerRole.LISTENER, now, members))
+                .build());
+    try {
+      return server
+          .setConfigurationAsync(request)
+          .thenAccept(
+              answer -> {
+                if (!answer.isSuccess()) {
+                  throw new IllegalStateException(String.valueOf(answer.getException()));
+                }
+              });
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Those that take part already as the group knows them, others as members are known. */
+  private static List<RaftPeer> peers(
+      List<String> ids, RaftPeerRole role, RaftConfiguration now, Members members) {
+    List<RaftPeer> peers = new ArrayList<>();
+    for (String id : ids) {
+      RaftPeerId peerId = RaftPeerId.valueOf(id);
+      RaftPeer known = now.getPeer(peerId, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+      peers.add(
+          known == null
+              ? peer(
+                  members
+                      .member(id)
+                      .orElseThrow(() -> new IllegalArgumentException(id + " is no member")),
+                  role)
+              : RaftPeer.newBuilder(known).setStartupRole(role).build());
+    }
+    return peers;
+  }
+
+  /** Ratis waits for its threads, and one of them may never end after the log has failed. */
+  @Override
+  public boolean closeWithin(Duration patience) {
+    keepAlive.close();
+    logCache.close();
+    earlyElection.close();
+    Thread closing =
+        new Thread(
+            () -> {
+              try {
+                server.close();
+              } catch (IOException e) {
+                LOG.error("cannot close the Raft server", e);
+              }
+            },
+            "varve-raft-closing-" + config.nodeId());
+    closing.setDaemon(true);
+    closing.start();
+    try {
+      closing.join(patience.toMillis());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    disk.close();
+    return !closing.isAlive();
+  }
+}

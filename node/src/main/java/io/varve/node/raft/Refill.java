@@ -1,0 +1,94 @@
+package io.varve.node.raft;
+
+import io.varve.node.config.RaftTuning;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+
+/**
+ * One snapshot on its way to a follower: hands out its pieces in shared buffers, no faster than the
+ * limit, and counts them. Any thread may ask how far it is.
+ */
+final class Refill implements Iterator<InstallSnapshotRequestProto> {
+  /** The follower hears no heartbeats meanwhile: the pieces must keep it from an election. */
+  private static final int PIECES_AN_ELECTION_TIMEOUT = 4;
+
+  private static final int LEAST_PIECE_BYTES = 1 << 10;
+
+  private final Iterator<InstallSnapshotRequestProto> pieces;
+  private final PieceBuffers buffers;
+  private final long bytesPerSecond;
+  private long dueNanos = System.nanoTime();
+  private volatile long bytes;
+  private volatile long sentBytes;
+
+  /**
+   * @param bytesPerSecond 0 = no limit
+   */
+  Refill(Iterator<InstallSnapshotRequestProto> pieces, PieceBuffers buffers, long bytesPerSecond) {
+    this.pieces = pieces;
+    this.buffers = buffers;
+    this.bytesPerSecond = bytesPerSecond;
+  }
+
+  /** The size of the largest piece: smaller if the speed is limited. */
+  static int pieceBytes(RaftTuning tuning) {
+    if (tuning.refillBytesPerSecond() == 0) {
+      return tuning.snapshotChunkBytes();
+    }
+    long inTime =
+        tuning.refillBytesPerSecond()
+            * Math.min(1_000, tuning.electionTimeoutMin().toMillis())
+            / (1_000 * PIECES_AN_ELECTION_TIMEOUT);
+    return (int) Math.min(tuning.snapshotChunkBytes(), Math.max(LEAST_PIECE_BYTES, inTime));
+  }
+
+  /** The size of the snapshot; 0 before its first piece. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** How much of it was handed out. */
+  long sentBytes() {
+    return sentBytes;
+  }
+
+  @Override
+  public boolean hasNext() {
+    return pieces.hasNext();
+  }
+
+  /**
+   * @throws IllegalStateException if the thread is interrupted
+   */
+  @Override
+  public InstallSnapshotRequestProto next() {
+    InstallSnapshotRequestProto.Builder request = pieces.next().toBuilder();
+    long size = 0;
+    for (FileChunkProto.Builder piece :
+        request.getSnapshotChunkBuilder().getFileChunksBuilderList()) {
+      piece.setData(buffers.copy(piece.getData()));
+      size += piece.getData().size();
+    }
+    awaitTurn(size);
+    bytes = request.getSnapshotChunk().getTotalSize();
+    sentBytes = sentBytes() + size;
+    return request.build();
+  }
+
+  private void awaitTurn(long size) {
+    if (bytesPerSecond == 0) {
+      return;
+    }
+    long now = System.nanoTime();
+    long wait = Math.max(0, dueNanos - now);
+    dueNanos = now + wait + TimeUnit.SECONDS.toNanos(size) / bytesPerSecond;
+    try {
+      TimeUnit.NANOSECONDS.sleep(wait);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    }
+  }
+}

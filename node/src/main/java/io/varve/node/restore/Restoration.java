@@ -1,0 +1,250 @@
+package io.varve.node.restore;
+
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.membership.Members;
+import io.varve.node.membership.RosterLog;
+import io.varve.node.raft.RaftStorageFiles;
+import io.varve.node.restore.RestoreLog.Restored;
+import io.varve.proto.peer.v1.Belonging;
+import io.varve.proto.peer.v1.Roster;
+import io.varve.proto.peer.v1.RosterEntry;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.RecordedEvent;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.core.StoreCore;
+import io.varve.statemachine.dedup.AppendMemory;
+import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.statemachine.snapshot.SnapshotDirectory;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.RestoreException;
+import io.varve.statemachine.store.RestorePoint;
+import io.varve.statemachine.store.RestoredStore;
+import io.varve.statemachine.store.RestoredStore.TakenOver;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongFunction;
+
+/**
+ * Founds a new cluster on a copy of another one's store: everything is there, under a new log
+ * identity. At first one node has it and votes; the others join it with empty disks.
+ *
+ * <p>The node's directory is as if its Raft log had begun with the restore and a snapshot had been
+ * taken at once, so that whoever joins is given that snapshot.
+ */
+public final class Restoration {
+
+  /** Where the new group's Raft log begins. */
+  private static final long TERM = 1;
+
+  private static final long INDEX = 0;
+
+  /** File systems put it into the root of each volume. */
+  private static final Set<String> NOT_OURS = Set.of("lost+found");
+
+  private final ClusterConfig config;
+  private final UUID clusterId = UUID.randomUUID();
+  private final UUID logIdentity = UUID.randomUUID();
+
+  private Restoration(ClusterConfig config) {
+    this.config = config;
+  }
+
+  /** Makes a copy of a store. */
+  @FunctionalInterface
+  public interface Copy {
+    /**
+     * Writes the store's files.
+     *
+     * @param directory where to; it exists, and may hold what an unfinished restore left
+     * @throws IOException if they cannot be read or written
+     */
+    void into(Path directory) throws IOException;
+  }
+
+  /**
+   * What was restored.
+   *
+   * @param clusterId the new cluster's id
+   * @param logIdentity the log's new identity
+   * @param taken what was taken over
+   * @param appendIdsAfter the append ids of events at or below this position are not known any more
+   * @param head the newest position now: the restore itself stands in the log
+   * @param revokedAgain how many revocations from after the restored state were repeated
+   * @param members ids of the nodes that belong to the cluster
+   */
+  public record Result(
+      UUID clusterId,
+      UUID logIdentity,
+      TakenOver taken,
+      long appendIdsAfter,
+      long head,
+      int revokedAgain,
+      List<String> members) {}
+
+  /**
+   * Restores into this node's empty data directory. After a refusal nothing of it stays. After a
+   * kill, or a failure to read or write, what was copied stays for the next run.
+   *
+   * @param config the node's, which must not run
+   * @param revocations given the newest position that is restored, the revoking events that the
+   *     restored state lacks; they are appended to it
+   * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
+   *     for
+   */
+  public static Result run(
+      ClusterConfig config,
+      Copy copy,
+      RestorePoint until,
+      LongFunction<List<RecordedEvent>> revocations) {
+    if (!config.founds()) {
+      throw new RestoreException(
+          config.nodeId()
+              + " is not among the configured members, which belong to the restored cluster");
+    }
+    requireEmpty(config);
+    Restoration restoration = new Restoration(config);
+    try {
+      return restoration.run(copy, until, revocations);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (RuntimeException | Error e) {
+      removeUnfinished(config);
+      throw e;
+    }
+  }
+
+  private static void requireEmpty(ClusterConfig config) {
+    if (isUnfinished(config)) {
+      removeAllButTheStore(config);
+    }
+    List<Path> resumed =
+        isUnfinished(config) ? List.of(config.storeDirectory(), config.restoringFile()) : List.of();
+    List<String> found =
+        FileTrees.children(config.dataDirectory()).stream()
+            .map(path -> path.getFileName().toString())
+            .filter(
+                name ->
+                    !NOT_OURS.contains(name)
+                        && !resumed.contains(config.dataDirectory().resolve(name)))
+            .toList();
+    if (!found.isEmpty()) {
+      throw new RestoreException(
+          config.dataDirectory() + " is not empty: it has " + String.join(", ", found));
+    }
+  }
+
+  /** Whether a restore was killed here: what there is belongs to no cluster. */
+  public static boolean isUnfinished(ClusterConfig config) {
+    return Files.exists(config.restoringFile()) && !Files.exists(config.identityFile());
+  }
+
+  private static void removeUnfinished(ClusterConfig config) {
+    FileTrees.delete(config.storeDirectory());
+    removeAllButTheStore(config);
+    FileTrees.delete(config.restoringFile());
+  }
+
+  private static void removeAllButTheStore(ClusterConfig config) {
+    FileTrees.delete(config.raftDirectory());
+    FileTrees.delete(config.identityFile().resolveSibling("identity.new"));
+  }
+
+  private Result run(Copy copy, RestorePoint until, LongFunction<List<RecordedEvent>> revocations)
+      throws IOException {
+    Path store = config.storeDirectory().resolve("1");
+    Files.createDirectories(config.dataDirectory());
+    Files.write(config.restoringFile(), new byte[0]);
+    FileTrees.syncDirectory(config.dataDirectory());
+    Files.createDirectories(store);
+    copy.into(store);
+    TakenOver taken =
+        RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
+    long appendIdsAfter =
+        Math.min(taken.position(), AppendMemory.forgottenUpTo(taken.head(), taken.dedupWindow()));
+    RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
+    files.formatFor(config.self(), TERM, INDEX);
+    List<NewEvent> later =
+        revocations.apply(taken.position()).stream().map(Restoration::repeated).toList();
+    long head =
+        note(
+            store,
+            new Restored(NodeIdentity.uuid(taken.logIdentity()), taken.position(), appendIdsAfter),
+            later,
+            files.snapshots());
+    FileTrees.sync(config.storeDirectory());
+    FileTrees.syncDirectory(config.dataDirectory());
+    new NodeIdentity(
+            config.nodeId(), clusterId, Stage.VOTER, List.of(config.nodeId()), Optional.empty())
+        .store(config.identityFile());
+    FileTrees.delete(config.restoringFile());
+    return new Result(
+        clusterId, logIdentity, taken, appendIdsAfter, head, later.size(), config.memberIds());
+  }
+
+  private static NewEvent repeated(RecordedEvent event) {
+    return NewEvent.newBuilder()
+        .setSource(event.getSource())
+        .setType(event.getType())
+        .setKey(event.getKey())
+        .setTombstone(event.getTombstone())
+        .addAllTags(event.getTagsList())
+        .setContentType(event.getContentType())
+        .setData(event.getData())
+        .setOccurred(event.hasOccurred() ? event.getOccurred() : event.getRecorded())
+        .build();
+  }
+
+  /** The new log's first entry. Returns its head. */
+  private long note(
+      Path store, Restored restored, List<NewEvent> revocations, SnapshotDirectory snapshots) {
+    Path snapshot = snapshots.prepare(TERM, INDEX);
+    long head;
+    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
+      Append.Builder append =
+          Append.newBuilder().addEvents(RestoreLog.event(restored)).addAllEvents(revocations);
+      membership(RosterLog.read(core.reader()), append);
+      Outcome outcome =
+          core.apply(TERM, INDEX, RosterLog.command(append, Instant.now()).toByteString())
+              .outcomes()
+              .get(0);
+      if (!(outcome instanceof Outcome.Appended)) {
+        throw new IllegalStateException("the restore cannot be noted: " + outcome);
+      }
+      head = core.reader().head();
+      core.checkpoint(snapshot);
+    }
+    List<WholeFile> written = LogStore.tables(snapshot);
+    snapshots.complete(TERM, INDEX, written);
+    snapshots.publish(TERM, INDEX);
+    return head;
+  }
+
+  /** Where the log says who belongs to the cluster, it says so of the new one. */
+  private void membership(Roster before, Append.Builder append) {
+    if (before.getVersion() == 0) {
+      return;
+    }
+    for (RosterEntry entry : before.getEntriesList()) {
+      if (config.member(entry.getId()).isEmpty()
+          && entry.getBelonging() != Belonging.BELONGING_REMOVED) {
+        append.addEvents(
+            RosterLog.event(entry.toBuilder().setBelonging(Belonging.BELONGING_REMOVED).build()));
+      }
+    }
+    for (MemberConfig member : config.members()) {
+      append.addEvents(RosterLog.event(Members.entry(member, Belonging.BELONGING_VOTER)));
+    }
+  }
+}

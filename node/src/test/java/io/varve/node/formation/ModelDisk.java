@@ -1,0 +1,179 @@
+package io.varve.node.formation;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.disk.NodeIdentity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** What lies on a node's disk, and outlives its process. */
+final class ModelDisk {
+
+  /**
+   * Who takes part in a Raft group. While it changes, both the old and the new voters decide.
+   *
+   * @param oldVoters those before a change that is under way; empty = there is none
+   */
+  record Configuration(List<String> voters, List<String> listeners, List<String> oldVoters) {
+
+    boolean isStable() {
+      return oldVoters.isEmpty();
+    }
+
+    /** Whether these are a majority, of the old voters too. */
+    boolean isMajority(List<String> agreed) {
+      return isMajority(voters, agreed) && (isStable() || isMajority(oldVoters, agreed));
+    }
+
+    /** Whether a single node is taking in the second one, and need not ask it. */
+    boolean isFirstOfTwo(String id) {
+      return voters.size() == 2 && voters.contains(id) && oldVoters.equals(List.of(id));
+    }
+
+    private static boolean isMajority(List<String> voters, List<String> agreed) {
+      return voters.stream().filter(agreed::contains).count() > voters.size() / 2;
+    }
+  }
+
+  /**
+   * An entry of the Raft log.
+   *
+   * @param configuration who takes part from here on; null = as before
+   * @param command what the state machine applies; empty = nothing
+   */
+  record Entry(long index, long term, @Nullable Configuration configuration, ByteString command) {}
+
+  /** What was applied at one index. */
+  record Snapshot(long index, long term, Entry configuration, ModelState state) {}
+
+  /** The directory of one Raft group. */
+  static final class RaftLog {
+    final UUID group;
+    long term;
+    @Nullable String votedFor;
+
+    /** Up to which index entries survive a power cut. */
+    long synced = -1;
+
+    @Nullable Snapshot snapshot;
+
+    /** Why this counts as a lost disk; null = it does not. */
+    @Nullable String lost;
+
+    private final List<Entry> entries = new ArrayList<>();
+
+    RaftLog(UUID group) {
+      this.group = group;
+    }
+
+    /** The index of the first entry that is still here, or of the next one. */
+    long first() {
+      return snapshotIndex() + 1;
+    }
+
+    long snapshotIndex() {
+      return snapshot == null ? -1 : snapshot.index;
+    }
+
+    long last() {
+      return snapshotIndex() + entries.size();
+    }
+
+    long lastTerm() {
+      return termAt(last());
+    }
+
+    /** The term of an entry; −1 for the one before the first, and 0 for what is not known. */
+    long termAt(long index) {
+      if (index >= first()) {
+        return entry(index).term;
+      }
+      return snapshot != null && index == snapshot.index ? snapshot.term : index < 0 ? -1 : 0;
+    }
+
+    Entry entry(long index) {
+      return entries.get((int) (index - first()));
+    }
+
+    List<Entry> from(long index, int most) {
+      int begin = (int) (index - first());
+      return List.copyOf(entries.subList(begin, Math.min(begin + most, entries.size())));
+    }
+
+    void add(Entry entry) {
+      entries.add(entry);
+    }
+
+    /** Drops what comes after an index. */
+    void cutAfter(long index) {
+      entries.subList((int) (index + 1 - first()), entries.size()).clear();
+      synced = Math.min(synced, index);
+    }
+
+    /** Replaces what a snapshot holds; all, if the log does not go on from there. */
+    void adopt(Snapshot newer) {
+      if (newer.index <= last() && newer.index >= first()) {
+        entries.subList(0, (int) (newer.index + 1 - first())).clear();
+      } else {
+        entries.clear();
+      }
+      snapshot = newer;
+      synced = Math.max(synced, newer.index);
+    }
+
+    /** The newest configuration up to an index, with the index that says so. */
+    Optional<Entry> configuration(long upTo) {
+      for (long index = Math.min(upTo, last()); index >= first(); index--) {
+        if (entry(index).configuration != null) {
+          return Optional.of(entry(index));
+        }
+      }
+      return Optional.ofNullable(snapshot).map(Snapshot::configuration);
+    }
+  }
+
+  @Nullable NodeIdentity identity;
+  @Nullable RaftLog raft;
+  ModelState store = ModelState.EMPTY;
+
+  /** Up to where the Raft log is known to have been synced, kept outside of it. */
+  long syncedMark = -1;
+
+  /** Whether it takes no writes. */
+  boolean fails;
+
+  /** Whether a closed file of the Raft log cannot be read. */
+  boolean logIsDamaged;
+
+  RaftLog log(NodeIdentity now) {
+    if (raft == null || !raft.group.equals(now.clusterId())) {
+      raft = new RaftLog(now.clusterId());
+      raft.lost = "there is no raft-meta";
+    }
+    return raft;
+  }
+
+  /** Whether a Raft server can go on with what it holds. */
+  boolean isWhole() {
+    return raft != null && raft.lost == null && !logIsDamaged;
+  }
+
+  /** Loses everything. */
+  void wipe() {
+    identity = null;
+    raft = null;
+    store = ModelState.EMPTY;
+    syncedMark = -1;
+    fails = false;
+    logIsDamaged = false;
+  }
+
+  /** Loses what was not synced. */
+  void cutPower() {
+    if (raft != null && raft.last() > raft.synced) {
+      raft.cutAfter(Math.max(raft.synced, raft.snapshotIndex()));
+    }
+  }
+}

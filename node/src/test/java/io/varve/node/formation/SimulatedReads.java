@@ -1,0 +1,82 @@
+package io.varve.node.formation;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.Reads;
+import io.varve.proto.peer.v1.ReadIndexRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Read indexes of the model of Raft, asked for over the simulated network. */
+final class SimulatedReads implements Reads {
+
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int LOOKS = 100;
+
+  private final SimulatedProcess process;
+  private ByteString clusterId = ByteString.EMPTY;
+  private @Nullable GroupMember member;
+
+  SimulatedReads(SimulatedProcess process) {
+    this.process = process;
+  }
+
+  @Override
+  public void member(ByteString cluster, GroupMember started) {
+    clusterId = cluster;
+    member = started;
+  }
+
+  @Override
+  public void noMember() {
+    member = null;
+  }
+
+  @Override
+  public CompletableFuture<Long> asLeader() {
+    GroupMember here = member;
+    return here == null ? failed("no Raft server runs") : here.readIndex();
+  }
+
+  @Override
+  @SuppressWarnings("FutureReturnValueIgnored") // The inner one is awaited, too.
+  public CompletableFuture<Void> barrier() {
+    GroupMember here = member;
+    if (here == null) {
+      return failed("no Raft server runs");
+    }
+    Optional<String> leader = here.leader();
+    if (leader.isEmpty()) {
+      return failed("no leader is known");
+    }
+    ReadIndexRequest request = ReadIndexRequest.newBuilder().setClusterId(clusterId).build();
+    CompletableFuture<Long> index =
+        here.leads()
+            ? asLeader()
+            : process
+                .call(leader.get(), there -> there.requests().readIndex(request), false)
+                .thenCompose(answer -> answer);
+    return index.thenCompose(
+        until -> {
+          CompletableFuture<Void> applied = new CompletableFuture<>();
+          look(until, applied, LOOKS);
+          return applied;
+        });
+  }
+
+  private void look(long until, CompletableFuture<Void> applied, int looks) {
+    if (process.disk().store.index() >= until) {
+      applied.complete(null);
+    } else if (looks == 0) {
+      applied.completeExceptionally(new IllegalStateException("not applied in time"));
+    } else {
+      process.time().in(LOOK_NANOS, () -> look(until, applied, looks - 1));
+    }
+  }
+
+  private static <T> CompletableFuture<T> failed(String why) {
+    return CompletableFuture.failedFuture(new IllegalStateException(why));
+  }
+}

@@ -1,0 +1,122 @@
+package io.varve.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.google.common.util.concurrent.SettableFuture;
+import io.varve.node.metrics.Metrics;
+import io.varve.proto.peer.v1.ProbeResponse;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+@Isolated("reads what the process logs")
+class PeerClocksTest {
+
+  private static final long START = 1_800_000_000_000L;
+  private static final Logger LOG = (Logger) LoggerFactory.getLogger(PeerClocks.class);
+
+  private final Metrics metrics = new Metrics();
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private long elapsedMillis;
+  private final PeerClocks clocks =
+      new PeerClocks(
+          metrics,
+          () -> Instant.ofEpochMilli(START + elapsedMillis),
+          () -> Duration.ofMillis(elapsedMillis).toNanos());
+
+  @BeforeEach
+  void listen() {
+    logged.start();
+    LOG.addAppender(logged);
+  }
+
+  @AfterEach
+  void stopListening() {
+    LOG.detachAppender(logged);
+  }
+
+  @Test
+  void theAnswerWasGivenHalfwayBetweenQuestionAndReceipt() {
+    probe(200, 100 + 70);
+    assertThat(metrics.text()).contains("varve_peer_clock_offset_seconds{peer=\"n2\"} 0.07\n");
+
+    probe(200, 100 - 3_000);
+    assertThat(metrics.text()).contains("varve_peer_clock_offset_seconds{peer=\"n2\"} -3\n");
+  }
+
+  @Test
+  void aFarClockIsToldOfOnceAndSoIsItsReturn() {
+    probe(2, 499);
+    assertThat(logged.list).isEmpty();
+
+    probe(2, 2_501);
+    probe(2, 2_601);
+    assertThat(messages()).hasSize(1);
+    assertThat(logged.list.get(0).getLevel()).isEqualTo(Level.WARN);
+    assertThat(messages().get(0)).startsWith("The clock of n2 is 2.5 s ahead of this node's");
+
+    probe(2, 401);
+    probe(2, 1);
+    assertThat(messages()).hasSize(2);
+    assertThat(messages().get(1))
+        .isEqualTo("The clock of n2 agrees with this node's again, to 0.4 s");
+
+    probe(2, -700);
+    assertThat(messages().get(2)).startsWith("The clock of n2 is 0.7 s behind this node's");
+  }
+
+  @Test
+  void whatASlowAnswerLeavesOpenChangesNothing() {
+    probe(400, 200 + 650);
+    assertThat(logged.list).as("0.65 s, give or take 0.2 s").isEmpty();
+
+    probe(2, 651);
+    probe(400, 200 + 350);
+    assertThat(messages()).as("0.35 s, give or take 0.2 s").hasSize(1);
+
+    probe(1_200, 0);
+    assertThat(metrics.text()).contains("{peer=\"n2\"} 0.35\n");
+  }
+
+  @Test
+  void aPeerThatDoesNotTellOrAnswerIsNotMeasured() {
+    clocks.measure("n2", answered(ProbeResponse.getDefaultInstance()));
+    SettableFuture<ProbeResponse> failed = SettableFuture.create();
+    clocks.measure("n2", failed);
+    failed.setException(new IllegalStateException("away"));
+    assertThat(metrics.text()).doesNotContain("peer=\"n2\"");
+
+    probe(2, 1);
+    assertThat(metrics.text()).contains("peer=\"n2\"");
+    elapsedMillis += Duration.ofMinutes(3).toMillis();
+    assertThat(metrics.text()).as("it has been silent for long").doesNotContain("peer=\"n2\"");
+  }
+
+  /** Asks n2, whose clock shows so much more than this node's did when the question was sent. */
+  private void probe(long roundTripMillis, long aheadMillis) {
+    SettableFuture<ProbeResponse> answer = SettableFuture.create();
+    clocks.measure("n2", answer);
+    long shown = START + elapsedMillis + aheadMillis;
+    elapsedMillis += roundTripMillis;
+    answer.set(ProbeResponse.newBuilder().setClockMillis(shown).build());
+  }
+
+  private static SettableFuture<ProbeResponse> answered(ProbeResponse response) {
+    SettableFuture<ProbeResponse> answer = SettableFuture.create();
+    answer.set(response);
+    return answer;
+  }
+
+  private List<String> messages() {
+    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+}

@@ -1,0 +1,127 @@
+package io.varve.node.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.FoundingSettings;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.config.RaftTuning;
+import io.varve.proto.peer.v1.ProbeResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.slf4j.LoggerFactory;
+
+@Isolated("reads what the process logs")
+class SharedSettingsTest {
+
+  private static final Logger LOG = (Logger) LoggerFactory.getLogger(SharedSettings.class);
+  private static final MemberConfig N1 = new MemberConfig("n1", "a:2", "a:1");
+  private static final MemberConfig N2 = new MemberConfig("n2", "b:2", "b:1");
+  private static final MemberConfig N3 = new MemberConfig("n3", "c:2", "c:1");
+  private static final FoundingSettings FOUNDING = FoundingSettings.defaults();
+
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
+  private final SharedSettings own = settings(FOUNDING, N1, N2, N3);
+
+  private static SharedSettings settings(FoundingSettings founding, MemberConfig... members) {
+    return new SharedSettings(
+        new ClusterConfig(
+            members[0].id(), Path.of("d"), List.of(members), founding, RaftTuning.defaults()),
+        () -> true);
+  }
+
+  private static Map<String, ProbeResponse> answer(String peer, SharedSettings settings) {
+    return Map.of(peer, ProbeResponse.newBuilder().putAllSettings(settings.own()).build());
+  }
+
+  private List<String> told() {
+    List<String> lines = logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    logged.list.clear();
+    return lines;
+  }
+
+  @BeforeEach
+  void listen() {
+    logged.start();
+    LOG.addAppender(logged);
+  }
+
+  @AfterEach
+  void stopListening() {
+    LOG.detachAppender(logged);
+  }
+
+  @Test
+  void theOrderOfTheMembersDoesNotMatter() {
+    own.compare(answer("n2", settings(FOUNDING, N2, N1, N3)));
+
+    assertThat(own.differences()).isEmpty();
+    assertThat(told()).isEmpty();
+  }
+
+  @Test
+  void aDifferenceIsNamedByItsKeyAndBothValuesAndToldOnce() {
+    MemberConfig elsewhere = new MemberConfig("n3", "x:2", "c:1");
+    Map<String, ProbeResponse> answer = answer("n2", settings(FOUNDING, N2, N1, elsewhere));
+    String difference = "members.n3.peerAddress is c:2 here and x:2 on n2";
+
+    own.compare(answer);
+    own.compare(answer);
+    own.compare(Map.of());
+
+    assertThat(own.differences()).containsExactly(difference);
+    assertThat(told()).containsExactly("The nodes are configured differently: " + difference);
+    assertThat(own.sameMembers(answer.values())).isTrue();
+
+    own.compare(answer("n2", settings(FOUNDING, N2, N1, N3)));
+
+    assertThat(own.differences()).isEmpty();
+    assertThat(told()).containsExactly("n2 is configured like this node now");
+  }
+
+  @Test
+  void membersOfOneNodeOnlyAreNamed() {
+    MemberConfig n4 = new MemberConfig("n4", "d:2", "d:1");
+    Map<String, ProbeResponse> answer = answer("n2", settings(FOUNDING, N2, N1, n4));
+
+    own.compare(answer);
+
+    assertThat(own.differences())
+        .containsExactly("n3 is a member here and not on n2", "n4 is a member on n2 and not here");
+    assertThat(own.sameMembers(answer.values())).isFalse();
+  }
+
+  @Test
+  void whatIsFixedByTheFoundingIsCompared() {
+    FoundingSettings other = new FoundingSettings("default", 5, FOUNDING.scopeStepLimit());
+
+    own.compare(answer("n2", settings(other, N2, N1, N3)));
+
+    assertThat(own.differences())
+        .containsExactly("founding.dedupWindow is 1000000 here and 5 on n2");
+  }
+
+  @Test
+  void nodesOfAnotherReleaseMayTellLessOrMore() {
+    ProbeResponse silent = ProbeResponse.getDefaultInstance();
+    ProbeResponse newer =
+        ProbeResponse.newBuilder()
+            .putAllSettings(own.own())
+            .putSettings("limits.colours", "3")
+            .removeSettings("founding.dedupWindow")
+            .build();
+
+    own.compare(Map.of("n2", silent, "n3", newer));
+
+    assertThat(own.differences()).isEmpty();
+    assertThat(own.sameMembers(List.of(silent, newer))).isTrue();
+  }
+}

@@ -1,0 +1,45 @@
+package io.varve.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.cluster.WithOwnCluster;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A listener gets its vote at the very moment at which its timer wakes. */
+@Timeout(120)
+class ListenerTimerTest extends WithOwnCluster {
+
+  @Test
+  void theChangeOfRoleDoesNotWaitForATimerThatWaitsForIt() throws Exception {
+    cluster = TestCluster.raftOnly(directory, 1, TestCluster.QUICK).start().awaitReady();
+    cluster.addJoining("timed", "n1");
+    cluster.node("n1").membership().add(cluster.config("timed").self(), true, List.of());
+    cluster.start("timed");
+    cluster.awaitReady();
+    Thread timer =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().matches("timed@.*-FollowerState"))
+            .findFirst()
+            .orElseThrow();
+    Field server = timer.getClass().getDeclaredField("server");
+    server.setAccessible(true);
+    Object listener = server.get(timer);
+    Method stop = timer.getClass().getDeclaredMethod("stopRunning");
+    stop.setAccessible(true);
+
+    // As Ratis does with the entry that lets it vote.
+    synchronized (listener) {
+      Eventually.holds(
+          "the timer to want the lock", () -> timer.getState() == Thread.State.BLOCKED);
+
+      assertThat((CompletableFuture<?>) stop.invoke(timer)).isDone();
+    }
+  }
+}
