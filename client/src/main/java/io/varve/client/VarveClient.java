@@ -46,6 +46,30 @@ public interface VarveClient extends AutoCloseable {
     return new Builder();
   }
 
+  // ---- other logs ----
+
+  /**
+   * A client of another log of the same cluster, which shares this one's connections, threads and
+   * settings. The same name gives the same client. It ends when the client that was built is
+   * closed; closing it does nothing. Asks nobody: its calls fail with {@link LogNotFoundException}
+   * while there is no such log.
+   *
+   * @throws IllegalArgumentException if the name is empty
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default VarveClient log(String name) {
+    throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
+  }
+
+  /**
+   * Makes, lists and drops logs.
+   *
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default Logs logs() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
+  }
+
   // ---- connecting ----
 
   /**

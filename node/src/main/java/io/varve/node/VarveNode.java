@@ -6,7 +6,8 @@ import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.BackupService;
 import io.varve.node.api.ClientAddresses;
-import io.varve.node.api.LogGate;
+import io.varve.node.api.LogChanges;
+import io.varve.node.api.LogGates;
 import io.varve.node.backup.BackupLog;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.cluster.ClusterNode;
@@ -120,7 +121,7 @@ public final class VarveNode implements AutoCloseable {
     opened.push(operations);
     try {
       AppendValidator validator = new AppendValidator(config.limits());
-      LogGate gate = new LogGate(cluster.reader(), validator);
+      LogGates gates = new LogGates(cluster.reader(), cluster.logs(), validator);
       PipelineOptions given = config.pipeline();
       AppendPipeline pipeline =
           AppendPipeline.start(
@@ -134,14 +135,20 @@ public final class VarveNode implements AutoCloseable {
               cluster,
               pipeline::submit,
               cluster::clientAddress,
-              gate::logIdentity,
+              gates::logIdentity,
               address -> connect(address, config),
               config.routing(),
               RoutingClock.system());
       opened.push(router);
       router.measure(operations.metrics());
       LogReads reads =
-          new LogReads(cluster.reader(), cluster, validator, gate::logIdentity, config.reads());
+          new LogReads(
+              cluster.reader(),
+              cluster.logs(),
+              cluster,
+              validator,
+              gates::logIdentity,
+              config.reads());
       opened.push(reads);
       reads.measure(operations.metrics());
       StoreMetrics.register(operations.metrics(), cluster.reader(), config.dataDirectory());
@@ -165,7 +172,8 @@ public final class VarveNode implements AutoCloseable {
       ApiServer api =
           ApiServer.start(
               new InetSocketAddress(config.listen().host(), config.listen().port()),
-              gate,
+              gates,
+              new LogChanges(cluster, cluster.reader(), cluster.logs(), cluster.clock()),
               router,
               reads,
               cluster,
@@ -176,7 +184,7 @@ public final class VarveNode implements AutoCloseable {
               () -> OwnReport.of(cluster, operations, config.dataDirectory()),
               List.of(
                   cluster.peerService(),
-                  BackupService.of(gate, router, copies, config.api().gateways())),
+                  BackupService.of(gates, router, copies, config.api().gateways())),
               health.service(),
               admission,
               config.api(),

@@ -6,7 +6,8 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.ClientAddresses;
-import io.varve.node.api.LogGate;
+import io.varve.node.api.LogChanges;
+import io.varve.node.api.LogGates;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
@@ -29,6 +30,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +87,7 @@ public final class LocalNode implements AutoCloseable {
     Bounds bounds = change.apply(Bounds.defaults());
     raft = new LocalReplicator(directory, bounds.dedupWindow());
     AppendValidator validator = new AppendValidator(bounds.limits());
-    LogGate gate = new LogGate(raft.reader(), validator);
+    LogGates gate = new LogGates(raft.reader(), raft.logs(), validator);
     pipeline = AppendPipeline.start(raft, bounds.pipeline(), metrics);
     router =
         new AppendRouter(
@@ -97,7 +99,9 @@ public final class LocalNode implements AutoCloseable {
             LocalNode::connect,
             bounds.routing(),
             RoutingClock.system());
-    reads = new LogReads(raft.reader(), raft, validator, gate::logIdentity, bounds.reads());
+    reads =
+        new LogReads(
+            raft.reader(), raft.logs(), raft, validator, gate::logIdentity, bounds.reads());
     reads.measure(metrics);
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);
@@ -106,6 +110,7 @@ public final class LocalNode implements AutoCloseable {
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             gate,
+            new LogChanges(raft, raft.reader(), raft.logs(), InstantSource.system()),
             router,
             reads,
             new Alone(),

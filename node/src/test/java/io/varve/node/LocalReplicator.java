@@ -5,6 +5,7 @@ import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
@@ -186,5 +187,9 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
       Thread.currentThread().interrupt();
     }
     core.close();
+  }
+
+  public Logs logs() {
+    return core.logs();
   }
 }

@@ -16,6 +16,9 @@ public sealed interface Applied {
   /** A founding or an activation took effect, or had before. */
   record Level(int active) implements Applied {}
 
+  /** Logs were made or dropped; none if all was so already. */
+  record LogsChanged(List<String> names) implements Applied {}
+
   /** The store had the entry already. */
   record Skipped() implements Applied {}
 }

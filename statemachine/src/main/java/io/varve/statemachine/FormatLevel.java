@@ -8,7 +8,8 @@ package io.varve.statemachine;
 public enum FormatLevel {
   FIRST(1, "what the first release writes"),
   RECORDED_TIMES(2, "recorded times of another log"),
-  BLOCKS(3, "rows of lists that hold many positions");
+  BLOCKS(3, "rows of lists that hold many positions"),
+  LOGS(4, "further logs");
 
   /** The number of the highest that this program knows. */
   public static final int NEWEST = values().length;
@@ -33,7 +34,7 @@ public enum FormatLevel {
 
   /** For people: why what this level brings is refused at an active one. */
   public String lackedAt(int active) {
-    return "the log takes "
+    return "the cluster takes "
         + brings
         + " from format level "
         + number

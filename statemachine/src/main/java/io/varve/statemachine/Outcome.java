@@ -90,6 +90,8 @@ public sealed interface Outcome {
     OUT_OF_RANGE,
     /** Deciding the scopes takes more steps than the log allows. */
     SCOPE_TOO_WIDE,
+    /** There is no log of that name, or it was dropped. */
+    LOG_NOT_FOUND,
     /** The log is not founded yet. */
     NOT_FOUNDED
   }

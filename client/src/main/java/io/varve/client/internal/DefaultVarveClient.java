@@ -17,6 +17,7 @@ import io.varve.client.Head;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.ListSourcesOptions;
+import io.varve.client.Logs;
 import io.varve.client.NodeReport;
 import io.varve.client.OriginProgress;
 import io.varve.client.Paged;
@@ -38,29 +39,17 @@ import io.varve.client.internal.append.CheckedAppend;
 import io.varve.client.internal.read.HeadReads;
 import io.varve.client.internal.read.ListenerSubscription;
 import io.varve.client.internal.read.LookedThrough;
-import io.varve.client.internal.read.OpenReads;
 import io.varve.client.internal.read.Pages;
 import io.varve.client.internal.read.PointCalls;
-import io.varve.client.internal.read.ReadBatches;
 import io.varve.client.internal.read.Reads;
 import io.varve.client.internal.read.Subscriptions;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.ClientSettings;
-import io.varve.client.internal.transport.Completions;
 import io.varve.client.internal.transport.Deadlines;
-import io.varve.client.internal.transport.Failure;
-import io.varve.client.internal.transport.Libraries;
 import io.varve.client.internal.transport.LogState;
-import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.Transport;
-import io.varve.client.internal.transport.Unary;
-import io.varve.client.internal.transport.UnaryCall;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.client.internal.transport.Waiting;
-import io.varve.proto.v1.ClusterServiceGrpc;
-import io.varve.proto.v1.DescribeRequest;
-import io.varve.proto.v1.DescribeResponse;
-import io.varve.proto.v1.Member;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -79,17 +68,15 @@ public final class DefaultVarveClient implements VarveClient {
    */
   private static final int HEAD_READS_AT_A_TIME = 2;
 
+  private final SharedParts shared;
+  private final boolean ownsShared;
   private final ClientSettings settings;
   private final Transport transport;
   private final LogState log;
-  private final Nodes nodes;
-  private final Unary unary;
-  private final ReadBatches batches;
   private final PointCalls calls;
   private final Appender appender;
   private final HeadReads headReads;
   private final Deadlines deadlines;
-  private final OpenReads open = new OpenReads();
   private final Reads reads;
   private final Subscriptions subscriptions;
 
@@ -98,21 +85,20 @@ public final class DefaultVarveClient implements VarveClient {
 
   /** Makes a client; it connects when it is first used. */
   public DefaultVarveClient(ClientSettings settings) {
-    if (settings.targets().isEmpty()) {
-      throw new IllegalArgumentException("name at least one target");
-    }
-    List<Address> targets = settings.targets().stream().map(Address::parse).distinct().toList();
-    Libraries.check();
-    this.settings = settings;
-    this.transport = new Transport(settings.tls(), settings.token(), settings.connectTimeout());
-    this.log = new LogState(settings.log(), settings.logIdentity());
-    this.nodes = new Nodes(targets, transport, settings.learnAddresses());
-    Completions completions = new Completions(settings.executor());
-    this.unary = new Unary(nodes, transport, settings.retry(), completions);
-    this.batches = new ReadBatches(nodes, transport, completions);
-    this.calls = new PointCalls(unary, batches, log, settings.deadline());
-    this.appender = new Appender(nodes, log, transport, completions, settings);
-    this.deadlines = new Deadlines(transport.networkThread(), completions);
+    this(new SharedParts(settings), new LogState(settings.log(), settings.logIdentity()), true);
+  }
+
+  DefaultVarveClient(SharedParts shared, LogState log, boolean ownsShared) {
+    this.shared = shared;
+    this.ownsShared = ownsShared;
+    this.settings = shared.settings;
+    this.transport = shared.transport;
+    this.deadlines = shared.deadlines;
+    this.log = log;
+    this.calls = new PointCalls(shared.unary, shared.batches, log, settings.deadline());
+    this.appender =
+        new Appender(
+            shared.nodes, log, transport, shared.appendConnections, shared.completions, settings);
     this.headReads =
         new HeadReads(
             HEAD_READS_AT_A_TIME,
@@ -120,31 +106,37 @@ public final class DefaultVarveClient implements VarveClient {
             head -> deadlines.failAfter(head, settings.deadline(), "the head was not read"));
     this.reads =
         new Reads(
-            settings, transport, nodes, log, calls, completions, deadlines, open, this::headAsync);
-    this.subscriptions = new Subscriptions(settings, transport, nodes, log, open, headReads::read);
-    nodes.onLeader(this::learnMembers);
+            settings,
+            transport,
+            shared.nodes,
+            log,
+            calls,
+            shared.completions,
+            deadlines,
+            shared.open,
+            this::headAsync);
+    this.subscriptions =
+        new Subscriptions(settings, transport, shared.nodes, log, shared.open, headReads::read);
   }
 
-  /** After a change of leader, learns where the nodes are that joined meanwhile. */
-  private void learnMembers() {
-    UnaryCall.start(
-        nodes,
-        nodes.leaderOrAny(),
-        ClusterServiceGrpc.getDescribeMethod(),
-        DescribeRequest.getDefaultInstance(),
-        settings.connectTimeout().toNanos(),
-        new UnaryCall.Callback<DescribeResponse>() {
-          @Override
-          public void answered(DescribeResponse response, Optional<Address> leader) {
-            nodes.members(
-                response.getMembersList().stream().map(Member::getClientAddress).toList());
-          }
+  Appender appender() {
+    return appender;
+  }
 
-          @Override
-          public void failed(Failure failure, Optional<Address> leader) {
-            // The next change of leader asks again.
-          }
-        });
+  // ---- other logs ----
+
+  @Override
+  public VarveClient log(String name) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a log's name is not empty; the default log's is \"default\"");
+    }
+    return shared.clientOf(name);
+  }
+
+  @Override
+  public Logs logs() {
+    return new DefaultLogs(shared.unary, settings.deadline(), this::await);
   }
 
   // ---- connecting ----
@@ -380,7 +372,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public ClusterAdmin admin() {
-    return new DefaultClusterAdmin(unary, settings.deadline(), this::await, List.of());
+    return new DefaultClusterAdmin(shared.unary, settings.deadline(), this::await, List.of());
   }
 
   @Override
@@ -420,14 +412,8 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public void close() {
-    if (!open.refuseNew()) {
-      return;
+    if (ownsShared) {
+      shared.close(appender);
     }
-    appender.close();
-    batches.close();
-    unary.close();
-    open.closeAll();
-    nodes.close();
-    transport.close();
   }
 }

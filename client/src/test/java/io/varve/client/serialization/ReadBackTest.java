@@ -156,7 +156,7 @@ class ReadBackTest {
       Double.NEGATIVE_INFINITY,
       Double.MIN_VALUE,
       Double.MAX_VALUE,
-      2e23,
+      Double.parseDouble("2e23"),
       0x1p-44
     };
     return random.nextBoolean()

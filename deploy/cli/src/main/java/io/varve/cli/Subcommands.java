@@ -32,6 +32,11 @@ import io.varve.cli.events.LatestCommand;
 import io.varve.cli.events.ReadCommand;
 import io.varve.cli.events.SourceCommand;
 import io.varve.cli.events.TailCommand;
+import io.varve.cli.logs.LogCommand;
+import io.varve.cli.logs.LogCreateCommand;
+import io.varve.cli.logs.LogDescribeCommand;
+import io.varve.cli.logs.LogDropCommand;
+import io.varve.cli.logs.LogListCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
@@ -69,6 +74,7 @@ final class Subcommands {
           SourceCommand.class,
           HeadCommand.class,
           LatestCommand.class,
+          LogCommand.class,
           ImportCommand.class,
           ExportCommand.class,
           VerifyCommand.class,
@@ -121,6 +127,12 @@ final class Subcommands {
       case "source" -> new SourceCommand(globals, console);
       case "head" -> new HeadCommand(globals, console);
       case "latest" -> new LatestCommand(globals, console);
+      case "log" ->
+          new CommandLine(new LogCommand())
+              .addSubcommand(new LogCreateCommand(globals, console))
+              .addSubcommand(new LogListCommand(globals, console))
+              .addSubcommand(new LogDescribeCommand(globals, console))
+              .addSubcommand(new LogDropCommand(globals, console));
       case "import" -> new ImportCommand(globals, console);
       case "export" -> new ExportCommand(globals, console);
       case "verify" -> new VerifyCommand(globals, console);

@@ -9,10 +9,13 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
+import io.varve.node.routing.Destination;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.PromoteMemberRequest;
@@ -35,6 +38,8 @@ final class AdministrativeActs implements AppendSession.Sink {
           PromoteMemberRequest.class,
           TransferLeadershipRequest.class,
           ActivateRequest.class,
+          CreateLogsRequest.class,
+          DropLogRequest.class,
           NoteBackupRequest.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -91,7 +96,9 @@ final class AdministrativeActs implements AppendSession.Sink {
         () -> {
           AppendSession session = router.open(this, false, 1);
           session.append(
-              Append.newBuilder().addEvents(event).build(), CallDeadline.ofCurrentCall());
+              Destination.DEFAULT,
+              Append.newBuilder().addEvents(event).build(),
+              CallDeadline.ofCurrentCall());
           session.finish();
         });
   }

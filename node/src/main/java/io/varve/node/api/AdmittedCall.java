@@ -54,6 +54,11 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
     return Optional.ofNullable(CURRENT.get());
   }
 
+  /** What the caller may do now. */
+  Grant grant() {
+    return grant.get();
+  }
+
   Optional<String> tokenName() {
     return tokenName;
   }
@@ -91,9 +96,9 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   }
 
   /** Why one append of a stream is refused, if it is. */
-  Optional<Error> check(Append append) {
+  Optional<Error> check(String log, Append append) {
     try {
-      return Permissions.check(grant.get(), append);
+      return Permissions.check(grant.get(), log, append);
     } catch (StatusRuntimeException e) {
       return Optional.of(
           Errors.of(

@@ -59,7 +59,8 @@ public final class ApiServer implements AutoCloseable {
    */
   public static ApiServer start(
       InetSocketAddress listen,
-      LogGate gate,
+      LogGates gates,
+      LogChanges logChanges,
       AppendRouter router,
       LogReads reads,
       Administration cluster,
@@ -96,14 +97,15 @@ public final class ApiServer implements AutoCloseable {
         .permitKeepAliveWithoutCalls(true)
         .addService(
             ServerInterceptors.intercept(
-                WellFormed.of(new LogService(gate, router, reads).definition()),
+                WellFormed.of(new LogService(gates, router, reads).definition()),
                 headers,
                 new CallerNames(),
                 new GatewayCallers(options.gateways())))
         .addService(
             ServerInterceptors.intercept(
                 WellFormed.of(
-                    new ClusterService(cluster, addresses, self, new ToLeader(router, cluster))
+                    new ClusterService(
+                            cluster, logChanges, addresses, self, new ToLeader(router, cluster))
                         .bindService()),
                 offload,
                 headers,

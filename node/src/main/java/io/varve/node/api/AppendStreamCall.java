@@ -38,7 +38,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   private static final int ANSWER_BYTES = 64 << 10;
 
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
-  private final LogGate gate;
+  private final LogGates gates;
   private final boolean fromGateway = GatewayCallers.isGateway();
   private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
   private final InboundWindow window;
@@ -57,10 +57,10 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   private AppendStreamCall(
       ServerCall<AppendStreamRequest, AppendStreamResponse> call,
       Metadata headers,
-      LogGate gate,
+      LogGates gates,
       AppendRouter router) {
     this.call = call;
-    this.gate = gate;
+    this.gates = gates;
     this.frames = Feature.FRAMES.isAnnouncedIn(headers);
     this.window =
         new InboundWindow(
@@ -79,9 +79,9 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   static ServerCall.Listener<AppendStreamRequest> start(
       ServerCall<AppendStreamRequest, AppendStreamResponse> call,
       Metadata headers,
-      LogGate gate,
+      LogGates gates,
       AppendRouter router) {
-    AppendStreamCall started = new AppendStreamCall(call, headers, gate, router);
+    AppendStreamCall started = new AppendStreamCall(call, headers, gates, router);
     started.window.askForMore();
     return started;
   }
@@ -112,19 +112,17 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   /** Returns how many bytes are held until the append is answered. */
   private int take(AppendStreamRequest request, Append sent, int timeoutMillis) {
-    Optional<Error> error =
-        caller
-            .flatMap(known -> known.check(sent))
-            .or(
-                () ->
-                    gate.checkAppend(
-                        request.getLog(), request.getLogIdentity(), sent, fromGateway));
-    if (error.isPresent()) {
-      session.refuse(error.get());
+    Optional<Error> denied = caller.flatMap(known -> known.check(request.getLog(), sent));
+    LogGates.Admitted admitted =
+        denied.isPresent()
+            ? new LogGates.Admitted(LogGates.unknown(request.getLog()), denied)
+            : gates.admit(request.getLog(), request.getLogIdentity(), sent, fromGateway);
+    if (admitted.refusal().isPresent()) {
+      session.refuse(admitted.destination(), admitted.refusal().get());
       return 0;
     }
     Append append = caller.isPresent() ? caller.get().attributed(sent) : sent;
-    session.append(append, CallDeadline.ofStreamed(timeoutMillis));
+    session.append(admitted.destination(), append, CallDeadline.ofStreamed(timeoutMillis));
     return append.getSerializedSize();
   }
 

@@ -8,6 +8,7 @@ import io.varve.node.backup.BackupLog;
 import io.varve.node.backup.CopyCall;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.routing.AppendRouter;
+import io.varve.node.routing.Destination;
 import io.varve.node.security.GatewayTokens;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Timestamps;
@@ -19,6 +20,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.NoteBackupResponse;
+import io.varve.statemachine.LogEntry;
 import java.util.Optional;
 
 /** The calls of those who make backups. Where gateways need a token, so do they. */
@@ -40,8 +42,8 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
    * @param tokens what gateways show
    */
   public static BindableService of(
-      LogGate gate, AppendRouter router, StoreCopies copies, GatewayTokens tokens) {
-    BackupService service = new BackupService(gate, router, copies);
+      LogGates gates, AppendRouter router, StoreCopies copies, GatewayTokens tokens) {
+    BackupService service = new BackupService(gates.defaultGate(), router, copies);
     return () -> ServerInterceptors.intercept(service.bindService(), new GatewayCallers(tokens));
   }
 
@@ -51,7 +53,9 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     boolean anyLog = begin.getLog().isEmpty() && begin.getLogIdentity().isEmpty();
     return !request.hasBegin() || (begin.getLocal() && anyLog)
         ? Optional.empty()
-        : gate.checkRead(begin.getLog(), begin.getLogIdentity());
+        : LogEntry.isDefault(begin.getLog())
+            ? gate.checkRead(begin.getLogIdentity())
+            : Optional.of(Errors.noLog(begin.getLog()));
   }
 
   @Override
@@ -89,14 +93,13 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
   @Override
   public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> responses) {
     Optional<Error> refused =
-        checkRights()
-            .or(() -> gate.checkRead("", request.getLogIdentity()))
-            .or(() -> check(request));
+        checkRights().or(() -> gate.checkRead(request.getLogIdentity())).or(() -> check(request));
     if (refused.isPresent()) {
       responses.onError(Statuses.of(refused.get()));
       return;
     }
     UnaryAppend.start(
+        Destination.DEFAULT,
         BackupLog.note(request),
         (ServerCallStreamObserver<NoteBackupResponse>) responses,
         appended -> NoteBackupResponse.getDefaultInstance(),

@@ -13,8 +13,12 @@ import io.varve.proto.v1.ActivateResponse;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.AddMemberResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
+import io.varve.proto.v1.DropLogRequest;
+import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NodeReport;
@@ -31,6 +35,7 @@ import java.util.function.Supplier;
 final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
 
   private final Administration cluster;
+  private final LogChanges logs;
   private final ClientAddresses addresses;
   private final Supplier<NodeReport> self;
   private final ToLeader leader;
@@ -42,9 +47,11 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
    */
   ClusterService(
       Administration cluster,
+      LogChanges logs,
       ClientAddresses addresses,
       Supplier<NodeReport> self,
       ToLeader leader) {
+    this.logs = logs;
     this.addresses = addresses;
     this.cluster = cluster;
     this.self = self;
@@ -61,6 +68,13 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
               .getMembersBuilderList()
               .forEach(
                   member -> member.setClientAddress(addresses.told(member.getClientAddress())));
+          if (AdmittedCall.current().filter(caller -> !caller.grant().mayUse("")).isPresent()) {
+            // Of the default log, which is not this caller's.
+            described.clearLogIdentity().clearNode();
+            described
+                .getMembersBuilderList()
+                .forEach(member -> member.clearHead().clearAppliedIndex());
+          }
           return described.build();
         });
   }
@@ -161,6 +175,28 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
           return leader.change(
               here -> ActivateResponse.newBuilder().setFormatLevel(cluster.activate()).build(),
               there -> there.activate(request));
+        });
+  }
+
+  @Override
+  public void createLogs(CreateLogsRequest request, StreamObserver<CreateLogsResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          LogChanges.check(request);
+          return leader.change(here -> logs.create(request), there -> there.createLogs(request));
+        });
+  }
+
+  @Override
+  public void dropLog(DropLogRequest request, StreamObserver<DropLogResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          LogChanges.check(request);
+          return leader.change(here -> logs.drop(request), there -> there.dropLog(request));
         });
   }
 

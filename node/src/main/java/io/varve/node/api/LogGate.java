@@ -1,6 +1,7 @@
 package io.varve.node.api;
 
 import com.google.protobuf.ByteString;
+import io.varve.node.routing.Destination;
 import io.varve.node.security.RevokedUsers;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
@@ -14,25 +15,31 @@ import io.varve.statemachine.validation.AppendValidator;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Checks that a request means this log, and that an append may enter it. Thread-safe. */
-public final class LogGate {
+/** Checks that a request means one log as it is, and that an append may enter it. Thread-safe. */
+final class LogGate {
 
-  private static final String DEFAULT_LOG = "default";
   private static final int IDENTITY_BYTES = 16;
 
+  private final String name;
   private final LogReader reader;
   private final AppendValidator validator;
   private final Lineage lineage;
   private volatile ByteString identity = ByteString.EMPTY;
 
-  public LogGate(LogReader reader, AppendValidator validator) {
+  /**
+   * The gate of a log.
+   *
+   * @param name empty = the default log
+   */
+  LogGate(String name, LogReader reader, AppendValidator validator) {
+    this.name = name;
     this.reader = reader;
     this.validator = validator;
     this.lineage = new Lineage(reader);
   }
 
   /** The log identity; empty while this node does not know it. Once known it stays. */
-  public ByteString logIdentity() {
+  ByteString logIdentity() {
     ByteString known = identity;
     if (known.isEmpty()) {
       known = reader.logIdentity();
@@ -41,27 +48,33 @@ public final class LogGate {
     return known;
   }
 
+  Destination destination() {
+    return name.isEmpty() ? Destination.DEFAULT : new Destination(name, logIdentity());
+  }
+
   /**
    * Why an append must be refused before it enters the log, if it must.
    *
    * @param fromGateway whether its caller may do what only gateways may
    */
-  Optional<Error> checkAppend(
-      String log, ByteString expectedIdentity, Append append, boolean fromGateway) {
-    return checkName(log)
-        .or(() -> checkIdentity(expectedIdentity, append.getAppendId()))
-        .or(() -> fromGateway ? Optional.empty() : checkRights(append))
-        .or(() -> checkOwnSources(append))
-        .or(() -> append.hasRecorded() ? checkTimes() : Optional.empty())
-        .or(() -> validator.check(append).map(Errors::of))
+  Optional<Error> checkAppend(ByteString expectedIdentity, Append append, boolean fromGateway) {
+    return checkIdentity(expectedIdentity, append.getAppendId())
+        .or(() -> checkContent(name, append, fromGateway))
         .or(() -> RevokedUsers.check(append, reader))
         .or(() -> checkMemory(append.getAppendId(), "append.append_id"));
   }
 
+  /** What of that does not depend on what a log holds, so that any gate can say it for any log. */
+  Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
+    return (fromGateway ? Optional.<Error>empty() : checkRights(append))
+        .or(() -> checkOwnSources(log, append))
+        .or(() -> append.hasRecorded() ? checkTimes() : Optional.empty())
+        .or(() -> validator.check(append).map(Errors::of));
+  }
+
   /** Why an append cannot be looked up, if it cannot. */
-  Optional<Error> checkLookup(String log, ByteString expectedIdentity, AppendId id) {
-    return checkName(log)
-        .or(() -> checkIdentity(expectedIdentity, id))
+  Optional<Error> checkLookup(ByteString expectedIdentity, AppendId id) {
+    return checkIdentity(expectedIdentity, id)
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty())
         .or(() -> checkMemory(id, "append_id"));
   }
@@ -77,9 +90,8 @@ public final class LogGate {
   }
 
   /** Why a read must be refused, if it must. */
-  Optional<Error> checkRead(String log, ByteString expectedIdentity) {
-    return checkName(log)
-        .or(() -> checkIdentity(expectedIdentity))
+  Optional<Error> checkRead(ByteString expectedIdentity) {
+    return checkIdentity(expectedIdentity)
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty());
   }
 
@@ -105,9 +117,20 @@ public final class LogGate {
     return Optional.empty();
   }
 
-  private static Optional<Error> checkOwnSources(Append append) {
+  private static Optional<Error> checkOwnSources(String log, Append append) {
     for (int i = 0; i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
+      if (!log.isEmpty() && OwnSource.isReserved(source)) {
+        String field = "append.events[" + i + "].source";
+        return Optional.of(
+            Errors.of(
+                ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+                field,
+                field
+                    + " begins with "
+                    + OwnSource.PREFIX
+                    + "; Varve keeps its records in the log \"default\""));
+      }
       if (OwnSource.writerOf(source).equals(Optional.of(OwnSource.Writer.CLUSTER))) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
@@ -145,17 +168,6 @@ public final class LogGate {
         ErrorCode.ERROR_CODE_PERMISSION_DENIED,
         field,
         message + ", and this call carries none of this node's tokens");
-  }
-
-  private static Optional<Error> checkName(String log) {
-    if (log.isEmpty() || log.equals(DEFAULT_LOG)) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        Errors.of(
-            ErrorCode.ERROR_CODE_LOG_NOT_FOUND,
-            "log",
-            "there is no log named \"" + log + "\"; this cluster has \"" + DEFAULT_LOG + "\""));
   }
 
   private Optional<Error> checkIdentity(ByteString expected) {

@@ -1,11 +1,15 @@
 package io.varve.node.api;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.varve.node.read.LogReads;
+import io.varve.node.read.MessageSink;
 import io.varve.node.routing.AppendRouter;
+import io.varve.node.security.Grant;
+import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendResponse;
@@ -24,6 +28,8 @@ import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -35,20 +41,23 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The log's calls. */
 final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
-  private final LogGate gate;
+  private final LogGates gates;
   private final AppendRouter router;
   private final LogReads reads;
 
-  LogService(LogGate gate, AppendRouter router, LogReads reads) {
-    this.gate = gate;
+  LogService(LogGates gates, AppendRouter router, LogReads reads) {
+    this.gates = gates;
     this.router = router;
     this.reads = reads;
   }
@@ -70,7 +79,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
     return service
         .addMethod(
             LogServiceGrpc.getAppendStreamMethod(),
-            (call, headers) -> AppendStreamCall.start(call, headers, gate, router))
+            (call, headers) -> AppendStreamCall.start(call, headers, gates, router))
         .build();
   }
 
@@ -82,16 +91,17 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void append(AppendRequest request, StreamObserver<AppendResponse> responses) {
-    Optional<Error> error =
-        gate.checkAppend(
+    LogGates.Admitted admitted =
+        gates.admit(
             request.getLog(),
             request.getLogIdentity(),
             request.getAppend(),
             GatewayCallers.isGateway());
-    if (error.isPresent()) {
-      responses.onError(Statuses.of(error.get()));
+    if (admitted.refusal().isPresent()) {
+      responses.onError(Statuses.of(admitted.refusal().get()));
     } else {
       UnaryAppend.start(
+          admitted.destination(),
           AdmittedCall.current()
               .map(caller -> caller.attributed(request.getAppend()))
               .orElse(request.getAppend()),
@@ -104,64 +114,75 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   @Override
   public void getAppend(GetAppendRequest request, StreamObserver<GetAppendResponse> responses) {
     answer(
-        gate.checkLookup(request.getLog(), request.getLogIdentity(), request.getAppendId()),
-        () -> reads.append(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkLookup(request.getLogIdentity(), request.getAppendId()),
+        deadline -> reads.append(request, deadline),
         responses);
   }
 
   @Override
   public void read(ReadRequest request, StreamObserver<ReadResponse> responses) {
-    Optional<Error> error = gate.checkRead(request.getLog(), request.getLogIdentity());
-    if (error.isPresent()) {
-      responses.onError(Statuses.of(error.get()));
-    } else {
-      reads.read(request, sink(responses), CallDeadline.ofCurrentCall());
-    }
-  }
-
-  @Override
-  public void readBatch(ReadBatchRequest request, StreamObserver<ReadBatchResponse> responses) {
-    answer(
-        Optional.empty(),
-        () ->
-            reads.batch(
-                request,
-                (log, identity) -> gate.checkRead(log, identity).isEmpty(),
-                CallDeadline.ofCurrentCall()),
+    stream(
+        request.getLog(),
+        request.getLogIdentity(),
+        (sink, deadline) -> reads.read(request, sink, deadline),
         responses);
   }
 
   @Override
   public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> responses) {
-    Optional<Error> error = gate.checkRead(request.getLog(), request.getLogIdentity());
-    if (error.isPresent()) {
-      responses.onError(Statuses.of(error.get()));
-    } else {
-      reads.subscribe(request, sink(responses), CallDeadline.ofCurrentCall());
-    }
+    stream(
+        request.getLog(),
+        request.getLogIdentity(),
+        (sink, deadline) -> reads.subscribe(request, sink, deadline),
+        responses);
+  }
+
+  @Override
+  public void readBatch(ReadBatchRequest request, StreamObserver<ReadBatchResponse> responses) {
+    answer(
+        reads.batch(
+            request,
+            (log, identity) -> gates.check(log, gate -> gate.checkRead(identity)).isEmpty(),
+            CallDeadline.ofCurrentCall()),
+        responses);
+  }
+
+  @Override
+  public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> responses) {
+    List<String> visible =
+        AdmittedCall.current().map(caller -> caller.grant().visibleLogs()).orElse(Grant.EVERY_LOG);
+    answer(
+        "",
+        gate -> gate.checkRead(ByteString.EMPTY),
+        deadline -> reads.logs(request, visible, deadline),
+        responses);
   }
 
   @Override
   public void getSource(GetSourceRequest request, StreamObserver<GetSourceResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.source(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.source(request, deadline),
         responses);
   }
 
   @Override
   public void getHead(GetHeadRequest request, StreamObserver<GetHeadResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.head(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.head(request, deadline),
         responses);
   }
 
   @Override
   public void readLatest(ReadLatestRequest request, StreamObserver<ReadLatestResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.latest(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.latest(request, deadline),
         responses);
   }
 
@@ -169,8 +190,9 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void listSources(
       ListSourcesRequest request, StreamObserver<ListSourcesResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.sources(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.sources(request, deadline),
         responses);
   }
 
@@ -178,16 +200,18 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void getPosition(
       GetPositionRequest request, StreamObserver<GetPositionResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.position(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.position(request, deadline),
         responses);
   }
 
   @Override
   public void getOrigin(GetOriginRequest request, StreamObserver<GetOriginResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.origin(request, CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.origin(request, deadline),
         responses);
   }
 
@@ -195,23 +219,61 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   public void getChainHash(
       GetChainHashRequest request, StreamObserver<GetChainHashResponse> responses) {
     answer(
-        gate.checkRead(request.getLog(), request.getLogIdentity()),
-        () -> reads.chainHash(request, router.nodeId(), CallDeadline.ofCurrentCall()),
+        request.getLog(),
+        gate -> gate.checkRead(request.getLogIdentity()),
+        deadline -> reads.chainHash(request, router.nodeId(), deadline),
         responses);
   }
 
-  private static <T> ObserverSink<T> sink(StreamObserver<T> responses) {
-    return new ObserverSink<>((ServerCallStreamObserver<T>) responses);
+  private <T> void stream(
+      String log,
+      ByteString identity,
+      ObjLongConsumer<MessageSink<T>> start,
+      StreamObserver<T> responses) {
+    long deadline = CallDeadline.ofCurrentCall();
+    ObserverSink<T> sink = new ObserverSink<>((ServerCallStreamObserver<T>) responses);
+    var unused =
+        known(log, deadline)
+            .thenRun(
+                () ->
+                    gates
+                        .check(log, gate -> gate.checkRead(identity))
+                        .ifPresentOrElse(sink::failed, () -> start.accept(sink, deadline)))
+            .exceptionally(
+                failure -> {
+                  sink.failed(Errors.of(failure));
+                  return null;
+                });
   }
 
-  /** Answers a call, unless it was refused; a caller that is gone is waited for no more. */
-  private static <T> void answer(
-      Optional<Error> refused, Supplier<CompletableFuture<T>> call, StreamObserver<T> responses) {
-    if (refused.isPresent()) {
-      responses.onError(Statuses.of(refused.get()));
-      return;
-    }
-    CompletableFuture<T> answer = call.get();
+  /** Completes when this node knows whether a log exists. */
+  private CompletableFuture<Void> known(String log, long deadline) {
+    return gates.mayBeNew(log) ? reads.caughtUp(deadline) : CompletableFuture.completedFuture(null);
+  }
+
+  /** Answers a call about a log, unless its gate refuses it. */
+  private <T> void answer(
+      String log,
+      Function<LogGate, Optional<Error>> check,
+      LongFunction<CompletableFuture<T>> call,
+      StreamObserver<T> responses) {
+    long deadline = CallDeadline.ofCurrentCall();
+    Supplier<CompletableFuture<T>> checked =
+        () ->
+            gates
+                .check(log, check)
+                .map(error -> CompletableFuture.<T>failedFuture(new ErrorException(error)))
+                .orElseGet(() -> call.apply(deadline));
+    // Not composed where it need not be: cancelling the answer would not reach the read.
+    answer(
+        gates.mayBeNew(log)
+            ? reads.caughtUp(deadline).thenCompose(done -> checked.get())
+            : checked.get(),
+        responses);
+  }
+
+  /** A caller that is gone is waited for no more. */
+  private static <T> void answer(CompletableFuture<T> answer, StreamObserver<T> responses) {
     ((ServerCallStreamObserver<T>) responses).setOnCancelHandler(() -> answer.cancel(false));
     CompletableFuture<T> unused =
         answer.whenComplete(

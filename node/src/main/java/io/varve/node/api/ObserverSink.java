@@ -9,9 +9,19 @@ final class ObserverSink<T> implements MessageSink<T> {
 
   private final ServerCallStreamObserver<T> observer;
   private final String caller = CallerNames.ofSubscriber();
+  private volatile Runnable onReady = () -> {};
+  private volatile Runnable onCancel = () -> {};
+  private volatile boolean cancelled;
 
   ObserverSink(ServerCallStreamObserver<T> observer) {
     this.observer = observer;
+    // gRPC takes handlers only while the call is being started, and a stream may begin later.
+    observer.setOnReadyHandler(() -> onReady.run());
+    observer.setOnCancelHandler(
+        () -> {
+          cancelled = true;
+          onCancel.run();
+        });
   }
 
   @Override
@@ -36,12 +46,15 @@ final class ObserverSink<T> implements MessageSink<T> {
 
   @Override
   public void onReady(Runnable action) {
-    observer.setOnReadyHandler(action);
+    onReady = action;
   }
 
   @Override
   public void onCancel(Runnable action) {
-    observer.setOnCancelHandler(action);
+    onCancel = action;
+    if (cancelled) {
+      action.run();
+    }
   }
 
   @Override

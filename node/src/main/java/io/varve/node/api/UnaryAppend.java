@@ -3,6 +3,7 @@ package io.varve.node.api;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
+import io.varve.node.routing.Destination;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendResponse;
@@ -31,13 +32,14 @@ final class UnaryAppend<A> implements AppendSession.Sink {
    * @param convert makes the call's answer of an outcome
    */
   static <A> void start(
+      Destination destination,
       Append append,
       ServerCallStreamObserver<A> responses,
       Function<AppendResponse, A> convert,
       AppendRouter router) {
     AppendSession session = router.open(new UnaryAppend<>(responses, convert), false, 1);
     responses.setOnCancelHandler(session::cancel);
-    session.append(append, CallDeadline.ofCurrentCall());
+    session.append(destination, append, CallDeadline.ofCurrentCall());
     session.finish();
   }
 

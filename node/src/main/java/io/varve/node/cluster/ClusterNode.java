@@ -40,6 +40,7 @@ import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.ratis.Halt;
@@ -326,6 +327,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** Reads what this node has applied. The same object for the node's whole life. */
   public LogReader reader() {
     return store.reader();
+  }
+
+  /** The same for the logs beside the default one. */
+  public Logs logs() {
+    return store.logs();
   }
 
   /** The peer service, to be served beside the client API. */

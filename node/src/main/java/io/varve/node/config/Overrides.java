@@ -29,6 +29,7 @@ public final class Overrides {
               "VARVE_MEMORY",
               "VARVE_SKIP_BUILD",
               "VARVE_TARGET",
+              "VARVE_LOG",
               "VARVE_TLS_CA",
               "VARVE_TLS_CERT",
               "VARVE_TLS_KEY",

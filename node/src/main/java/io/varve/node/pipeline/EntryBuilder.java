@@ -50,11 +50,14 @@ final class EntryBuilder {
         }
         taken.add(append);
         batch.addAppends(append.append());
-        bytes += append.bytes();
+        bytes += append.bytes() + append.log().length();
       }
     }
     if (taken.isEmpty()) {
       return Optional.empty();
+    }
+    if (taken.stream().anyMatch(one -> !one.log().isEmpty())) {
+      taken.forEach(one -> batch.addLogs(one.log()));
     }
     return Optional.of(new InFlightEntry(taken, stamp(batch), (int) bytes, now, earliestDeadline));
   }
@@ -86,6 +89,9 @@ final class EntryBuilder {
 
   /** Nodes that do not know what is in the batch stop at it. */
   private static int format(AppendBatch.Builder batch) {
+    if (batch.getLogsCount() > 0) {
+      return FormatLevel.LOGS.number();
+    }
     return batch.getAppendsList().stream().anyMatch(Append::hasRecorded)
         ? FormatLevel.RECORDED_TIMES.number()
         : FormatLevel.FIRST.number();

@@ -66,6 +66,11 @@ public abstract class PendingAppend {
    */
   protected void afterDecisions() {}
 
+  /** The name of its log; empty = the default one. */
+  protected String log() {
+    return "";
+  }
+
   /** Whether another append is certain to be submitted at once, and will wake the pipeline. */
   protected boolean isFollowed() {
     return false;

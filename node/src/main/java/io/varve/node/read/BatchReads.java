@@ -13,11 +13,11 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SmallAnswer;
 import io.varve.proto.v1.SmallRead;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** Answers those reads of a batch that can be answered at once from what is applied here. */
 final class BatchReads {
@@ -26,22 +26,13 @@ final class BatchReads {
   /** A batch is given no further answer once so many bytes of events were read for it. */
   private static final long MAX_BYTES = 1 << 20;
 
-  private final LogReader reader;
+  private final Function<String, ServedLog> logs;
   private final Selections selections;
-  private final PointReads points;
-  private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
 
-  BatchReads(
-      LogReader reader,
-      Selections selections,
-      PointReads points,
-      Supplier<ByteString> logIdentity,
-      ReadOptions options) {
-    this.reader = reader;
+  BatchReads(Function<String, ServedLog> logs, Selections selections, ReadOptions options) {
+    this.logs = logs;
     this.selections = selections;
-    this.points = points;
-    this.logIdentity = logIdentity;
     this.options = options;
   }
 
@@ -62,35 +53,45 @@ final class BatchReads {
     return read.hasSource() ? read.getSource().getConsistency() : read.getEvents().getConsistency();
   }
 
-  ReadBatchResponse answer(ReadBatchRequest batch, BiPredicate<String, ByteString> isThisLog) {
+  ReadBatchResponse answer(ReadBatchRequest batch, BiPredicate<String, ByteString> isKnown) {
     ReadBatchResponse.Builder response = ReadBatchResponse.newBuilder();
-    long head = reader.head();
     long bytes = 0;
     for (SmallRead read : batch.getReadsList()) {
       SmallAnswer.Builder answer = SmallAnswer.newBuilder();
-      if (bytes < MAX_BYTES && Long.compareUnsigned(consistency(read).getAtLeast(), head) <= 0) {
-        GetSourceRequest source = read.getSource();
-        ReadRequest events = read.getEvents();
-        try {
-          if (read.hasSource() && isThisLog.test(source.getLog(), source.getLogIdentity())) {
-            selections.source(source.getSource());
-            answer.setSource(points.source(source.getSource()));
-          } else if (read.hasEvents()
-              && !events.hasFilter()
-              && isThisLog.test(events.getLog(), events.getLogIdentity())) {
-            bytes += read(FiniteRead.Range.of(events, selections, reader), answer);
-          }
-        } catch (ErrorException malformed) {
-          // Left unanswered: its own method tells what is wrong.
+      GetSourceRequest source = read.getSource();
+      ReadRequest events = read.getEvents();
+      String name = read.hasSource() ? source.getLog() : events.getLog();
+      try {
+        if (bytes < MAX_BYTES
+            && isKnown.test(
+                name, read.hasSource() ? source.getLogIdentity() : events.getLogIdentity())) {
+          bytes += answer(read, logs.apply(name), answer);
         }
+      } catch (ErrorException | LogDroppedException refused) {
+        // Left unanswered: its own method tells what is wrong.
       }
       response.addAnswers(answer);
     }
     return response.build();
   }
 
+  /** Sets the answer unless it would have to wait. Returns how many bytes were read. */
+  private int answer(SmallRead read, ServedLog log, SmallAnswer.Builder answer) {
+    long atLeast = consistency(read).getAtLeast();
+    if (atLeast != 0 && Long.compareUnsigned(atLeast, log.reader().head()) > 0) {
+      return 0;
+    }
+    if (read.hasSource()) {
+      selections.source(read.getSource().getSource());
+      answer.setSource(log.points().source(read.getSource().getSource()));
+    } else if (read.hasEvents() && !read.getEvents().hasFilter()) {
+      return read(FiniteRead.Range.of(read.getEvents(), selections, log.reader()), log, answer);
+    }
+    return 0;
+  }
+
   /** Sets the answer if one message holds it. Returns how many bytes were read. */
-  private int read(FiniteRead.Range range, SmallAnswer.Builder answer) {
+  private int read(FiniteRead.Range range, ServedLog log, SmallAnswer.Builder answer) {
     EventStream.Batch events = new EventStream.Batch(options.batchEvents(), options.batchBytes());
     try (EventCursor cursor = range.first().get()) {
       while (range.limit() == 0 || events.events().size() < range.limit()) {
@@ -105,7 +106,7 @@ final class BatchReads {
       }
       answer.setEvents(
           ReadResponse.newBuilder()
-              .setLogIdentity(logIdentity.get())
+              .setLogIdentity(log.identity().get())
               .setHead(cursor.head())
               .setUnknownFields(Events.asField(ReadResponse.EVENTS_FIELD_NUMBER, events.events())));
     }

@@ -4,6 +4,9 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ abstract class EventStream<T> extends Serial {
   /** How many messages are sent before it is another stream's turn. */
   private static final int MESSAGES_PER_TURN = 8;
 
+  private final LogReader reader;
   private final MessageSink<T> sink;
   private final Runnable whenOver;
 
@@ -43,8 +47,9 @@ abstract class EventStream<T> extends Serial {
    *
    * @param whenOver runs once, when the stream has ended in whatever way
    */
-  EventStream(Executor workers, MessageSink<T> sink, Runnable whenOver) {
+  EventStream(Executor workers, LogReader reader, MessageSink<T> sink, Runnable whenOver) {
     super(workers);
+    this.reader = reader;
     this.sink = sink;
     this.whenOver = whenOver;
   }
@@ -145,6 +150,7 @@ abstract class EventStream<T> extends Serial {
           rest();
           return;
         }
+        requireLog();
         if (!step()) {
           return;
         }
@@ -153,8 +159,23 @@ abstract class EventStream<T> extends Serial {
       schedule();
     } catch (RuntimeException e) {
       if (finish()) {
-        sink.failed(Errors.of(e));
+        sink.failed(Errors.of(e instanceof StoreException ? cause(e) : e));
       }
+    }
+  }
+
+  /** Throws if the log was dropped, which a cursor would not notice. */
+  private void requireLog() {
+    long unused = reader.head();
+  }
+
+  /** Rows that are missing under a cursor are no damage if their log was dropped. */
+  private RuntimeException cause(RuntimeException failure) {
+    try {
+      requireLog();
+      return failure;
+    } catch (RuntimeException why) {
+      return why instanceof LogDroppedException ? why : failure;
     }
   }
 

@@ -74,7 +74,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
       LogReader reader,
       Supplier<ByteString> logIdentity,
       ReadOptions options) {
-    super(workers, sink, whenOver);
+    super(workers, reader, sink, whenOver);
     this.range = range;
     this.reader = reader;
     this.logIdentity = logIdentity;

@@ -19,13 +19,15 @@ final class Freshness {
   private static final long RETRY_MILLIS = 25;
 
   private final Replicator replicator;
+  private final String log;
   private final LogReader reader;
   private final Tail tail;
   private final Executor workers;
   private final Executor laterOnWorkers;
 
-  Freshness(Replicator replicator, LogReader reader, Tail tail, Executor workers) {
+  Freshness(Replicator replicator, String log, LogReader reader, Tail tail, Executor workers) {
     this.replicator = replicator;
+    this.log = log;
     this.reader = reader;
     this.tail = tail;
     this.workers = workers;
@@ -57,7 +59,7 @@ final class Freshness {
 
   /** Completes when a position has been applied here, or with an error at the deadline. */
   CompletableFuture<Void> applied(long position, long deadlineNanos) {
-    CompletableFuture<Void> reached = within(deadlineNanos, tail.reached(position));
+    CompletableFuture<Void> reached = within(deadlineNanos, tail.reached(log, reader, position));
     CompletableFuture<Void> result =
         reached.exceptionally(
             failure -> {

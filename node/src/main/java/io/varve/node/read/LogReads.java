@@ -19,6 +19,8 @@ import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.ReadBatchRequest;
@@ -29,9 +31,12 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -57,9 +63,10 @@ public final class LogReads implements AutoCloseable {
   /** After so long without a message to its caller, a stream gives its cursor back. */
   private static final Duration IDLE = Duration.ofSeconds(5);
 
-  private final LogReader reader;
+  private final Logs logs;
+  private final Replicator replicator;
+  private final AppendValidator validator;
   private final ReadOptions options;
-  private final Supplier<ByteString> logIdentity;
   private final ExecutorService workers;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -70,10 +77,9 @@ public final class LogReads implements AutoCloseable {
           });
   private final Tail tail;
   private final TailWindow window;
-  private final Freshness freshness;
+  private final ServedLog defaultLog;
   private final Selections selections;
-  private final PointReads points;
-  private final PageReads pages;
+  private final LogLists lists;
   private final BatchReads batches;
   private final Set<OpenCall> calls = ConcurrentHashMap.newKeySet();
   private final Set<EventStream<?>> streams = ConcurrentHashMap.newKeySet();
@@ -83,26 +89,28 @@ public final class LogReads implements AutoCloseable {
   /**
    * Reads of one node.
    *
-   * @param logIdentity the log identity, not empty
+   * @param reader of the default log
+   * @param logIdentity the default log's identity, not empty
    */
   public LogReads(
       LogReader reader,
+      Logs logs,
       Replicator replicator,
       AppendValidator validator,
       Supplier<ByteString> logIdentity,
       ReadOptions options) {
-    this.reader = reader;
+    this.logs = logs;
+    this.replicator = replicator;
+    this.validator = validator;
     this.options = options;
-    this.logIdentity = logIdentity;
     this.workers = newWorkers(options.workers());
-    this.tail = new Tail(reader, workers);
+    this.tail = new Tail(reader, logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
-    this.freshness = new Freshness(replicator, reader, tail, workers);
+    this.defaultLog = serve("", reader, logIdentity, window);
     this.selections = new Selections(validator);
-    this.points = new PointReads(reader, logIdentity);
-    this.pages = new PageReads(reader, validator, logIdentity);
-    this.batches = new BatchReads(reader, selections, points, logIdentity, options);
-    this.metrics = ReadMetrics.of(new Metrics(), streams, reader, window);
+    this.lists = new LogLists(reader, logs);
+    this.batches = new BatchReads(this::served, selections, options);
+    this.metrics = ReadMetrics.of(new Metrics(), streams, window);
     every(IDLE, () -> restIdleStreams(IDLE.toNanos()));
     // Clients take a node for cut off that is silent for two seconds though the log has moved on.
     every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
@@ -116,7 +124,7 @@ public final class LogReads implements AutoCloseable {
 
   /** Counts what is sent from now on, and shows how far behind streams are. Call it once. */
   public void measure(Metrics metrics) {
-    this.metrics = ReadMetrics.of(metrics, streams, reader, window);
+    this.metrics = ReadMetrics.of(metrics, streams, window);
     metrics.gauge(
         "varve_read_calls_open", "Reads with a single answer that are under way.", calls::size);
     metrics.gauge(
@@ -150,76 +158,129 @@ public final class LogReads implements AutoCloseable {
     return calls.size();
   }
 
+  private ServedLog serve(
+      String name, LogReader reader, Supplier<ByteString> identity, RecentEvents recent) {
+    return new ServedLog(
+        name,
+        reader,
+        identity,
+        new Freshness(replicator, name, reader, tail, workers),
+        new PointReads(reader, identity),
+        new PageReads(reader, validator, identity),
+        recent);
+  }
+
+  /** Throws if there is no such log. */
+  private ServedLog served(String name) {
+    if (LogEntry.isDefault(name)) {
+      return defaultLog;
+    }
+    LogReader reader =
+        logs.reader(logs.find(name).orElseThrow(() -> new ErrorException(Errors.noLog(name))));
+    ByteString identity = reader.logIdentity();
+    return serve(name, reader, () -> identity, RecentEvents.of(reader, options.batchBytes()));
+  }
+
+  /** Completes when everything that was acknowledged before is applied here. */
+  public CompletableFuture<Void> caughtUp(long deadlineNanos) {
+    return answer("", log -> log.freshness().linearizable(deadlineNanos), log -> null);
+  }
+
+  /**
+   * A page of logs.
+   *
+   * @param visible the names and prefixes of those that the caller may know of
+   */
+  public CompletableFuture<ListLogsResponse> logs(
+      ListLogsRequest request, List<String> visible, long deadlineNanos) {
+    return answer(
+        "",
+        log -> {
+          LogLists.check(request);
+          return log.freshness().linearizable(deadlineNanos);
+        },
+        log -> lists.page(request, visible));
+  }
+
   /** The head. */
   public CompletableFuture<GetHeadResponse> head(GetHeadRequest request, long deadlineNanos) {
-    return answer(() -> freshness.reached(request.getConsistency(), deadlineNanos), points::head);
+    return answer(
+        request.getLog(),
+        log -> log.freshness().reached(request.getConsistency(), deadlineNanos),
+        log -> log.points().head());
   }
 
   /** A source's version. */
   public CompletableFuture<GetSourceResponse> source(GetSourceRequest request, long deadlineNanos) {
     return answer(
-        () -> {
+        request.getLog(),
+        log -> {
           selections.source(request.getSource());
-          return freshness.reached(request.getConsistency(), deadlineNanos);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
-        () -> points.source(request.getSource()));
+        log -> log.points().source(request.getSource()));
   }
 
   /** What became of an append. */
   public CompletableFuture<GetAppendResponse> append(GetAppendRequest request, long deadlineNanos) {
     return answer(
-        () -> {
+        request.getLog(),
+        log -> {
           PointReads.check(request.getAppendId());
-          return freshness.linearizable(deadlineNanos);
+          return log.freshness().linearizable(deadlineNanos);
         },
-        () -> points.append(request.getAppendId()));
+        log -> log.points().append(request.getAppendId()));
   }
 
   /** A page of the newest events of a source's keys. */
   public CompletableFuture<ReadLatestResponse> latest(
       ReadLatestRequest request, long deadlineNanos) {
     return answer(
-        () -> {
-          pages.check(request);
+        request.getLog(),
+        log -> {
+          log.pages().check(request);
           // A later page need not be newer than the first, only no older.
           return request.getAsOf() == 0
-              ? freshness.reached(request.getConsistency(), deadlineNanos)
-              : freshness.applied(request.getAsOf(), deadlineNanos);
+              ? log.freshness().reached(request.getConsistency(), deadlineNanos)
+              : log.freshness().applied(request.getAsOf(), deadlineNanos);
         },
-        () -> pages.latest(request));
+        log -> log.pages().latest(request));
   }
 
   /** A page of sources. */
   public CompletableFuture<ListSourcesResponse> sources(
       ListSourcesRequest request, long deadlineNanos) {
     return answer(
-        () -> {
-          pages.check(request);
-          return freshness.reached(request.getConsistency(), deadlineNanos);
+        request.getLog(),
+        log -> {
+          log.pages().check(request);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
-        () -> pages.sources(request));
+        log -> log.pages().sources(request));
   }
 
   /** The newest position recorded at or before a time. */
   public CompletableFuture<GetPositionResponse> position(
       GetPositionRequest request, long deadlineNanos) {
     return answer(
-        () -> {
+        request.getLog(),
+        log -> {
           PointReads.check(request);
-          return freshness.reached(request.getConsistency(), deadlineNanos);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
-        () -> points.position(request));
+        log -> log.points().position(request));
   }
 
   /** How far a client's buffer has landed. */
   public CompletableFuture<GetOriginResponse> origin(GetOriginRequest request, long deadlineNanos) {
     return answer(
-        () -> {
+        request.getLog(),
+        log -> {
           selections.name(request.getClientId(), "client_id");
           selections.name(request.getBufferId(), "buffer_id");
-          return freshness.reached(request.getConsistency(), deadlineNanos);
+          return log.freshness().reached(request.getConsistency(), deadlineNanos);
         },
-        () -> points.origin(request));
+        log -> log.points().origin(request));
   }
 
   /**
@@ -230,24 +291,26 @@ public final class LogReads implements AutoCloseable {
   public CompletableFuture<GetChainHashResponse> chainHash(
       GetChainHashRequest request, String nodeId, long deadlineNanos) {
     return answer(
-        () -> {
+        request.getLog(),
+        log -> {
           long position = Positions.checked(request.getPosition(), "position");
-          return freshness.applied(position, deadlineNanos);
+          return log.freshness().applied(position, deadlineNanos);
         },
-        () -> points.chainHash(request.getPosition(), nodeId));
+        log -> log.points().chainHash(request.getPosition(), nodeId));
   }
 
   /**
    * Many small reads.
    *
-   * @param isThisLog whether a log's name and identity are those of this one
+   * @param isKnown whether this node has a log of a name and an identity
    */
   public CompletableFuture<ReadBatchResponse> batch(
-      ReadBatchRequest request, BiPredicate<String, ByteString> isThisLog, long deadlineNanos) {
+      ReadBatchRequest request, BiPredicate<String, ByteString> isKnown, long deadlineNanos) {
     return answer(
-        () -> freshness.reached(BatchReads.consistency(request), deadlineNanos),
-        () -> {
-          ReadBatchResponse response = batches.answer(request, isThisLog);
+        "",
+        log -> log.freshness().reached(BatchReads.consistency(request), deadlineNanos),
+        log -> {
+          ReadBatchResponse response = batches.answer(request, isKnown);
           response.getAnswersList().forEach(answer -> metrics.sent(answer.getEvents()));
           return response;
         });
@@ -256,18 +319,24 @@ public final class LogReads implements AutoCloseable {
   /** Sends the events that exist. */
   public void read(ReadRequest request, MessageSink<ReadResponse> caller, long deadlineNanos) {
     MessageSink<ReadResponse> sink = new CountedSink<>(caller, metrics::sent);
+    ServedLog log;
     FiniteRead.Range range;
     try {
-      range = FiniteRead.Range.of(request, selections, reader);
-    } catch (ErrorException e) {
-      sink.failed(e.error());
+      log = served(request.getLog());
+      range = FiniteRead.Range.of(request, selections, log.reader());
+    } catch (RuntimeException e) {
+      sink.failed(Errors.of(e));
       return;
     }
     StreamEnd end = new StreamEnd();
-    FiniteRead read = new FiniteRead(workers, sink, end, range, reader, logIdentity, options);
+    FiniteRead read =
+        new FiniteRead(workers, sink, end, range, log.reader(), log.identity(), options);
     if (admit(read, sink, end)) {
       startWhen(
-          () -> freshness.reached(request.getConsistency(), deadlineNanos), read::start, read, end);
+          () -> log.freshness().reached(request.getConsistency(), deadlineNanos),
+          read::start,
+          read,
+          end);
     }
   }
 
@@ -275,22 +344,26 @@ public final class LogReads implements AutoCloseable {
   public void subscribe(
       SubscribeRequest request, MessageSink<SubscribeResponse> caller, long deadlineNanos) {
     MessageSink<SubscribeResponse> sink = new CountedSink<>(caller, metrics::sent);
+    ServedLog log;
     Selection selection;
     Start start;
     try {
+      log = served(request.getLog());
       selection = selections.of(request);
-      start = start(request, selection);
-    } catch (ErrorException e) {
-      sink.failed(e.error());
+      start = start(request, selection, log.reader());
+    } catch (RuntimeException e) {
+      sink.failed(Errors.of(e));
       return;
     }
     StreamEnd end = new StreamEnd();
     Subscription subscription =
-        new Subscription(workers, sink, end, selection, reader, window, logIdentity, options);
+        new Subscription(
+            workers, sink, end, selection, log.reader(), log.recent(), log.identity(), options);
     if (admit(subscription, sink, end)) {
-      tail.follow(subscription);
+      end.follows(tail.follow(log.name(), subscription::schedule));
       startWhen(
-          () -> start.isKnown().getAsBoolean() ? done() : freshness.linearizable(deadlineNanos),
+          () ->
+              start.isKnown().getAsBoolean() ? done() : log.freshness().linearizable(deadlineNanos),
           () -> subscription.startAfter(start.position().get()),
           subscription,
           end);
@@ -341,7 +414,7 @@ public final class LogReads implements AutoCloseable {
    */
   private record Start(BooleanSupplier isKnown, Supplier<Long> position) {}
 
-  private Start start(SubscribeRequest request, Selection selection) {
+  private static Start start(SubscribeRequest request, Selection selection, LogReader reader) {
     return switch (request.getStartCase()) {
       case AFTER_POSITION -> {
         long position = Positions.checked(request.getAfterPosition(), "after_position");
@@ -431,7 +504,7 @@ public final class LogReads implements AutoCloseable {
    * @param read answers from what is applied here
    */
   private <T> CompletableFuture<T> answer(
-      Supplier<CompletableFuture<Void>> wait, Supplier<T> read) {
+      String name, Function<ServedLog, CompletableFuture<Void>> wait, Function<ServedLog, T> read) {
     // Before anything is done for it. Callers that come at once may exceed the bound by their
     // number.
     if (calls.size() >= options.maxStreams()) {
@@ -440,8 +513,14 @@ public final class LogReads implements AutoCloseable {
               ErrorCode.ERROR_CODE_OVERLOADED,
               "this node serves at most " + options.maxStreams() + " calls at a time"));
     }
-    CompletableFuture<Void> awaited = checked(wait);
-    CompletableFuture<T> answer = awaited.thenApplyAsync(done -> read.get(), workers);
+    ServedLog log;
+    try {
+      log = served(name);
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    CompletableFuture<Void> awaited = checked(() -> wait.apply(log));
+    CompletableFuture<T> answer = awaited.thenApplyAsync(done -> read.apply(log), workers);
     OpenCall call = new OpenCall(answer);
     calls.add(call);
     CompletableFuture<T> unused =
@@ -504,14 +583,23 @@ public final class LogReads implements AutoCloseable {
   private final class StreamEnd implements Runnable {
     private EventStream<?> stream;
     private volatile boolean over;
+    private volatile Runnable unfollow = () -> {};
     private volatile CompletableFuture<Void> wait = done();
 
     @Override
     public void run() {
       over = true;
       streams.remove(stream);
-      tail.unfollow(stream);
+      unfollow.run();
       wait.cancel(false);
+    }
+
+    /** What ends its following of the tail. */
+    void follows(Runnable until) {
+      unfollow = until;
+      if (over) {
+        until.run();
+      }
     }
 
     /** What the stream waits for before it starts; of no interest once the stream is over. */

@@ -94,11 +94,11 @@ final class PageReads {
     return response.build();
   }
 
-  private static int entries(int limit) {
+  static int entries(int limit) {
     return limit == 0 ? MAX_ENTRIES : limit;
   }
 
-  private static void checkLimit(int limit) {
+  static void checkLimit(int limit) {
     if (limit < 0 || limit > MAX_ENTRIES) {
       throw new ErrorException(
           Errors.invalid(

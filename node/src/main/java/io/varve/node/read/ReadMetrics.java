@@ -8,7 +8,6 @@ import io.varve.node.wire.Events;
 import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeResponse;
-import io.varve.statemachine.LogReader;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,8 +28,7 @@ final class ReadMetrics {
   }
 
   /** Those of the given streams, which come and go. */
-  static ReadMetrics of(
-      Metrics metrics, Collection<EventStream<?>> streams, LogReader reader, TailWindow window) {
+  static ReadMetrics of(Metrics metrics, Collection<EventStream<?>> streams, TailWindow window) {
     metrics.samples(
         "varve_streams_open",
         MetricType.GAUGE,
@@ -52,16 +50,16 @@ final class ReadMetrics {
     metrics.gauge(
         "varve_subscription_lag_max_positions",
         "How far the subscription that is furthest behind is behind this node's head.",
-        () -> lags(streams, reader).max().orElse(0));
+        () -> lags(streams).max().orElse(0));
     metrics.gauge(
         "varve_subscriptions_behind",
         "Subscriptions that are more than 10,000 positions behind this node's head.",
-        () -> lags(streams, reader).filter(lag -> lag > 10_000).count());
+        () -> lags(streams).filter(lag -> lag > 10_000).count());
     metrics.samples(
         "varve_subscriber_lag_positions",
         MetricType.GAUGE,
         "The lag of each subscriber's slowest subscription; of the 50 furthest behind.",
-        () -> bySubscriber(streams, reader.head()));
+        () -> bySubscriber(streams));
     metrics.gauge(
         "varve_tail_window_bytes",
         "Bytes of the newest events, kept for all who follow the tail.",
@@ -69,12 +67,11 @@ final class ReadMetrics {
     return new ReadMetrics(metrics);
   }
 
-  private static Samples bySubscriber(Collection<EventStream<?>> streams, long head) {
+  private static Samples bySubscriber(Collection<EventStream<?>> streams) {
     Map<String, Long> lags = new TreeMap<>();
     for (EventStream<?> stream : streams) {
       if (stream instanceof Subscription subscription) {
-        lags.merge(
-            subscription.sink().caller(), Math.max(0, head - subscription.sentUpTo()), Math::max);
+        lags.merge(subscription.sink().caller(), subscription.lag(), Math::max);
       }
     }
     Samples samples = new Samples();
@@ -89,12 +86,10 @@ final class ReadMetrics {
     return stream instanceof Subscription;
   }
 
-  private static java.util.stream.LongStream lags(
-      Collection<EventStream<?>> streams, LogReader reader) {
-    long head = reader.head();
+  private static java.util.stream.LongStream lags(Collection<EventStream<?>> streams) {
     return streams.stream()
         .filter(ReadMetrics::isSubscription)
-        .mapToLong(stream -> Math.max(0, head - ((Subscription) stream).sentUpTo()));
+        .mapToLong(stream -> ((Subscription) stream).lag());
   }
 
   /** A read sent something. */

@@ -7,6 +7,7 @@ import io.varve.proto.v1.Checkpoint;
 import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -26,7 +27,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
 
   private final Selection selection;
   private final LogReader reader;
-  private final TailWindow window;
+  private final RecentEvents window;
   private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
 
@@ -50,10 +51,10 @@ final class Subscription extends EventStream<SubscribeResponse> {
       Runnable whenOver,
       Selection selection,
       LogReader reader,
-      TailWindow window,
+      RecentEvents window,
       Supplier<ByteString> logIdentity,
       ReadOptions options) {
-    super(workers, sink, whenOver);
+    super(workers, reader, sink, whenOver);
     this.selection = selection;
     this.reader = reader;
     this.window = window;
@@ -69,9 +70,13 @@ final class Subscription extends EventStream<SubscribeResponse> {
     start();
   }
 
-  /** The position up to which its caller was sent everything. Any thread may ask. */
-  long sentUpTo() {
-    return sentUpTo;
+  /** By how many positions its caller is behind its log's head. Any thread may ask. */
+  long lag() {
+    try {
+      return Math.max(0, reader.head() - sentUpTo);
+    } catch (LogDroppedException e) {
+      return 0;
+    }
   }
 
   /** Has it send the checkpoint that it owes, if it is time: the head may not move for long. */

@@ -1,23 +1,33 @@
 package io.varve.node.read;
 
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
-/** Tells those who wait for the head to move. Thread-safe. */
+/** Tells those who wait for a log's head to move, and no others. Thread-safe. */
 final class Tail {
-
-  private record Waiter(long position, CompletableFuture<Void> reached) {}
-
-  private final LogReader reader;
-  private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
-  private final Set<Serial> followers = ConcurrentHashMap.newKeySet();
+  private final LogReader defaultLog;
+  private final Logs logs;
   private final Serial notifier;
 
-  Tail(LogReader reader, Executor workers) {
-    this.reader = reader;
+  /**
+   * By the names of their logs, the default one's being empty. A log that has none has no entry.
+   */
+  private final Map<String, Set<Runnable>> listeners = new ConcurrentHashMap<>();
+
+  private final AtomicInteger waiting = new AtomicInteger();
+
+  /** The Raft index up to which listeners were told. The notifier's own. */
+  private long told;
+
+  Tail(LogReader defaultLog, Logs logs, Executor workers) {
+    this.defaultLog = defaultLog;
+    this.logs = logs;
     this.notifier =
         new Serial(workers) {
           @Override
@@ -27,57 +37,77 @@ final class Tail {
         };
   }
 
-  /** The head has moved. Called on the apply thread: does nothing itself, and only if needed. */
+  /** An entry was applied. Called on the apply thread: does nothing itself, and only if needed. */
   void moved() {
-    if (!waiters.isEmpty() || !followers.isEmpty()) {
+    if (!listeners.isEmpty()) {
       notifier.schedule();
     }
   }
 
   /**
-   * Completes when a position has been applied here. Callers bound the wait; a future that is done
-   * for whatever reason is forgotten.
+   * Completes when a position of a log has been applied here. Callers bound the wait; a future that
+   * is done for whatever reason is forgotten.
    */
-  CompletableFuture<Void> reached(long position) {
+  CompletableFuture<Void> reached(String log, LogReader reader, long position) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
-    if (reader.head() >= position) {
-      reached.complete(null);
-      return reached;
-    }
-    Waiter waiter = new Waiter(position, reached);
-    waiters.add(waiter);
-    CompletableFuture<Void> unused =
-        reached.whenComplete((done, failure) -> waiters.remove(waiter));
-    if (reader.head() >= position) {
-      // It came while the waiter was not there yet to be told.
-      reached.complete(null);
+    Runnable look =
+        () -> {
+          try {
+            if (reader.head() >= position) {
+              reached.complete(null);
+            }
+          } catch (RuntimeException e) {
+            reached.completeExceptionally(e);
+          }
+        };
+    look.run();
+    if (!reached.isDone()) {
+      waiting.incrementAndGet();
+      Runnable forget = follow(log, look);
+      var unused =
+          reached.whenComplete(
+              (done, failure) -> {
+                forget.run();
+                waiting.decrementAndGet();
+              });
+      // It may have come while the listener was not there yet to be told.
+      look.run();
     }
     return reached;
   }
 
   /** How many wait for a position. */
   int waiting() {
-    return waiters.size();
+    return waiting.get();
   }
 
-  /** Schedules a follower whenever the head moves, until it is removed. */
-  void follow(Serial follower) {
-    followers.add(follower);
-  }
-
-  void unfollow(Serial follower) {
-    followers.remove(follower);
+  /** Runs a listener whenever a log may have moved or was dropped; returns what ends that. */
+  Runnable follow(String log, Runnable listener) {
+    listeners.compute(
+        log,
+        (name, those) -> {
+          Set<Runnable> all = those == null ? ConcurrentHashMap.newKeySet() : those;
+          all.add(listener);
+          return all;
+        });
+    return () ->
+        listeners.computeIfPresent(
+            log,
+            (name, all) -> {
+              all.remove(listener);
+              return all.isEmpty() ? null : all;
+            });
   }
 
   private void tell() {
-    long head = reader.head();
-    for (Waiter waiter : waiters) {
-      if (waiter.position() <= head) {
-        waiter.reached().complete(null);
-      }
-    }
-    for (Serial follower : followers) {
-      follower.schedule();
-    }
+    long applied = defaultLog.appliedIndex();
+    Set<String> changed = logs.changedAfter(told).orElse(listeners.keySet());
+    told = applied;
+    tell("");
+    changed.forEach(this::tell);
+  }
+
+  private void tell(String log) {
+    listeners.getOrDefault(log, Set.of()).forEach(Runnable::run);
   }
 }

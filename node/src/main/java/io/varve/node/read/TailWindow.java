@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The newest events, read from the store and encoded once for all who follow the tail. Bounded by
  * number and bytes; reads only while somebody follows. Thread-safe.
  */
-final class TailWindow {
+final class TailWindow implements RecentEvents {
 
   private final LogReader reader;
   private final int maxEvents;
@@ -43,13 +43,8 @@ final class TailWindow {
     return eventsRead;
   }
 
-  /**
-   * The events after a position, up to the head.
-   *
-   * @param max at most this many, from the oldest on
-   * @return empty if they do not all lie in the window: then they must come from the store
-   */
-  synchronized Optional<List<StoredEvent>> after(long position, int max) {
+  @Override
+  public synchronized Optional<List<StoredEvent>> after(long position, int max) {
     extend();
     if (position < last - count) {
       return Optional.empty();

@@ -11,12 +11,15 @@ import io.varve.node.restore.RestoreLog.Restored;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
 import io.varve.proto.peer.v1.RosterEntry;
+import io.varve.proto.replicated.v1.AppendBatch;
+import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
@@ -31,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -169,20 +173,14 @@ public final class Restoration {
     FileTrees.syncDirectory(config.dataDirectory());
     Files.createDirectories(store);
     copy.into(store);
-    TakenOver taken =
+    Map<String, TakenOver> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
-    long appendIdsAfter =
-        Math.min(taken.position(), AppendMemory.forgottenUpTo(taken.head(), taken.dedupWindow()));
+    TakenOver taken = logs.get(LogEntry.DEFAULT);
     RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
     files.formatFor(config.self(), TERM, INDEX);
     List<NewEvent> later =
         revocations.apply(taken.position()).stream().map(Restoration::repeated).toList();
-    long head =
-        note(
-            store,
-            new Restored(NodeIdentity.uuid(taken.logIdentity()), taken.position(), appendIdsAfter),
-            later,
-            files.snapshots());
+    long head = note(store, logs, later, files.snapshots());
     FileTrees.sync(config.storeDirectory());
     FileTrees.syncDirectory(config.dataDirectory());
     new NodeIdentity(
@@ -190,7 +188,13 @@ public final class Restoration {
         .store(config.identityFile());
     FileTrees.delete(config.restoringFile());
     return new Result(
-        clusterId, logIdentity, taken, appendIdsAfter, head, later.size(), config.memberIds());
+        clusterId,
+        logIdentity,
+        taken,
+        restored(taken).appendIdsAfter(),
+        head,
+        later.size(),
+        config.memberIds());
   }
 
   private static NewEvent repeated(RecordedEvent event) {
@@ -206,21 +210,45 @@ public final class Restoration {
         .build();
   }
 
-  /** The new log's first entry. Returns its head. */
+  private static Restored restored(TakenOver log) {
+    return new Restored(
+        NodeIdentity.uuid(log.logIdentity()),
+        log.position(),
+        Math.min(log.position(), log.idsForgottenUpTo()));
+  }
+
+  /**
+   * The new cluster's first entry, which notes the restore in each log. Returns the default log's
+   * head.
+   */
   private long note(
-      Path store, Restored restored, List<NewEvent> revocations, SnapshotDirectory snapshots) {
+      Path store,
+      Map<String, TakenOver> logs,
+      List<NewEvent> revocations,
+      SnapshotDirectory snapshots) {
     Path snapshot = snapshots.prepare(TERM, INDEX);
     long head;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       Append.Builder append =
-          Append.newBuilder().addEvents(RestoreLog.event(restored)).addAllEvents(revocations);
+          Append.newBuilder()
+              .addEvents(RestoreLog.event(restored(logs.get(LogEntry.DEFAULT))))
+              .addAllEvents(revocations);
       membership(RosterLog.read(core.reader()), append);
-      Outcome outcome =
-          core.apply(TERM, INDEX, RosterLog.command(append, Instant.now()).toByteString())
-              .outcomes()
-              .get(0);
-      if (!(outcome instanceof Outcome.Appended)) {
-        throw new IllegalStateException("the restore cannot be noted: " + outcome);
+      Command.Builder command = RosterLog.command(append, Instant.now()).toBuilder();
+      if (logs.size() > 1) {
+        AppendBatch.Builder batch =
+            command
+                .setFormat(FormatLevel.LOGS.number())
+                .getAppendBatchBuilder()
+                .addAllLogs(logs.keySet());
+        logs.values().stream()
+            .skip(1)
+            .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreLog.event(restored(log))));
+      }
+      for (Outcome outcome : core.apply(TERM, INDEX, command.build().toByteString()).outcomes()) {
+        if (!(outcome instanceof Outcome.Appended)) {
+          throw new IllegalStateException("the restore cannot be noted: " + outcome);
+        }
       }
       head = core.reader().head();
       core.checkpoint(snapshot);

@@ -83,6 +83,13 @@ final class Answers {
     return error(unavailable("node " + nodeId + " does not lead"));
   }
 
+  /** An answer with the identity of the log that it is about, and no other log's. */
+  AppendStreamResponse ofItsLog(AppendStreamResponse response, Destination destination) {
+    return destination.isDefault() || !response.getLogIdentity().equals(logIdentity.get())
+        ? response
+        : response.toBuilder().setLogIdentity(destination.identity()).build();
+  }
+
   static Error unavailable(String message) {
     return Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, message);
   }

@@ -102,19 +102,21 @@ public final class AppendSession implements Routes.Results {
    *
    * @param deadlineNanos when it must have its answer, on the {@link System#nanoTime()} scale
    */
-  public void append(Append append, long deadlineNanos) {
+  public void append(Destination destination, Append append, long deadlineNanos) {
     int bytes = append.getSerializedSize();
     if (node.budget().acquire(bytes)) {
-      arrive(new Slot(append, bytes, deadlineNanos));
+      arrive(new Slot(destination, append, bytes, deadlineNanos));
     } else {
       String message = "this node holds at most " + node.budget().bounds();
-      arrive(new Slot(node.answers().error(ErrorCode.ERROR_CODE_OVERLOADED, message), bytes));
+      arrive(
+          new Slot(
+              destination, node.answers().error(ErrorCode.ERROR_CODE_OVERLOADED, message), bytes));
     }
   }
 
   /** The caller's next append cannot go anywhere; the error is its answer, in its turn. */
-  public void refuse(Error error) {
-    arrive(new Slot(node.answers().error(error), 0));
+  public void refuse(Destination destination, Error error) {
+    arrive(new Slot(destination, node.answers().error(error), 0));
   }
 
   /** Hands over together what {@code calls} appends, so that it can become one entry. */
@@ -338,12 +340,16 @@ public final class AppendSession implements Routes.Results {
     while ((slot = slots.peek()) != null && slot.result() instanceof Answered answered) {
       slots.remove();
       release(slot);
-      sink.answer(answered.response(), slot.bytes());
+      answer(slot, answered);
       if (answered.effect() == Effect.UNKNOWN) {
         endAfterUnknown();
         return;
       }
     }
+  }
+
+  private void answer(Slot slot, Answered answered) {
+    sink.answer(node.answers().ofItsLog(answered.response(), slot.destination()), slot.bytes());
   }
 
   /** Nothing may overtake an append whose outcome is unknown: what is behind it goes no further. */
@@ -352,7 +358,7 @@ public final class AppendSession implements Routes.Results {
     while ((slot = slots.poll()) != null) {
       Answered answer = lastAnswer(slot);
       release(slot);
-      sink.answer(answer.response(), slot.bytes());
+      answer(slot, answer);
     }
     toHandOver.clear();
     if (route != null) {

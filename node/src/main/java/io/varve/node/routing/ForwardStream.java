@@ -107,7 +107,11 @@ final class ForwardStream implements Route, Slot.Attempt {
     unanswered.add(slot);
     call.sendMessage(
         AppendStreamRequest.newBuilder()
-            .setLogIdentity(context.logIdentity().get())
+            .setLog(slot.destination().log())
+            .setLogIdentity(
+                slot.destination().isDefault()
+                    ? context.logIdentity().get()
+                    : slot.destination().identity())
             .setAppend(slot.append())
             .setTimeoutMillis(timeoutMillis(slot))
             .build());

@@ -57,6 +57,11 @@ final class LocalRoute implements Route {
     }
 
     @Override
+    protected String log() {
+      return slot.destination().log();
+    }
+
+    @Override
     protected boolean isFollowed() {
       return followed;
     }

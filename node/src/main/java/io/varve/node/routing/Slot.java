@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** One append of a session, from its arrival to its answer. */
 final class Slot {
 
+  private final Destination destination;
   private final Append append;
   private final int bytes;
   private final long deadlineNanos;
@@ -16,7 +17,8 @@ final class Slot {
   private @Nullable Attempt attempt;
 
   /** A slot for an append that holds a share of the node's budget. */
-  Slot(Append append, int bytes, long deadlineNanos) {
+  Slot(Destination destination, Append append, int bytes, long deadlineNanos) {
+    this.destination = destination;
     this.append = append;
     this.held = true;
     this.bytes = bytes;
@@ -24,7 +26,8 @@ final class Slot {
   }
 
   /** A slot that only keeps the place of an answer. */
-  Slot(AppendResult.Answered answered, int bytes) {
+  Slot(Destination destination, AppendResult.Answered answered, int bytes) {
+    this.destination = destination;
     this.append = Append.getDefaultInstance();
     this.held = false;
     this.bytes = bytes;
@@ -35,6 +38,10 @@ final class Slot {
   /** Whether it holds a share of the node's budget. */
   boolean held() {
     return held;
+  }
+
+  Destination destination() {
+    return destination;
   }
 
   Append append() {

@@ -55,7 +55,8 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
   public static Optional<AccessToken> read(String type, String key, String data) {
     try {
       JsonNode json = JSON.readTree(data);
-      if (!json.path("prefixes").isArray()) {
+      JsonNode prefixes = json.path(prefixesField(json.has("logs")));
+      if (!prefixes.isArray()) {
         return Optional.empty();
       }
       Grant grant =
@@ -65,7 +66,8 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
                   .valueStream()
                   .map(right -> Right.of(right.asText()))
                   .collect(Collectors.toSet()),
-              json.get("prefixes").valueStream().map(JsonNode::asText).toList());
+              prefixes.valueStream().map(JsonNode::asText).toList(),
+              json.path("logs").valueStream().map(JsonNode::asText).toList());
       return Optional.of(
           new AccessToken(
               grant,
@@ -77,6 +79,14 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
     }
   }
 
+  /**
+   * Released nodes would read over "logs" and allow the default log; without "prefixes" they
+   * refuse.
+   */
+  private static String prefixesField(boolean namesLogs) {
+    return namesLogs ? "sources" : "prefixes";
+  }
+
   /** The type of its event. */
   public String type() {
     return revoked ? REVOKED : GRANTED;
@@ -86,7 +96,10 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
   public String data() {
     ObjectNode json = JSON.createObjectNode().put("hash", hash);
     grant.rights().stream().sorted().map(Right::word).forEach(json.putArray("rights")::add);
-    grant.prefixes().forEach(json.putArray("prefixes")::add);
+    grant.prefixes().forEach(json.putArray(prefixesField(!grant.logs().isEmpty()))::add);
+    if (!grant.logs().isEmpty()) {
+      grant.logs().forEach(json.putArray("logs")::add);
+    }
     expires.ifPresent(time -> json.put("expires", time.toString()));
     return json.toString();
   }

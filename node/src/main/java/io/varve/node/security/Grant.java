@@ -2,6 +2,7 @@ package io.varve.node.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.varve.statemachine.LogEntry;
 import java.util.List;
 import java.util.Set;
 
@@ -11,8 +12,13 @@ import java.util.Set;
  * @param name what people call the token
  * @param rights at least one
  * @param prefixes of the sources that the rights are for, at most 64; none = all sources
+ * @param logs that the rights are for, at most 64: names, and prefixes that end in {@code .},
+ *     {@code -} or {@code _}. None = the default log; for an administrator, all
  */
-public record Grant(String name, Set<Right> rights, List<String> prefixes) {
+public record Grant(String name, Set<Right> rights, List<String> prefixes, List<String> logs) {
+  /** As {@link #visibleLogs}: the prefix of all names. */
+  public static final List<String> EVERY_LOG = List.of("");
+
   /** That of a caller with a node's certificate. */
   public static final Grant NODE = new Grant("(node)", Set.of(Right.ADMINISTER), List.of());
 
@@ -27,6 +33,24 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes) {
   public Grant {
     rights = Set.copyOf(rights);
     prefixes = List.copyOf(prefixes);
+    logs = List.copyOf(logs);
+    if (logs.size() > MAX_PREFIXES || !logs.stream().allMatch(LogEntry::isName)) {
+      throw new IllegalArgumentException(
+          "a token names at most "
+              + MAX_PREFIXES
+              + " logs, each by "
+              + LogEntry.NAME_RULE
+              + "; a name that ends in '.', '-' or '_' is a prefix");
+    }
+    if (!logs.isEmpty() && (rights.contains(Right.ADMINISTER) || rights.contains(Right.BACKUP))) {
+      throw new IllegalArgumentException(
+          "the rights backup and administer are for all logs, and take no names");
+    }
+    if (logs.isEmpty()
+        && (rights.contains(Right.CREATE_LOGS) || rights.contains(Right.DROP_LOGS))) {
+      throw new IllegalArgumentException(
+          "the rights create-logs and drop-logs need the logs that they are for");
+    }
     if (rights.isEmpty()) {
       throw new IllegalArgumentException("a token needs at least one right");
     }
@@ -53,6 +77,35 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes) {
                 + "'");
       }
     }
+  }
+
+  /** For the default log. */
+  public Grant(String name, Set<Right> rights, List<String> prefixes) {
+    this(name, rights, prefixes, List.of());
+  }
+
+  /** The names and prefixes of the logs that its holder may know of. */
+  public List<String> visibleLogs() {
+    if (rights.contains(Right.ADMINISTER)) {
+      return EVERY_LOG;
+    }
+    return logs.isEmpty() ? List.of(LogEntry.DEFAULT) : logs;
+  }
+
+  /** Whether its rights are for a log; empty = the default one. */
+  public boolean mayUse(String log) {
+    String wanted = log.isEmpty() ? LogEntry.DEFAULT : log;
+    for (String visible : visibleLogs()) {
+      if (isPrefix(visible) ? wanted.startsWith(visible) : wanted.equals(visible)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether one of {@link #visibleLogs} stands for all names that begin with it. */
+  public static boolean isPrefix(String visible) {
+    return visible.isEmpty() || ".-_".indexOf(visible.charAt(visible.length() - 1)) >= 0;
   }
 
   /** Whether one of its rights is, or includes, this one. */

@@ -1,13 +1,17 @@
 package io.varve.node.security;
 
 import com.google.common.base.Ascii;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.CopyStoreRequest;
+import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DescribeRequest;
+import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
@@ -17,6 +21,7 @@ import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.ReadBatchRequest;
@@ -24,6 +29,7 @@ import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.sources.OwnSource;
+import io.varve.statemachine.LogEntry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,14 +38,53 @@ import java.util.stream.Stream;
 public final class Permissions {
   /** Clients find the leader by these, and they tell nothing of events. */
   private static final Set<Class<?>> FOR_EVERY_TOKEN =
-      Set.of(GetHeadRequest.class, DescribeRequest.class, ServerReflectionRequest.class);
+      Set.of(
+          GetHeadRequest.class,
+          DescribeRequest.class,
+          ListLogsRequest.class,
+          ServerReflectionRequest.class);
 
   private Permissions() {}
 
   /** Why a request of the API is refused, if it is. */
   public static Optional<Error> check(Grant grant, Object request) {
-    if (request instanceof Append streamed) {
-      return append(grant, streamed);
+    // Any request that names a log, also one of a later release.
+    FieldDescriptor field =
+        request instanceof Message message
+            ? message.getDescriptorForType().findFieldByName("log")
+            : null;
+    Optional<Error> elsewhere =
+        field == null ? Optional.empty() : log(grant, (String) ((Message) request).getField(field));
+    return elsewhere.or(() -> withinLog(grant, request));
+  }
+
+  /** The same for one append of a stream. */
+  public static Optional<Error> check(Grant grant, String log, Append append) {
+    return log(grant, log).or(() -> append(grant, append));
+  }
+
+  /** A caller cannot tell a log that is not its own from one that does not exist. */
+  private static Optional<Error> log(Grant grant, String log) {
+    if (grant.mayUse(log)) {
+      return Optional.empty();
+    }
+    return LogEntry.isDefault(log)
+        ? denied(
+            grant, "log", "is for the logs " + grant.logs() + ", and the call names none of them")
+        : Optional.of(Errors.noLog(log));
+  }
+
+  private static Optional<Error> withinLog(Grant grant, Object request) {
+    if (request instanceof CreateLogsRequest create) {
+      return right(grant, Right.CREATE_LOGS, "")
+          .or(
+              () ->
+                  create.getNamesList().stream()
+                      .filter(name -> !grant.mayUse(name))
+                      .findFirst()
+                      .flatMap(name -> denied(grant, "names", "is for the logs " + grant.logs())));
+    } else if (request instanceof DropLogRequest drop) {
+      return right(grant, Right.DROP_LOGS, "").or(() -> log(grant, drop.getName()));
     } else if (request instanceof AppendRequest single) {
       return append(grant, single.getAppend());
     } else if (request instanceof GetAppendRequest) {

@@ -13,12 +13,16 @@ public enum Right {
   GATEWAY,
   /** To copy the store, and to read Varve's own sources. Released nodes refuse a token with it. */
   BACKUP,
+  /** To make the logs that the token names. */
+  CREATE_LOGS,
+  /** To drop the logs that the token names. */
+  DROP_LOGS,
   /** Everything: also tokens, members and backups. */
   ADMINISTER;
 
   /** As flags, events and messages spell it. */
   public String word() {
-    return name().toLowerCase(Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
@@ -35,7 +39,7 @@ public enum Right {
                 new IllegalArgumentException(
                     "'"
                         + word
-                        + "' is none of the rights read, append, gateway, backup, administer"));
+                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, administer"));
   }
 
   boolean includes(Right other) {

@@ -5,6 +5,8 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import java.util.concurrent.CompletionException;
@@ -66,6 +68,9 @@ public final class Errors {
     if (failure instanceof ErrorException known) {
       return known.error();
     }
+    if (failure instanceof LogDroppedException dropped) {
+      return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", String.valueOf(dropped.getMessage()));
+    }
     if (failure instanceof LogClosedException) {
       return of(
           ErrorCode.ERROR_CODE_UNAVAILABLE, "this node closes or replaces its store just now");
@@ -85,6 +90,11 @@ public final class Errors {
     return of(ErrorCode.ERROR_CODE_INTERNAL, "a fault of the server: " + failure);
   }
 
+  /** The one answer for a log that never was, was dropped, or is not the caller's. */
+  public static Error noLog(String name) {
+    return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogEntry.notFound(name));
+  }
+
   private static ErrorCode code(Outcome.Refusal refusal) {
     return switch (refusal) {
       case INVALID_ARGUMENT -> ErrorCode.ERROR_CODE_INVALID_ARGUMENT;
@@ -94,6 +104,7 @@ public final class Errors {
       case SEQUENCE_GAP -> ErrorCode.ERROR_CODE_SEQUENCE_GAP;
       case OUT_OF_RANGE -> ErrorCode.ERROR_CODE_OUT_OF_RANGE;
       case SCOPE_TOO_WIDE -> ErrorCode.ERROR_CODE_SCOPE_TOO_WIDE;
+      case LOG_NOT_FOUND -> ErrorCode.ERROR_CODE_LOG_NOT_FOUND;
       case NOT_FOUNDED -> ErrorCode.ERROR_CODE_UNAVAILABLE;
     };
   }

@@ -10,12 +10,17 @@ import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor;
 import io.varve.node.LocalNode;
 import io.varve.node.Requests;
+import io.varve.proto.replicated.v1.Activation;
+import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
+import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Existence;
@@ -36,6 +41,7 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.statemachine.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -278,6 +284,17 @@ class FieldLimitsTest {
     RULES.put("ListSourcesRequest.prefix", name());
     RULES.put("ListSourcesRequest.after_source", name());
     RULES.put("ListSourcesRequest.limit", limitOfPage());
+    RULES.put("ListLogsRequest.prefix", refuses(bad("a b", "128"), bad(LONG, "128")));
+    RULES.put("ListLogsRequest.after_log", refuses(bad("a b", "128")));
+    RULES.put("ListLogsRequest.limit", limitOfPage());
+    RULES.put(
+        "CreateLogsRequest.names",
+        refuses(
+            bad(List.of(), "1000"),
+            bad(names(1_001), "1000", "1001"),
+            bad(List.of("a", "a/b"), "128").at("[1]"),
+            bad(List.of("_a"), "'_'").at("[0]")));
+    RULES.put("DropLogRequest.name", refuses(bad("", "128"), bad("default", "cannot be dropped")));
     RULES.put(
         "GetPositionRequest.recorded",
         refuses(
@@ -352,6 +369,12 @@ class FieldLimitsTest {
       SubscribeRequest.Builder subscribe = SubscribeRequest.newBuilder();
       return (on.contains("filter") ? subscribe.setFilter(filter(path)) : subscribe.setSource("s"))
           .build();
+    }
+    if (empty instanceof CreateLogsRequest) {
+      return CreateLogsRequest.newBuilder().addNames("kept").build();
+    }
+    if (empty instanceof DropLogRequest) {
+      return DropLogRequest.newBuilder().setName("leaving").build();
     }
     if (empty instanceof GetSourceRequest) {
       return GetSourceRequest.newBuilder().setSource("s").build();
@@ -525,6 +548,16 @@ class FieldLimitsTest {
   @Test
   void theTemplatesThemselvesAreAccepted() throws Exception {
     try (LocalNode node = new LocalNode(directory)) {
+      node.raft
+          .replicate(
+              Command.newBuilder()
+                  .setFormat(FormatLevel.NEWEST)
+                  .setActivation(Activation.getDefaultInstance())
+                  .build())
+          .join();
+      var unused =
+          ClusterServiceGrpc.newBlockingStub(node.channel())
+              .createLogs(CreateLogsRequest.newBuilder().addNames("leaving").build());
       for (MethodDescriptor<?, ?> method : Rpcs.all()) {
         for (List<FieldDescriptor> path : fields(method)) {
           Message request = template(Rpcs.request(method), path);

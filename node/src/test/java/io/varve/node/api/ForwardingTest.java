@@ -15,6 +15,7 @@ import io.varve.node.LocalReplicator.Fate;
 import io.varve.node.Stream;
 import io.varve.node.cluster.SilentProxy;
 import io.varve.node.routing.AppendSession;
+import io.varve.node.routing.Destination;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendResponse;
 import io.varve.proto.v1.AppendStreamRequest;
@@ -108,7 +109,7 @@ class ForwardingTest {
             },
             false,
             16);
-    session.append(append("late", "T"), System.nanoTime() - 1);
+    session.append(Destination.DEFAULT, append("late", "T"), System.nanoTime() - 1);
     Eventually.holds("the answer", () -> answered.get() != null);
     assertThat(answered.get().getError().getCode())
         .isEqualTo(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED);

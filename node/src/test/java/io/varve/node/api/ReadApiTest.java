@@ -39,6 +39,7 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import io.varve.statemachine.CorruptStoreException;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,11 @@ class ReadApiTest {
             e -> assertThat(error(e).getCode()).isEqualTo(ErrorCode.ERROR_CODE_UNAVAILABLE))
         .hasMessageContaining("damaged");
     assertThat(read).hasSizeLessThan(events);
+    try {
+      node.close();
+    } catch (CorruptStoreException alsoFound) {
+      // A compaction may have met the damage too; the last flush tells of that.
+    }
   }
 
   private void land(Append append) {

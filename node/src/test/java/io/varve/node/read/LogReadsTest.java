@@ -78,6 +78,7 @@ class LogReadsTest {
     reads =
         new LogReads(
             raft.reader(),
+            raft.logs(),
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,

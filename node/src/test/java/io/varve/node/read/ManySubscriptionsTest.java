@@ -44,6 +44,7 @@ class ManySubscriptionsTest {
     reads =
         new LogReads(
             counting.reader,
+            raft.logs(),
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,

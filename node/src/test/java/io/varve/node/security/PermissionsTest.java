@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.varve.proto.v1.AppendStreamRequest;
+import io.varve.proto.v1.ReadRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,13 +80,34 @@ class PermissionsTest {
             text, Class.forName("io.varve.proto.v1." + call + "Request").asSubclass(Message.class));
 
     assertThat(
-            Permissions.check(
-                    grant,
-                    request instanceof AppendStreamRequest streamed
-                        ? streamed.getAppend()
-                        : request)
+            (request instanceof AppendStreamRequest streamed
+                    ? Permissions.check(grant, streamed.getLog(), streamed.getAppend())
+                    : Permissions.check(grant, request))
                 .map(error -> error.getField().isEmpty() ? "-" : error.getField()))
         .isEqualTo(Optional.ofNullable(refused));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "read, , default, true",
+    "read, , a, false",
+    "administer, , a, true",
+    "read, a, a, true",
+    "read, a, ab, false",
+    "read, a, a-1, false",
+    "read, a, default, false",
+    "read, a-, a-1, true",
+    "read, a., a.b.c, true",
+    "read, a_, a_1, true",
+    "read, a-, a, false"
+  })
+  void aTokenIsForTheLogsThatItNames(
+      String right, @Nullable String named, String log, boolean may) {
+    Grant grant =
+        new Grant("t", Set.of(Right.of(right)), List.of(), Stream.ofNullable(named).toList());
+
+    assertThat(Permissions.check(grant, ReadRequest.newBuilder().setLog(log).build()).isEmpty())
+        .isEqualTo(may);
   }
 
   @ParameterizedTest

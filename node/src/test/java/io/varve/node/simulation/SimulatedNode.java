@@ -10,6 +10,7 @@ import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.pipeline.SteppedPipeline;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
+import io.varve.node.routing.Destination;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
@@ -231,7 +232,8 @@ public final class SimulatedNode {
       }
 
       private void take(Append append, int millis) {
-        session.append(append, time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
+        session.append(
+            Destination.DEFAULT, append, time.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
       }
 
       @Override

@@ -180,6 +180,9 @@ final class IndexAudit {
             problems.add(at + row.count() + " events, the head is " + head);
           } else {
             covered[0] = row.lastPosition();
+            if (contents.storedFirstPosition(row).orElse(Long.MAX_VALUE) < row.firstPosition()) {
+              problems.add(at + "its id is not found");
+            }
             audit(row, at, encoded);
           }
         });

@@ -8,11 +8,17 @@ final class Problems {
 
   private final List<String> listed = new ArrayList<>();
   private long count;
+  private String where = "";
+
+  /** What stands before the problems that are added from now on. */
+  void within(String log) {
+    where = log;
+  }
 
   void add(String problem) {
     count++;
     if (listed.size() < StoreAudit.MOST_PROBLEMS) {
-      listed.add(problem);
+      listed.add(where + problem);
     }
   }
 

@@ -1,12 +1,14 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreState;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,7 +37,16 @@ public final class StoreAuditor {
       Path directory, long chainPosition, StoreAudit.Listener listener) {
     Problems problems = new Problems();
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {
-      return new StoreAuditor(contents, problems).run(chainPosition, listener);
+      StoreAuditor auditor = new StoreAuditor(contents, problems);
+      for (LogEntry log : auditor.reading("meta", List.<LogEntry>of(), contents::otherLogs)) {
+        problems.within("log " + log.name() + ": ");
+        try (StoreContents other = contents.of(log)) {
+          StoreAudit.Report unused =
+              new StoreAuditor(other, problems).run(0, (position, head) -> {});
+        }
+      }
+      problems.within("");
+      return auditor.run(chainPosition, listener);
     }
   }
 

@@ -30,9 +30,15 @@ final class AppendDecision {
   private final AppendMemory memory;
   private final OriginMemory origins;
   private final ConditionCheck conditions;
-  private final EncodedEvents encoded = new EncodedEvents();
+  private final EncodedEvents encoded;
 
-  AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins) {
+  /**
+   * For one log.
+   *
+   * @param encoded a buffer, which the logs of a store share
+   */
+  AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins, EncodedEvents encoded) {
+    this.encoded = encoded;
     this.log = log;
     this.memory = memory;
     this.origins = origins;
@@ -82,7 +88,7 @@ final class AppendDecision {
     }
     Appended appended = log.append(append.getEventsList(), encoded, recorded.micros());
     if (append.hasAppendId()) {
-      memory.remember(append.getAppendId(), appended, encoded, settings.dedupWindow());
+      memory.remember(append.getAppendId(), appended, encoded);
     }
     return appended;
   }

@@ -10,7 +10,6 @@ import io.varve.statemachine.Lookup;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreStatistics;
-import io.varve.statemachine.dedup.AppendIndex;
 import io.varve.statemachine.dedup.OriginalAnswer;
 import io.varve.statemachine.store.AppendRow;
 import io.varve.statemachine.store.CommittedLog;
@@ -18,18 +17,19 @@ import io.varve.statemachine.store.LogSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
 
-/** Reads a {@link StoreCore} up to what it has published. */
+/** Reads one log of a {@link StoreCore}, up to what is published of it. */
 final class CoreReader implements LogReader {
 
   private final CommittedLog log;
-  private final AppendIndex appends;
+  private final LongBinaryOperator firstPositions;
   private final Supplier<Published> published;
 
-  CoreReader(CommittedLog log, AppendIndex appends, Supplier<Published> published) {
+  CoreReader(CommittedLog log, LongBinaryOperator firstPositions, Supplier<Published> published) {
     this.log = log;
-    this.appends = appends;
+    this.firstPositions = firstPositions;
     this.published = published;
   }
 
@@ -85,7 +85,8 @@ final class CoreReader implements LogReader {
 
   @Override
   public Optional<Outcome.Appended> append(UUID id) {
-    long first = appends.find(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    long first =
+        firstPositions.applyAsLong(id.getMostSignificantBits(), id.getLeastSignificantBits());
     // Read after the index, which may hold more than is published but never less.
     long head = head();
     if (first == 0 || first > head || first <= head - dedupWindow()) {

@@ -4,24 +4,30 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.proto.v1.Append;
+import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.statemachine.Applied;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
+import io.varve.statemachine.dedup.IdsInMemory;
+import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.CommittedLog;
+import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.StagedStore;
 import io.varve.statemachine.store.StoreState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The store of one node: applies commands in the order of the Raft log, each in one batch.
@@ -38,7 +44,9 @@ public final class StoreCore implements AutoCloseable {
   private final LogStore store;
   private final StagedStore staged;
   private final LogCore log;
+  private final AwakeLogs others;
   private final LogReader reader;
+  private final CoreLogs logs;
 
   /** The highest format level that is known here. */
   private final int knownLevel;
@@ -54,10 +62,16 @@ public final class StoreCore implements AutoCloseable {
     this.store = store;
     this.knownLevel = options.formatLevel();
     this.staged = new StagedStore(store, options);
-    CommittedLog committed = new CommittedLog(store);
-    this.log = new LogCore(staged.log(), committed);
-    this.published = new Published(store.state(), staged.log().settings(), staged.formatLevel());
-    this.reader = new CoreReader(committed, log.appends(), this::readable);
+    CommittedLog committed = new CommittedLog(store.defaultLog());
+    IdsInMemory ids = new IdsInMemory(staged.defaultLog(), committed);
+    EncodedEvents encoded = new EncodedEvents();
+    this.log = new LogCore(staged.defaultLog(), ids, encoded);
+    this.others = new AwakeLogs(staged, new Catalog(store), encoded, options);
+    this.published =
+        new Published(
+            store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
+    this.reader = new CoreReader(committed, ids::find, this::readable);
+    this.logs = new CoreLogs(store, this::readable);
   }
 
   /**
@@ -95,7 +109,15 @@ public final class StoreCore implements AutoCloseable {
     }
     failed = true;
     Applied applied = decide(parse(command));
-    publish(staged.commit(term, index));
+    StoreState state = staged.commit(term, index);
+    Set<String> changed =
+        applied instanceof Applied.LogsChanged listed
+            ? Set.copyOf(listed.names())
+            : others.published();
+    if (!changed.isEmpty()) {
+      logs.changed(index, changed);
+    }
+    publish(state);
     advanced = false;
     failed = false;
     return applied;
@@ -104,8 +126,24 @@ public final class StoreCore implements AutoCloseable {
   private Applied decide(Command command) {
     return switch (command.getKindCase()) {
       case APPEND_BATCH -> {
-        requireActive(command.getFormat());
-        yield decide(command.getAppendBatch());
+        AppendBatch batch = command.getAppendBatch();
+        requireActive(
+            Math.max(
+                command.getFormat(), batch.getLogsCount() == 0 ? 0 : FormatLevel.LOGS.number()));
+        yield decide(batch);
+      }
+      case CREATE_LOGS -> {
+        requireActive(FormatLevel.LOGS.number());
+        CreateLogs create = command.getCreateLogs();
+        yield new Applied.LogsChanged(
+            staged.create(
+                create.getNamesList(), create.getCreatedMicros(), create.getIdentitySeed()));
+      }
+      case DROP_LOG -> {
+        requireActive(FormatLevel.LOGS.number());
+        String name = command.getDropLog().getName();
+        others.dropped(name);
+        yield new Applied.LogsChanged(staged.drop(name) ? List.of(name) : List.of());
       }
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
@@ -116,8 +154,12 @@ public final class StoreCore implements AutoCloseable {
   private Applied decide(AppendBatch batch) {
     staged.seedSalts(batch.getSaltSeed());
     List<Outcome> outcomes = new ArrayList<>(batch.getAppendsCount());
-    for (Append append : batch.getAppendsList()) {
-      outcomes.add(log.decide(append, batch.getRecordedMicros()));
+    for (int i = 0; i < batch.getAppendsCount(); i++) {
+      String name = i < batch.getLogsCount() ? batch.getLogs(i) : "";
+      outcomes.add(
+          LogEntry.isDefault(name)
+              ? log.decide(batch.getAppends(i), batch.getRecordedMicros())
+              : others.decide(name, batch.getAppends(i), batch.getRecordedMicros()));
     }
     return new Applied.Appends(outcomes);
   }
@@ -172,9 +214,14 @@ public final class StoreCore implements AutoCloseable {
     return published.state().appliedIndex();
   }
 
-  /** Reads what was applied; from any thread, until this core is closed. */
+  /** Reads the default log as it was applied; from any thread, until this core is closed. */
   public LogReader reader() {
     return reader;
+  }
+
+  /** The same for the other logs. */
+  public Logs logs() {
+    return logs;
   }
 
   /**
@@ -248,7 +295,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private void publish(StoreState state) {
-    published = new Published(state, staged.log().settings(), staged.formatLevel());
-    log.published(state.head());
+    published = new Published(state, staged.defaultLog().settings(), staged.formatLevel());
+    log.published();
   }
 }

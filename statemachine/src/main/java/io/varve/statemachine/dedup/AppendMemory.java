@@ -17,18 +17,10 @@ import java.util.Optional;
  */
 public final class AppendMemory {
 
-  /**
-   * Rows of forgotten appends are trimmed from the store in stretches of so many positions: often
-   * enough to bound them, rarely enough to cost nothing.
-   */
-  private static final long TRIM_POSITIONS = 65_536;
-
   private final StagedLog log;
-  private final AppendIndex index;
+  private final AppendIds index;
 
-  private long trimmedUpTo;
-
-  public AppendMemory(StagedLog log, AppendIndex index) {
+  public AppendMemory(StagedLog log, AppendIds index) {
     this.log = log;
     this.index = index;
   }
@@ -71,24 +63,18 @@ public final class AppendMemory {
   }
 
   /** Remembers an append that landed. */
-  public void remember(AppendId id, Appended appended, EncodedEvents events, long window) {
-    long high = high(id.getId());
-    long low = low(id.getId());
+  public void remember(AppendId id, Appended appended, EncodedEvents events) {
     int count = (int) (appended.lastPosition() - appended.firstPosition() + 1);
-    index.add(high, low, appended.firstPosition());
-    log.remember(
+    AppendRow row =
         new AppendRow(
-            appended.firstPosition(), high, low, count, events.digestHigh(), events.digestLow()));
-    long trimUpTo = forgottenUpTo(log.head(), window);
-    if (trimUpTo > trimmedUpTo) {
-      log.forget(trimmedUpTo, trimUpTo);
-      trimmedUpTo = trimUpTo;
-    }
-  }
-
-  /** Up to which position a store with this head may have forgotten what had an append id. */
-  public static long forgottenUpTo(long head, long window) {
-    return Math.max(0, head - window) / TRIM_POSITIONS * TRIM_POSITIONS;
+            appended.firstPosition(),
+            high(id.getId()),
+            low(id.getId()),
+            count,
+            events.digestHigh(),
+            events.digestLow());
+    log.remember(row);
+    index.add(row);
   }
 
   private Outcome answer(AppendRow row, EncodedEvents events) {

@@ -4,6 +4,7 @@ import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.DamageListener;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.Snapshot.SnapshotFile;
@@ -40,7 +41,8 @@ public final class LiveStore implements AutoCloseable {
   private final Path directory;
   private final StoreOptions options;
   private final DamageListener damage;
-  private final SwitchingReader reader;
+  private final Generations generations;
+  private final LogReader reader;
   private long generation;
   private volatile StoreCore core;
 
@@ -61,7 +63,8 @@ public final class LiveStore implements AutoCloseable {
     this.damage = damage;
     this.generation = generation;
     this.core = core;
-    this.reader = new SwitchingReader(core, () -> {}, damage);
+    this.generations = new Generations(core, () -> {}, damage);
+    this.reader = new SwitchingReader(generations, StoreCore::reader);
   }
 
   /**
@@ -121,6 +124,11 @@ public final class LiveStore implements AutoCloseable {
     return reader;
   }
 
+  /** The same for the logs beside the default one. */
+  public Logs logs() {
+    return new SwitchingLogs(generations);
+  }
+
   /**
    * Makes a snapshot the live store. Cursors that are open keep reading the old one.
    *
@@ -153,7 +161,7 @@ public final class LiveStore implements AutoCloseable {
    * come as far; damage to the old one is told no more.
    */
   public void clear() {
-    reader.giveUp();
+    generations.giveUp();
     next(preparing -> {});
   }
 
@@ -202,7 +210,7 @@ public final class LiveStore implements AutoCloseable {
       shown = replaced;
     } else {
       // Nobody has seen it.
-      SwitchingReader.close(old);
+      Generations.close(old);
       FileTrees.delete(replaced);
     }
     showIfAsFar();
@@ -213,7 +221,7 @@ public final class LiveStore implements AutoCloseable {
     Path old = shown;
     if (old != null && core.appliedIndex() >= reader.appliedIndex()) {
       shown = null;
-      reader.switchTo(core, () -> FileTrees.delete(old));
+      generations.switchTo(core, () -> FileTrees.delete(old));
     }
   }
 
@@ -226,8 +234,8 @@ public final class LiveStore implements AutoCloseable {
   @Override
   public void close() {
     if (shown != null) {
-      SwitchingReader.close(core);
+      Generations.close(core);
     }
-    reader.close();
+    generations.close();
   }
 }

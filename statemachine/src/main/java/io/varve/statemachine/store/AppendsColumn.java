@@ -4,10 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
-import org.rocksdb.RocksIterator;
 
 /**
  * {@code appends}: first position → append id, digest of its events and count, of one append or of
@@ -21,12 +18,10 @@ final class AppendsColumn extends Column {
    * The appends of a row begin within one stretch of so many positions, counted from position 1. So
    * trimming up to a multiple of it takes whole rows.
    */
-  private static final int STRETCH = 128;
+  static final int STRETCH = 128;
 
-  private final ByteWriter value = new ByteWriter(8 << 10);
-
-  AppendsColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  AppendsColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   /** Puts appends, which are in log order; with {@code blocks}, several to a row. */
@@ -48,7 +43,7 @@ final class AppendsColumn extends Column {
 
   private void putRow(Batch batch, List<AppendRow> appends) {
     long first = appends.get(0).firstPosition();
-    value.clear();
+    ByteWriter value = new ByteWriter(48 * appends.size());
     for (AppendRow append : appends) {
       if (append.firstPosition() != first) {
         value.writeVarint(append.firstPosition() - first);
@@ -59,13 +54,26 @@ final class AppendsColumn extends Column {
       value.writeLong(append.digestLow());
       value.writeVarint(append.count());
     }
-    batch.put(id(), Long.BYTES).writeLong(first);
+    put(batch, Long.BYTES).writeLong(first);
     batch.value(value.size()).write(value.array(), 0, value.size());
   }
 
   /** Deletes the rows of positions above {@code after}, up to {@code upTo} inclusive. */
   void trim(Batch batch, long after, long upTo) {
-    batch.deleteRange(id(), Keys.of(after + 1), Keys.of(upTo + 1));
+    deleteRange(batch, Keys.of(after + 1), Keys.of(upTo + 1));
+  }
+
+  /** Deletes the same rows one by one, and tells their appends: for short stretches. */
+  void remove(
+      Batch batch, long after, long upTo, ReadOptions options, Consumer<AppendRow> removed) {
+    try (Rows rows = rows(options)) {
+      for (rows.seek(Keys.of(after + 1));
+          rows.isValid() && Keys.first(rows.key()) <= upTo;
+          rows.next()) {
+        delete(batch, rows.key());
+        decode(rows.key(), rows.value()).forEach(removed);
+      }
+    }
   }
 
   Optional<AppendRow> find(long firstPosition, ReadOptions options) {
@@ -74,9 +82,9 @@ final class AppendsColumn extends Column {
 
   /** The appends of the last row that begins at or below a position, without those above it. */
   List<AppendRow> lastRowUpTo(long position, ReadOptions options) {
-    try (RocksIterator rows = iterator(options)) {
+    try (Rows rows = rows(options)) {
       rows.seekForPrev(Keys.of(position));
-      return isValid(rows)
+      return rows.isValid()
           ? decode(rows.key(), rows.value()).stream()
               .filter(append -> append.firstPosition() <= position)
               .toList()
@@ -86,8 +94,8 @@ final class AppendsColumn extends Column {
 
   /** Every append that begins above {@code after}, in log order. */
   void forEachAfter(long after, ReadOptions options, Consumer<AppendRow> action) {
-    try (RocksIterator rows = iterator(options)) {
-      for (rows.seek(Keys.of(after - after % STRETCH + 1)); isValid(rows); rows.next()) {
+    try (Rows rows = rows(options)) {
+      for (rows.seek(Keys.of(after - after % STRETCH + 1)); rows.isValid(); rows.next()) {
         for (AppendRow append : decode(rows.key(), rows.value())) {
           if (append.firstPosition() > after) {
             action.accept(append);

@@ -1,7 +1,5 @@
 package io.varve.statemachine.store;
 
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /**
  * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. Its numbers
@@ -11,24 +9,36 @@ final class ByOriginColumn extends Column {
 
   static final String NAME = "by_origin";
 
-  ByOriginColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  /** What the numbers of this log's lists begin after. */
+  private final long lists;
+
+  ByOriginColumn(Family family, int log) {
+    super(family, KeyRange.lists(log));
+    this.lists = log * KeyRange.LISTS_PER_LOG;
   }
 
   void put(Batch batch, long origin, long number, long position) {
-    ByteWriter out = batch.put(id(), 2 * Long.BYTES);
-    out.writeLong(origin);
+    ByteWriter out = put(batch, 2 * Long.BYTES);
+    out.writeLong(lists + origin);
     out.writeLong(number);
     batch.value(Long.BYTES).writeLong(position);
   }
 
   /** Where a number stands that landed; 0 if it is a void. */
   long position(long origin, long number) {
-    return getLong(Keys.of(origin, number));
+    return getLong(key(origin, number));
   }
 
   /** Whether a number has landed. */
   boolean contains(long origin, long number) {
-    return get(Keys.of(origin, number)) != null;
+    return get(key(origin, number)) != null;
+  }
+
+  byte[] key(long origin, long number) {
+    return Keys.of(lists + origin, number);
+  }
+
+  static long origin(byte[] key) {
+    return Keys.first(key) % KeyRange.LISTS_PER_LOG;
   }
 }

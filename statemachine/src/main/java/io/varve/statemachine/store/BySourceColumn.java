@@ -1,14 +1,12 @@
 package io.varve.statemachine.store;
 
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /** {@code by_source}: source number, version → the positions of that version and the next ones. */
 final class BySourceColumn extends ListColumn {
   static final String NAME = "by_source";
 
-  BySourceColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  BySourceColumn(Family family) {
+    super(family);
   }
 
   @Override

@@ -8,23 +8,66 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/** A column family. Subclasses know its keys and values; nobody else does. */
+/** One log's part of a column family. Subclasses know its keys and values; nobody else does. */
 abstract class Column {
 
   private final RocksDB db;
   private final ColumnFamilyHandle handle;
   private final int id;
 
-  Column(RocksDB db, ColumnFamilyHandle handle) {
-    this.db = db;
-    this.handle = handle;
-    this.id = handle.getID();
+  private final KeyRange range;
+
+  Column(Family family, KeyRange range) {
+    this.db = family.db();
+    this.handle = family.handle();
+    this.id = family.id();
+    this.range = range;
+  }
+
+  /** Starts a put: the caller writes the key, then {@link Batch#value}, then the value. */
+  final ByteWriter put(Batch batch, int keyLength) {
+    ByteWriter key = batch.put(id, range.prefix().length + keyLength);
+    key.write(range.prefix());
+    return key;
+  }
+
+  final void delete(Batch batch, byte[] key) {
+    batch.delete(id, range.whole(key));
+  }
+
+  /** Deletes the keys from one (inclusive) to another (exclusive). */
+  final void deleteRange(Batch batch, byte[] from, byte[] to) {
+    batch.deleteRange(id, range.whole(from), range.whole(to));
+  }
+
+  /** Deletes all rows in a range of this column family. */
+  final void deleteAll(Batch batch, KeyRange part) {
+    batch.deleteRange(id, part.first(), part.end());
+  }
+
+  final KeyRange range() {
+    return range;
+  }
+
+  /** About how many bytes its rows take, in files and in memory. */
+  final long approximateBytes() {
+    try (Slice first = new Slice(range.first());
+        Slice end = new Slice(range.end())) {
+      return db.getApproximateSizes(
+              handle,
+              List.of(new Range(first, end)),
+              SizeApproximationFlag.INCLUDE_FILES,
+              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+    }
   }
 
   /** The id that stands for this column family in a batch. */
@@ -34,7 +77,7 @@ abstract class Column {
 
   final byte @Nullable [] get(byte[] key) {
     try {
-      return db.get(handle, key);
+      return db.get(handle, range.whole(key));
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -42,7 +85,7 @@ abstract class Column {
 
   final byte @Nullable [] get(ReadOptions options, byte[] key) {
     try {
-      return db.get(handle, options, key);
+      return db.get(handle, options, range.whole(key));
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -50,7 +93,10 @@ abstract class Column {
 
   final List<byte @Nullable []> getAll(ReadOptions options, List<byte[]> keys) {
     try {
-      return db.multiGetAsList(options, Collections.nCopies(keys.size(), handle), keys);
+      return db.multiGetAsList(
+          options,
+          Collections.nCopies(keys.size(), handle),
+          keys.stream().map(range::whole).toList());
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -60,7 +106,7 @@ abstract class Column {
   final long getLong(byte[] key) {
     byte[] value = new byte[Long.BYTES];
     try {
-      int length = db.get(handle, key, value);
+      int length = db.get(handle, range.whole(key), value);
       if (length == RocksDB.NOT_FOUND) {
         return 0;
       }
@@ -73,14 +119,24 @@ abstract class Column {
     }
   }
 
+  /** Over the whole column family, with whole keys. */
   final RocksIterator iterator(ReadOptions options) {
     return db.newIterator(handle, options);
   }
 
+  final Rows rows(ReadOptions options) {
+    return new Rows(iterator(options), range);
+  }
+
   /** Visits every row, in key order. */
   final void forEach(ReadOptions options, BiConsumer<byte[], byte[]> row) {
-    try (RocksIterator rows = iterator(options)) {
-      for (rows.seekToFirst(); isValid(rows); rows.next()) {
+    forEach(range, options, row);
+  }
+
+  /** The same in a range of this column family. */
+  final void forEach(KeyRange part, ReadOptions options, BiConsumer<byte[], byte[]> row) {
+    try (Rows rows = new Rows(iterator(options), part)) {
+      for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         row.accept(rows.key(), rows.value());
       }
     }

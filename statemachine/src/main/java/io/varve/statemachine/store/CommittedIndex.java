@@ -14,24 +14,24 @@ import java.util.List;
  */
 final class CommittedIndex implements LogIndex, AutoCloseable {
 
-  private final LogStore store;
+  private final LogColumns log;
   private final long head;
   private final Direction direction;
   private final List<ListReads> opened = new ArrayList<>();
 
-  CommittedIndex(LogStore store, long head, Direction direction) {
-    this.store = store;
+  CommittedIndex(LogColumns log, long head, Direction direction) {
+    this.log = log;
     this.head = head;
     this.direction = direction;
   }
 
   @Override
   public Walk label(LabelKind kind, String value) {
-    long label = store.names().number(new Label(kind, value));
+    long label = log.names().number(new Label(kind, value));
     if (label == 0) {
       return Walk.empty();
     }
-    LabelReads reads = new LabelReads(store);
+    LabelReads reads = new LabelReads(log);
     opened.add(reads);
     if (direction == Direction.BACKWARD) {
       return position -> reads.floor(label, Math.min(head, position));
@@ -44,9 +44,9 @@ final class CommittedIndex implements LogIndex, AutoCloseable {
 
   @Override
   public Walk source(String source) {
-    VersionReads reads = new VersionReads(store);
+    VersionReads reads = new VersionReads(log);
     opened.add(reads);
-    long number = store.sources().number(source);
+    long number = log.sources().number(source);
     return new VersionWalk(
         direction, reads.version(number, head), version -> reads.position(number, version));
   }

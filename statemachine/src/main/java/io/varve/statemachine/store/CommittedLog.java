@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.rocksdb.RocksIterator;
 
 /**
  * The log as its readers see it: what is in the store, up to a head that each call names.
@@ -26,18 +25,18 @@ import org.rocksdb.RocksIterator;
  */
 public final class CommittedLog {
 
-  private final LogStore store;
+  private final LogColumns log;
 
-  public CommittedLog(LogStore store) {
-    this.store = store;
+  public CommittedLog(LogColumns log) {
+    this.log = log;
   }
 
   /** A source's version at a head, and the position of that event; both 0 if it had none. */
   public ListedSource newest(String source, long head) {
     return reading(
         () -> {
-          try (VersionReads versions = new VersionReads(store)) {
-            long number = store.sources().number(source);
+          try (VersionReads versions = new VersionReads(log)) {
+            long number = log.sources().number(source);
             long version = versions.version(number, head);
             return new ListedSource(source, version, versions.find(number, version));
           }
@@ -48,8 +47,8 @@ public final class CommittedLog {
   public Optional<Long> position(String source, long version, long head) {
     return reading(
         () -> {
-          try (VersionReads versions = new VersionReads(store)) {
-            long position = versions.find(store.sources().number(source), version);
+          try (VersionReads versions = new VersionReads(log)) {
+            long position = versions.find(log.sources().number(source), version);
             return position == 0 || position > head
                 ? Optional.<Long>empty()
                 : Optional.of(position);
@@ -59,26 +58,40 @@ public final class CommittedLog {
 
   /** The event at a position, 1 to the head. */
   public StoredEvent event(long position) {
-    return reading(() -> store.events().get(position));
+    return reading(() -> log.events().get(position));
+  }
+
+  /** Where the log stands; empty if it was dropped. */
+  public Optional<StoreState> state() {
+    return reading(log.meta()::findState);
+  }
+
+  public Optional<LogSettings> settings() {
+    return reading(log::settings);
+  }
+
+  /** The first position of an id's append in a log beside the default one; 0 if it has none. */
+  public long firstPosition(long idHigh, long idLow) {
+    return reading(() -> log.appendIds().find(idHigh, idLow));
   }
 
   /** What is remembered of the append whose first event is at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
-    return reading(() -> store.appends().find(firstPosition, store.listReads()));
+    return reading(() -> log.appends().find(firstPosition, log.store().listReads()));
   }
 
   /** What is remembered of every append that begins above a position, in log order. */
   public void forEachRemembered(long after, Consumer<AppendRow> action) {
     reading(
         () -> {
-          store.appends().forEachAfter(after, store.scanReads(), action);
+          log.appends().forEachAfter(after, log.store().scanReads(), action);
           return true;
         });
   }
 
   /** The Raft index up to which everything has been written. */
   public long appliedIndex() {
-    return reading(() -> store.state().appliedIndex());
+    return reading(() -> log.state().appliedIndex());
   }
 
   /**
@@ -91,12 +104,12 @@ public final class CommittedLog {
       String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
     return reading(
         () -> {
-          long number = store.sources().number(source);
+          long number = log.sources().number(source);
           if (number == 0) {
             return new LatestPage(List.of(), Optional.empty());
           }
-          try (RocksIterator rows = store.latest().iterator(store.listReads())) {
-            return new LatestReads(rows, store.events(), number, keyPrefix)
+          try (Rows rows = log.latest().rows(log.store().listReads())) {
+            return new LatestReads(rows, log, number, keyPrefix)
                 .page(afterKey, mostEvents, mostBytes);
           }
         });
@@ -110,8 +123,8 @@ public final class CommittedLog {
           boolean more = false;
           PrefixScan scan =
               new PrefixScan(SourcesColumn.key(prefix), SourcesColumn.key(afterSource));
-          try (RocksIterator names = store.sources().iterator(store.scanReads());
-              VersionReads versions = new VersionReads(store)) {
+          try (Rows names = log.sources().rows(log.store().scanReads());
+              VersionReads versions = new VersionReads(log)) {
             for (scan.start(names); !more && scan.contains(names); names.next()) {
               long number = Keys.first(names.value());
               long version = versions.version(number, head);
@@ -141,7 +154,7 @@ public final class CommittedLog {
           long high = head;
           while (low < high) {
             long middle = low + (high - low + 1) / 2;
-            if (store.events().get(middle).recordedMicros() <= recordedMicros) {
+            if (log.events().get(middle).recordedMicros() <= recordedMicros) {
               low = middle;
             } else {
               high = middle - 1;
@@ -155,8 +168,7 @@ public final class CommittedLog {
   public long lastSequence(String clientId, String bufferId) {
     return reading(
         () ->
-            store
-                .origins()
+            log.origins()
                 .find(new OriginName(clientId, bufferId))
                 .map(OriginsColumn.Value::last)
                 .orElse(0L));
@@ -171,16 +183,15 @@ public final class CommittedLog {
               kept == 0
                   ? new ChainHash()
                   : new ChainHash(
-                      store
-                          .meta()
+                      log.meta()
                           .chainHash(kept)
                           .orElseThrow(
                               () ->
                                   new StoreException("no chain hash is kept at position " + kept)));
-          try (RocksIterator events = store.events().iterator(store.scanReads())) {
+          try (Rows events = log.events().rows(log.store().scanReads())) {
             events.seek(EventsColumn.key(kept + 1));
             for (long at = kept + 1; at <= position; at++) {
-              if (!Column.isValid(events) || EventsColumn.position(events.key()) != at) {
+              if (!events.isValid() || EventsColumn.position(events.key()) != at) {
                 throw new StoreException("there is no event at position " + at);
               }
               byte[] record = events.value();
@@ -194,24 +205,23 @@ public final class CommittedLog {
 
   /** What the store takes and is busy with. */
   public StoreStatistics statistics() {
-    return reading(store::statistics);
+    return reading(log.store()::statistics);
   }
 
   /** What the store's files should hold. */
   public List<CheckedFile> files() {
-    return reading(store::files);
+    return reading(log.store()::files);
   }
 
   /** Every event up to a head, from a position on. */
   public EventCursor log(long fromPosition, Direction direction, long head) {
-    return opening(() -> new LogCursor(store, head, fromPosition, direction));
+    return opening(() -> new LogCursor(log, head, fromPosition, direction));
   }
 
   /** A source's events up to a head, from a version on. */
   public EventCursor source(String source, long fromVersion, Direction direction, long head) {
     return opening(
-        () ->
-            new SourceCursor(store, head, store.sources().number(source), fromVersion, direction));
+        () -> new SourceCursor(log, head, log.sources().number(source), fromVersion, direction));
   }
 
   /**
@@ -221,21 +231,16 @@ public final class CommittedLog {
    */
   public EventCursor filter(Filter filter, long fromPosition, Direction direction, long head) {
     FilterItems.requireSelective(filter);
-    return opening(() -> new FilterCursor(store, head, filter, fromPosition, direction));
+    return opening(() -> new FilterCursor(log, head, filter, fromPosition, direction));
   }
 
   private <T> T reading(Supplier<T> read) {
-    store.retain();
-    try {
-      return read.get();
-    } finally {
-      store.release();
-    }
+    return log.store().reading(read);
   }
 
   /** The cursor opened takes over the reference. */
   private EventCursor opening(Supplier<EventCursor> open) {
-    store.retain();
+    log.store().retain();
     boolean opened = false;
     try {
       EventCursor cursor = open.get();
@@ -243,7 +248,7 @@ public final class CommittedLog {
       return cursor;
     } finally {
       if (!opened) {
-        store.release();
+        log.store().release();
       }
     }
   }

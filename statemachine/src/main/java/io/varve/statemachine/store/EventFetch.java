@@ -22,7 +22,7 @@ final class EventFetch implements AutoCloseable {
   /** A batch takes no further event once it has so many bytes. */
   private static final long MOST_BYTES = 256 << 10;
 
-  private final LogStore store;
+  private final LogColumns log;
   private final Snapshot snapshot;
   private final ReadOptions options;
 
@@ -33,9 +33,9 @@ final class EventFetch implements AutoCloseable {
 
   private int batchSize = 1;
 
-  EventFetch(LogStore store) {
-    this.store = store;
-    this.snapshot = store.snapshot();
+  EventFetch(LogColumns log) {
+    this.log = log;
+    this.snapshot = log.store().snapshot();
     this.options = new ReadOptions().setSnapshot(snapshot).setValueSizeSoftLimit(MOST_BYTES);
   }
 
@@ -58,7 +58,7 @@ final class EventFetch implements AutoCloseable {
         positions.add(position);
       }
       batchSize = Math.min(MOST_EVENTS, 2 * batchSize);
-      records = positions.size() > 1 ? store.events().findAll(positions, options) : List.of();
+      records = positions.size() > 1 ? log.events().findAll(positions, options) : List.of();
     }
     if (!hasNext()) {
       return Optional.empty();
@@ -71,17 +71,17 @@ final class EventFetch implements AutoCloseable {
 
   /** The event at a position that must be there. */
   StoredEvent get(long position) {
-    return store.events().get(position, options);
+    return log.events().get(position, options);
   }
 
   /** An iterator for a long stretch, which does not drive out what is cached. */
   RocksIterator scan() {
-    return store.events().iterator(options.setFillCache(false));
+    return log.events().iterator(options.setFillCache(false));
   }
 
   @Override
   public void close() {
     options.close();
-    store.release(snapshot);
+    log.store().release(snapshot);
   }
 }

@@ -4,22 +4,20 @@ import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 
 /** {@code events}: position → event record. The log itself; keys only grow. */
 final class EventsColumn extends Column {
 
   static final String NAME = "events";
 
-  EventsColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  EventsColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   /** Starts a put; the caller writes the record, so many bytes, to what is returned. */
   ByteWriter put(Batch batch, long position, int recordLength) {
-    batch.put(id(), Long.BYTES).writeLong(position);
+    put(batch, Long.BYTES).writeLong(position);
     return batch.value(recordLength);
   }
 

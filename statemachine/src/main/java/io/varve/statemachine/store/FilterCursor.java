@@ -26,10 +26,10 @@ final class FilterCursor extends StoreCursor {
   /** Whether it is known what comes next. */
   private boolean found;
 
-  FilterCursor(LogStore store, long head, Filter filter, long fromPosition, Direction direction) {
-    super(store, head);
+  FilterCursor(LogColumns log, long head, Filter filter, long fromPosition, Direction direction) {
+    super(log, head);
     this.direction = direction;
-    this.index = new CommittedIndex(store, head, direction);
+    this.index = new CommittedIndex(log, head, direction);
     List<List<Walk>> items = new ArrayList<>(filter.getAnyOfCount());
     for (FilterItem item : filter.getAnyOfList()) {
       items.add(FilterItems.walks(item, index, direction));

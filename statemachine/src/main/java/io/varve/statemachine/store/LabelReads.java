@@ -2,19 +2,22 @@ package io.varve.statemachine.store;
 
 /** Finds positions in the lists of labels. */
 final class LabelReads extends ListReads {
-  LabelReads(LogStore store) {
-    super(store.labels(), store.listReads());
+  private final LogColumns log;
+
+  LabelReads(LogColumns log) {
+    super(log.store().labels(), log.store().listReads());
+    this.log = log;
   }
 
   /** A label's newest position at or below a bound; 0 if there is none. */
   long floor(long label, long bound) {
-    ListBlock block = atOrBefore(label, bound);
+    ListBlock block = atOrBefore(log.list(label), bound);
     return block == null ? 0 : block.get(block.countUpTo(bound) - 1);
   }
 
   /** A label's oldest position at or above a bound; 0 if there is none. */
   long ceiling(long label, long bound) {
-    ListBlock block = atOrAfter(label, bound);
+    ListBlock block = atOrAfter(log.list(label), bound);
     return block == null ? 0 : block.get(block.countUpTo(bound - 1));
   }
 }

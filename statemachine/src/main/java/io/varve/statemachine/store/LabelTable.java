@@ -12,7 +12,7 @@ final class LabelTable {
 
   private static final int READS = 8;
 
-  private final LogStore store;
+  private final LogColumns log;
   private final NamesColumn names;
   private final LabelsColumn labels;
   private final LruMap<Label, LabelEntry> cache;
@@ -25,10 +25,10 @@ final class LabelTable {
    */
   private final @Nullable LabelReads[] reads = new LabelReads[READS];
 
-  LabelTable(LogStore store, int capacity, long nextNumber) {
-    this.store = store;
-    this.names = store.names();
-    this.labels = store.labels();
+  LabelTable(LogColumns log, int capacity, long nextNumber) {
+    this.log = log;
+    this.names = log.names();
+    this.labels = log.store().labels();
     this.cache = new LruMap<>(capacity);
     this.nextNumber = nextNumber;
   }
@@ -51,7 +51,7 @@ final class LabelTable {
       cache.put(label, entry);
     }
     if (entry.add(position)) {
-      labels.add(entry.number(), position);
+      labels.add(log.list(entry.number()), position);
     }
   }
 
@@ -97,9 +97,14 @@ final class LabelTable {
     int at = (int) (label % READS);
     LabelReads opened = reads[at];
     if (opened == null) {
-      opened = new LabelReads(store);
+      opened = new LabelReads(log);
       reads[at] = opened;
     }
     return opened;
+  }
+
+  /** How many it has in memory. */
+  int cached() {
+    return cache.size();
   }
 }

@@ -1,14 +1,12 @@
 package io.varve.statemachine.store;
 
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /** {@code labels}: label number, position → the next positions. One posting list per label. */
 final class LabelsColumn extends ListColumn {
   static final String NAME = "labels";
 
-  LabelsColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  LabelsColumn(Family family) {
+    super(family);
   }
 
   void add(long label, long position) {

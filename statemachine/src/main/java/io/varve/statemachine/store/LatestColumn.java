@@ -2,22 +2,24 @@ package io.varve.statemachine.store;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /** {@code latest}: source number, key → position of the newest event with that key. */
 final class LatestColumn extends Column {
 
   static final String NAME = "latest";
 
-  LatestColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  /** What the numbers of this log's lists begin after. */
+  private final long lists;
+
+  LatestColumn(Family family, int log) {
+    super(family, KeyRange.lists(log));
+    this.lists = log * KeyRange.LISTS_PER_LOG;
   }
 
   void put(Batch batch, long source, String key, long position) {
     byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
-    ByteWriter out = batch.put(id(), Long.BYTES + utf8.length);
-    out.writeLong(source);
+    ByteWriter out = put(batch, Long.BYTES + utf8.length);
+    out.writeLong(lists + source);
     out.write(utf8);
     batch.value(Long.BYTES).writeLong(position);
   }
@@ -27,15 +29,15 @@ final class LatestColumn extends Column {
     return getLong(key(source, key));
   }
 
-  static byte[] key(long source, String key) {
+  byte[] key(long source, String key) {
     byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
-    byte[] whole = Arrays.copyOf(Keys.of(source), Long.BYTES + utf8.length);
+    byte[] whole = Arrays.copyOf(Keys.of(lists + source), Long.BYTES + utf8.length);
     System.arraycopy(utf8, 0, whole, Long.BYTES, utf8.length);
     return whole;
   }
 
   static long source(byte[] key) {
-    return Keys.first(key);
+    return Keys.first(key) % KeyRange.LISTS_PER_LOG;
   }
 
   static String key(byte[] key) {

@@ -5,7 +5,6 @@ import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.rocksdb.RocksIterator;
 
 /** Reads the newest events of one source's keys, page by page. Not thread-safe. */
 final class LatestReads {
@@ -13,8 +12,8 @@ final class LatestReads {
   /** A page looks at no more keys, however many of them are tombstones: it must end soon. */
   static final int MOST_KEYS = 10_000;
 
-  private final RocksIterator rows;
-  private final EventsColumn events;
+  private final Rows rows;
+  private final LogColumns log;
   private final long source;
   private final byte[] prefix;
 
@@ -23,11 +22,11 @@ final class LatestReads {
    * @param source the source's number
    * @param keyPrefix only keys that begin with this
    */
-  LatestReads(RocksIterator rows, EventsColumn events, long source, String keyPrefix) {
+  LatestReads(Rows rows, LogColumns log, long source, String keyPrefix) {
     this.rows = rows;
-    this.events = events;
+    this.log = log;
     this.source = source;
-    this.prefix = LatestColumn.key(source, keyPrefix);
+    this.prefix = log.latest().key(source, keyPrefix);
   }
 
   /** The page that begins after a key. */
@@ -36,7 +35,7 @@ final class LatestReads {
     long bytes = 0;
     int keys = 0;
     String lastKey = "";
-    PrefixScan scan = new PrefixScan(prefix, LatestColumn.key(source, afterKey));
+    PrefixScan scan = new PrefixScan(prefix, log.latest().key(source, afterKey));
     for (scan.start(rows); scan.contains(rows); rows.next()) {
       if (keys == MOST_KEYS
           || page.size() == mostEvents
@@ -45,7 +44,7 @@ final class LatestReads {
       }
       keys++;
       lastKey = LatestColumn.key(rows.key());
-      StoredEvent event = events.get(Keys.first(rows.value()));
+      StoredEvent event = log.events().get(Keys.first(rows.value()));
       if (!event.tombstone()) {
         page.add(event);
         bytes += (long) event.data().size() + event.metadata().size();

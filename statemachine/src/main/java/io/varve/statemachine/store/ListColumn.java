@@ -2,12 +2,12 @@ package io.varve.statemachine.store;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /**
  * A column family of numbered lists of positions. A row holds a block of one list. Its key is the
  * list's number and the <em>place</em> of the block's first position: what the list is searched by.
+ *
+ * <p>All logs share one instance; the numbers of their lists differ.
  *
  * <p>The newest stretch of each list, its <em>tail</em>, is in memory until {@link ListTails} has
  * it written. One thread adds; any may read, through {@link ListReads}.
@@ -19,8 +19,8 @@ abstract class ListColumn extends Column {
   private long tailPositions;
   private final ByteWriter value = new ByteWriter(1 << 10);
 
-  ListColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  ListColumn(Family family) {
+    super(family, KeyRange.lists(0));
   }
 
   /** The place of one of a block's positions. */
@@ -78,7 +78,7 @@ abstract class ListColumn extends Column {
     for (int i = from + 1; i < to; i++) {
       value.writeVarint(block.get(i) - block.get(i - 1));
     }
-    ByteWriter key = batch.put(id(), 2 * Long.BYTES);
+    ByteWriter key = put(batch, 2 * Long.BYTES);
     key.writeLong(list);
     key.writeLong(place(block, from));
     batch.value(value.size()).write(value.array(), 0, value.size());

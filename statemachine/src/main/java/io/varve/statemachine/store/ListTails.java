@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.rocksdb.RocksIterator;
+import java.util.TreeSet;
 
 /**
  * Decides when the tails of all lists go from memory to the store, and recovers from the events
@@ -30,6 +30,9 @@ final class ListTails {
   /** Bounds how much a recovery reads. */
   private final long maxEventBytes;
 
+  /** The logs beside the default one whose lists have tails. */
+  private final Set<Integer> unlisted = new TreeSet<>();
+
   private long eventBytes;
 
   /** Recovers the tails. Their bounds follow the write buffers: 65,536 lists for 64 MiB. */
@@ -39,6 +42,7 @@ final class ListTails {
     this.maxPositions = options.writeBufferBytes() / 256;
     this.maxEventBytes = options.writeBufferBytes() / 4;
     this.eventBytes = recover(store);
+    this.unlisted.addAll(store.catalog().unlisted(store.scanReads()).keySet());
   }
 
   /**
@@ -47,29 +51,43 @@ final class ListTails {
    * @return how many bytes of events that took
    */
   static long recover(LogStore store) {
-    long head = store.state().head();
-    long listed = store.meta().listedUpTo().orElse(head);
-    if (listed >= head) {
+    LogColumns first = store.defaultLog();
+    long bytes = recover(first, first.meta().listedUpTo().orElse(first.state().head()));
+    for (Map.Entry<Integer, Long> log : store.catalog().unlisted(store.scanReads()).entrySet()) {
+      bytes += recover(store.log(log.getKey()), log.getValue());
+    }
+    return bytes;
+  }
+
+  private static long recover(LogColumns log, long listed) {
+    if (listed >= log.state().head()) {
       return 0;
     }
+    LogStore store = log.store();
     Map<String, Long> sources = new HashMap<>();
     Map<Label, Long> labels = new HashMap<>();
     long bytes = 0;
-    try (RocksIterator events = store.events().iterator(store.scanReads())) {
-      for (events.seek(EventsColumn.key(listed + 1)); Column.isValid(events); events.next()) {
-        byte[] record = events.value();
-        bytes += record.length;
-        StoredEvent event = StoredEvent.of(record);
-        long source = sources.computeIfAbsent(event.source(), store.sources()::number);
-        store.bySource().add(source, event.version(), event.position());
+    try (Rows events = log.events().rows(store.scanReads())) {
+      for (events.seek(EventsColumn.key(listed + 1)); events.isValid(); events.next()) {
+        StoredEvent event = StoredEvent.of(events.value());
+        bytes += event.size();
+        long source = sources.computeIfAbsent(event.source(), log.sources()::number);
+        store.bySource().add(log.list(source), event.version(), event.position());
         for (Label label : labels(event)) {
           store
               .labels()
-              .add(labels.computeIfAbsent(label, store.names()::number), event.position());
+              .add(log.list(labels.computeIfAbsent(label, log.names()::number)), event.position());
         }
       }
     }
     return bytes;
+  }
+
+  /** A log beside the default one gets events after a position, so its lists get tails. */
+  void growsAfter(Batch entry, int log, long position) {
+    if (unlisted.add(log)) {
+      store.catalog().putUnlisted(entry, log, position);
+    }
   }
 
   private static Set<Label> labels(StoredEvent event) {
@@ -101,7 +119,7 @@ final class ListTails {
   /** Writes the tails now, between two entries. */
   void writeNow() {
     if (store.bySource().tailPositions() > 0) {
-      writeWithTails(new Batch(), store.formatLevel(), store.state().head());
+      writeWithTails(new Batch(), store.formatLevel(), store.defaultLog().state().head());
     }
   }
 
@@ -110,8 +128,10 @@ final class ListTails {
     store.bySource().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     store.labels().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
     if (blocks) {
-      store.meta().putListedUpTo(batch, head);
+      store.defaultLog().meta().putListedUpTo(batch, head);
     }
+    unlisted.forEach(log -> store.catalog().deleteUnlisted(batch, log));
+    unlisted.clear();
     store.write(batch);
     store.bySource().forgetTails();
     store.labels().forgetTails();

@@ -11,6 +11,7 @@ import org.rocksdb.RocksIterator;
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
+  private final LogColumns log;
   private @Nullable RocksIterator rows;
 
   /** The position of the event that comes next. */
@@ -18,9 +19,10 @@ final class LogCursor extends StoreCursor {
 
   private boolean started;
 
-  LogCursor(LogStore store, long head, long fromPosition, Direction direction) {
-    super(store, head);
+  LogCursor(LogColumns log, long head, long fromPosition, Direction direction) {
+    super(log, head);
     this.direction = direction;
+    this.log = log;
     this.position =
         direction == Direction.FORWARD
             ? Math.max(1, fromPosition)
@@ -46,7 +48,7 @@ final class LogCursor extends StoreCursor {
     }
     if (rows == null) {
       rows = events().scan();
-      rows.seek(EventsColumn.key(position));
+      rows.seek(log.events().range().whole(EventsColumn.key(position)));
     } else if (direction == Direction.FORWARD) {
       rows.next();
     } else {

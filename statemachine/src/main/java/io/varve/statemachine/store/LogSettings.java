@@ -11,4 +11,15 @@ import com.google.protobuf.ByteString;
  * @param scopeStepLimit how many steps the scopes of one append may take, 0 to 2^63−1
  */
 public record LogSettings(
-    ByteString logIdentity, String log, long dedupWindow, long scopeStepLimit) {}
+    ByteString logIdentity, String log, long dedupWindow, long scopeStepLimit) {
+
+  /** The same for a log of a name, whose identity is the first 16 bytes of SHA-256(seed ‖ name). */
+  LogSettings of(String name, ByteString identitySeed) {
+    byte[] input = identitySeed.concat(ByteString.copyFromUtf8(name)).toByteArray();
+    byte[] hash = new byte[ChainHash.BYTES];
+    Sha256 sha256 = new Sha256();
+    sha256.update(input, 0, input.length);
+    sha256.digest(hash);
+    return new LogSettings(ByteString.copyFrom(hash, 0, 16), name, dedupWindow, scopeStepLimit);
+  }
+}

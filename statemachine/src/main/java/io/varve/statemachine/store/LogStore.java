@@ -17,14 +17,15 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
@@ -90,16 +91,11 @@ public final class LogStore implements AutoCloseable {
   private final ReadOptions wholeReads;
   private final List<ColumnFamilyHandle> handles;
 
-  private final EventsColumn events;
-  private final AppendsColumn appends;
-  private final SourcesColumn sources;
+  private final Map<String, Family> families = new HashMap<>();
   private final BySourceColumn bySource;
-  private final NamesColumn names;
   private final LabelsColumn labels;
-  private final LatestColumn latest;
-  private final OriginsColumn origins;
-  private final ByOriginColumn byOrigin;
-  private final MetaColumn meta;
+  private final CatalogColumn catalog;
+  private final LogColumns defaultLog;
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -122,16 +118,11 @@ public final class LogStore implements AutoCloseable {
     this.listReads = natives.keep(new ReadOptions()).setPrefixSameAsStart(true);
     this.scanReads = natives.keep(new ReadOptions()).setFillCache(false);
     this.wholeReads = natives.keep(new ReadOptions()).setFillCache(false).setTotalOrderSeek(true);
-    this.events = new EventsColumn(db, columns.get(EventsColumn.NAME));
-    this.appends = new AppendsColumn(db, columns.get(AppendsColumn.NAME));
-    this.sources = new SourcesColumn(db, columns.get(SourcesColumn.NAME));
-    this.bySource = new BySourceColumn(db, columns.get(BySourceColumn.NAME));
-    this.names = new NamesColumn(db, columns.get(NamesColumn.NAME));
-    this.labels = new LabelsColumn(db, columns.get(LabelsColumn.NAME));
-    this.latest = new LatestColumn(db, columns.get(LatestColumn.NAME));
-    this.origins = new OriginsColumn(db, columns.get(OriginsColumn.NAME));
-    this.byOrigin = new ByOriginColumn(db, columns.get(ByOriginColumn.NAME));
-    this.meta = new MetaColumn(db, columns.get(MetaColumn.NAME));
+    columns.forEach((name, handle) -> families.put(name, new Family(db, handle)));
+    this.bySource = new BySourceColumn(families.get(BySourceColumn.NAME));
+    this.labels = new LabelsColumn(families.get(LabelsColumn.NAME));
+    this.catalog = new CatalogColumn(families.get(MetaColumn.NAME));
+    this.defaultLog = new LogColumns(this, 0, families);
   }
 
   /**
@@ -348,23 +339,23 @@ public final class LogStore implements AutoCloseable {
 
   private void writeFirstFormat() {
     Batch batch = new Batch();
-    meta.putFormatLevel(batch, FormatLevel.FIRST.number());
+    defaultLog.meta().putFormatLevel(batch, FormatLevel.FIRST.number());
     write(batch);
   }
 
   /** The format level of the log in this store. */
   public int formatLevel() {
-    return meta.formatLevel();
+    return defaultLog.meta().formatLevel();
   }
 
-  /** Where the store stands. */
-  public StoreState state() {
-    return meta.state();
+  /** The default log, whose state is also where the store stands. */
+  public LogColumns defaultLog() {
+    return defaultLog;
   }
 
-  /** What was fixed when the log was founded; empty before. */
-  public Optional<LogSettings> settings() {
-    return meta.settings();
+  /** The log of a number; 0 = the default one. */
+  public LogColumns log(int number) {
+    return number == 0 ? defaultLog : new LogColumns(this, number, families);
   }
 
   /** How many keys and values were looked at since the store was opened. */
@@ -382,44 +373,26 @@ public final class LogStore implements AutoCloseable {
     return StoreFiles.of(db);
   }
 
-  EventsColumn events() {
-    return events;
-  }
-
-  AppendsColumn appends() {
-    return appends;
-  }
-
-  SourcesColumn sources() {
-    return sources;
-  }
-
   BySourceColumn bySource() {
     return bySource;
-  }
-
-  NamesColumn names() {
-    return names;
   }
 
   LabelsColumn labels() {
     return labels;
   }
 
-  LatestColumn latest() {
-    return latest;
+  CatalogColumn catalog() {
+    return catalog;
   }
 
-  OriginsColumn origins() {
-    return origins;
-  }
-
-  ByOriginColumn byOrigin() {
-    return byOrigin;
-  }
-
-  MetaColumn meta() {
-    return meta;
+  /** Reads while the native store is kept open. */
+  <T> T reading(Supplier<T> read) {
+    retain();
+    try {
+      return read.get();
+    } finally {
+      release();
+    }
   }
 
   /**

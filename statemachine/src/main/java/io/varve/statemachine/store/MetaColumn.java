@@ -3,8 +3,6 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /**
  * {@code meta}: the format level, where it stands, what was fixed at the founding, and the chain
@@ -23,8 +21,8 @@ final class MetaColumn extends Column {
   private static final int CHAIN_KEY_PREFIX = 3;
   private static final byte[] LISTED_KEY = {4};
 
-  MetaColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  MetaColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   /** The format level of the log in this store; 0 = it is a new one, and has none yet. */
@@ -35,16 +33,20 @@ final class MetaColumn extends Column {
 
   /** Programs that do not know the level refuse the store from then on. */
   void putFormatLevel(Batch batch, int level) {
-    batch.put(id(), FORMAT_KEY.length).write(FORMAT_KEY);
+    put(batch, FORMAT_KEY.length).write(FORMAT_KEY);
     batch.value(1).writeByte(level);
   }
 
   StoreState state() {
-    byte[] value = get(STATE_KEY);
-    if (value == null) {
-      return StoreState.empty();
-    }
-    ByteReader in = new ByteReader(value);
+    return findState().orElseGet(StoreState::empty);
+  }
+
+  /** Empty in a new store, and of a log that was dropped. */
+  Optional<StoreState> findState() {
+    return Optional.ofNullable(get(STATE_KEY)).map(ByteReader::new).map(MetaColumn::readState);
+  }
+
+  private static StoreState readState(ByteReader in) {
     return new StoreState(
         in.readLong(),
         in.readLong(),
@@ -56,7 +58,7 @@ final class MetaColumn extends Column {
   }
 
   void putState(Batch batch, StoreState state) {
-    batch.put(id(), STATE_KEY.length).write(STATE_KEY);
+    put(batch, STATE_KEY.length).write(STATE_KEY);
     ByteWriter value = batch.value(6 * Long.BYTES + ChainHash.BYTES);
     value.writeLong(state.appliedTerm());
     value.writeLong(state.appliedIndex());
@@ -74,7 +76,7 @@ final class MetaColumn extends Column {
   }
 
   void putListedUpTo(Batch batch, long position) {
-    batch.put(id(), LISTED_KEY.length).write(LISTED_KEY);
+    put(batch, LISTED_KEY.length).write(LISTED_KEY);
     batch.value(Long.BYTES).writeLong(position);
   }
 
@@ -94,12 +96,12 @@ final class MetaColumn extends Column {
     value.writeString(settings.log());
     value.writeLong(settings.dedupWindow());
     value.writeLong(settings.scopeStepLimit());
-    batch.put(id(), SETTINGS_KEY.length).write(SETTINGS_KEY);
+    put(batch, SETTINGS_KEY.length).write(SETTINGS_KEY);
     batch.value(value.size()).write(value.array(), 0, value.size());
   }
 
   void putChainHash(Batch batch, long position, byte[] hash) {
-    ByteWriter key = batch.put(id(), 1 + Long.BYTES);
+    ByteWriter key = put(batch, 1 + Long.BYTES);
     key.writeByte(CHAIN_KEY_PREFIX);
     key.writeLong(position);
     batch.value(hash.length).write(hash);
@@ -107,7 +109,7 @@ final class MetaColumn extends Column {
 
   /** Deletes the chain hashes kept above a position. */
   void deleteChainHashes(Batch batch, long position) {
-    batch.deleteRange(id(), chainKey(position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
+    deleteRange(batch, chainKey(position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
   }
 
   private static byte[] chainKey(long position) {
@@ -125,6 +127,9 @@ final class MetaColumn extends Column {
 
   /** Whether a key may be here, in a log with this head. */
   static boolean isExpected(byte[] key, long head) {
+    if (CatalogColumn.has(key)) {
+      return true;
+    }
     if (key.length == 1) {
       return key[0] == FORMAT_KEY[0]
           || key[0] == STATE_KEY[0]

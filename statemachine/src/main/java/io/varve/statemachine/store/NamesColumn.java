@@ -2,21 +2,19 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.condition.LabelKind;
 import java.nio.charset.StandardCharsets;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /** {@code names}: label kind, value → the label's number, from 1 in log order. */
 final class NamesColumn extends Column {
 
   static final String NAME = "names";
 
-  NamesColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  NamesColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   void put(Batch batch, Label label, long number) {
     byte[] key = key(label);
-    batch.put(id(), key.length).write(key);
+    put(batch, key.length).write(key);
     batch.value(Long.BYTES).writeLong(number);
   }
 

@@ -21,9 +21,9 @@ final class OriginTable {
   /** How many origins have a number. */
   private long count;
 
-  OriginTable(LogStore store) {
-    this.origins = store.origins();
-    this.byOrigin = store.byOrigin();
+  OriginTable(LogColumns log) {
+    this.origins = log.origins();
+    this.byOrigin = log.byOrigin();
     this.count = origins.count();
   }
 
@@ -68,5 +68,10 @@ final class OriginTable {
     staged.forEach(StagedOrigin::commit);
     staged.clear();
     cache.trim();
+  }
+
+  /** How many it has in memory. */
+  int cached() {
+    return cache.size();
   }
 }

@@ -1,8 +1,6 @@
 package io.varve.statemachine.store;
 
 import java.util.Optional;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /**
  * {@code origins}: client, buffer → the origin's number, and the last of its own numbers that
@@ -15,20 +13,20 @@ final class OriginsColumn extends Column {
 
   private static final byte[] COUNT_KEY = {};
 
-  OriginsColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  OriginsColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   void put(Batch batch, OriginName name, long number, long last) {
     byte[] key = name.key();
-    batch.put(id(), key.length).write(key);
+    put(batch, key.length).write(key);
     ByteWriter value = batch.value(2 * Long.BYTES);
     value.writeLong(number);
     value.writeLong(last);
   }
 
   void putCount(Batch batch, long count) {
-    batch.put(id(), COUNT_KEY.length);
+    put(batch, COUNT_KEY.length);
     batch.value(Long.BYTES).writeLong(count);
   }
 

@@ -1,7 +1,6 @@
 package io.varve.statemachine.store;
 
 import java.util.Arrays;
-import org.rocksdb.RocksIterator;
 
 /** The keys that begin with a prefix and are greater than a key already seen, in order. */
 final class PrefixScan {
@@ -22,13 +21,13 @@ final class PrefixScan {
   }
 
   /** Moves to the first of them. */
-  void start(RocksIterator rows) {
+  void start(Rows rows) {
     rows.seek(from);
   }
 
   /** Whether the row is one of them. */
-  boolean contains(RocksIterator rows) {
-    if (!Column.isValid(rows)) {
+  boolean contains(Rows rows) {
+    if (!rows.isValid()) {
       return false;
     }
     byte[] key = rows.key();

@@ -1,9 +1,13 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Makes the copy of a store the beginning of a new log. */
 public final class RestoredStore {
@@ -18,7 +22,7 @@ public final class RestoredStore {
    * @param position the newest position taken over
    * @param recordedMicros when its event was recorded, in microseconds since 1970
    * @param chainHash the chain hash there, 32 bytes
-   * @param dedupWindow for how many positions an append id is remembered
+   * @param idsForgottenUpTo the copy may have lacked the append ids of events up to this position
    */
   public record TakenOver(
       ByteString logIdentity,
@@ -26,67 +30,90 @@ public final class RestoredStore {
       long position,
       long recordedMicros,
       ByteString chainHash,
-      long dedupWindow) {}
+      long idsForgottenUpTo) {}
 
   /**
-   * Gives the log in a directory a new identity, ends it where asked, and forgets the Raft group
-   * that it was of. If this fails, what is in the directory is of no use any more.
+   * Gives the logs in a directory new identities, ends them where asked, and forgets the Raft group
+   * that they were of. If this fails, what is in the directory is of no use any more.
    *
    * @param directory a copy that nobody else uses
-   * @param logIdentity the new identity, 16 bytes
+   * @param logIdentity the default log's new identity, 16 bytes; the others' are derived from it
+   * @return by the logs' names, the default one first
    * @throws RestoreException if the copy does not have what is asked for
    * @throws StoreException if it cannot be read or written, or has an unknown format
    */
-  public static TakenOver begin(
+  public static Map<String, TakenOver> begin(
       Path directory, StoreOptions options, RestorePoint until, ByteString logIdentity) {
     try (LogStore store = LogStore.open(directory, options)) {
+      LogColumns first = store.defaultLog();
       LogSettings settings =
-          store
+          first
               .settings()
               .orElseThrow(() -> new RestoreException("there is no log in this backup"));
-      long head = store.state().head();
-      long position = position(store, until, head);
+      List<LogEntry> others = new Catalog(store).all();
+      if (!others.isEmpty() && until.position() != Long.MAX_VALUE) {
+        throw new RestoreException(
+            "this backup has "
+                + (others.size() + 1)
+                + " logs, and a position is one log's: name a time");
+      }
+      if (others.isEmpty() && position(first, until) < 1 && first.state().head() > 0) {
+        throw new RestoreException("no event of this backup is that old");
+      }
       new ListTails(store, options).writeNow();
-      Rewind.to(store, position);
-      StoreState state = store.state();
-      Batch batch = new Batch();
-      store.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
-      store
-          .meta()
-          .putSettings(
-              batch,
+      Map<String, TakenOver> taken = new LinkedHashMap<>();
+      taken.put(
+          LogEntry.DEFAULT,
+          begin(
+              first,
+              until,
               new LogSettings(
-                  logIdentity, settings.log(), settings.dedupWindow(), settings.scopeStepLimit()));
-      store.write(batch);
-      return new TakenOver(
-          settings.logIdentity(),
-          head,
-          position,
-          state.recordedMicros(),
-          state.chainHash(),
-          settings.dedupWindow());
+                  logIdentity, settings.log(), settings.dedupWindow(), settings.scopeStepLimit())));
+      for (LogEntry other : others) {
+        taken.put(
+            other.name(),
+            begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
+      }
+      return taken;
     }
   }
 
-  private static long position(LogStore store, RestorePoint until, long head) {
+  private static TakenOver begin(LogColumns log, RestorePoint until, LogSettings settings) {
+    ByteString formerIdentity = log.settings().orElseThrow().logIdentity();
+    long head = log.state().head();
+    long position = position(log, until);
+    Rewind.to(log, position);
+    StoreState state = log.state();
+    Batch batch = new Batch();
+    log.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
+    log.meta().putSettings(batch, settings);
+    log.store().write(batch);
+    return new TakenOver(
+        formerIdentity,
+        head,
+        position,
+        state.recordedMicros(),
+        state.chainHash(),
+        log.idsForgottenUpTo(head, settings.dedupWindow()));
+  }
+
+  private static long position(LogColumns log, RestorePoint until) {
+    long head = log.state().head();
     if (until.position() != Long.MAX_VALUE && until.position() > head) {
       throw new RestoreException(
           "position " + until.position() + " is not in this backup, which ends at " + head);
     }
     long position = Math.min(until.position(), head);
     if (until.recordedMicros() != Long.MAX_VALUE) {
-      position = new CommittedLog(store).positionAt(until.recordedMicros(), position);
+      position = new CommittedLog(log).positionAt(until.recordedMicros(), position);
     }
-    if (position < 1 && head > 0) {
-      throw new RestoreException("no event of this backup is that old");
-    }
-    requireWhole(store, position);
+    requireWhole(log, position);
     return position;
   }
 
   /** All events of an append land, or none. */
-  private static void requireWhole(LogStore store, long position) {
-    for (AppendRow row : store.appends().lastRowUpTo(position, store.scanReads())) {
+  private static void requireWhole(LogColumns log, long position) {
+    for (AppendRow row : log.appends().lastRowUpTo(position, log.store().scanReads())) {
       if (position < row.lastPosition()) {
         throw new RestoreException(
             "position "

@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongUnaryOperator;
-import org.rocksdb.RocksIterator;
 
 /**
- * Takes a store back to an earlier position, as if nothing had landed after it. It is written in
+ * Takes a log back to an earlier position, as if nothing had landed after it. It is written in
  * several batches: what a kill leaves is neither the one log nor the other. The store must not be
  * in use.
  *
@@ -17,54 +16,54 @@ import org.rocksdb.RocksIterator;
 final class Rewind {
 
   private static final int BATCH_BYTES = 4 << 20;
-  private static final byte[] AFTER_ALL = Keys.of(-1L);
+  private static final byte[] AFTER_ALL = Keys.of(Long.MAX_VALUE);
 
-  private final LogStore store;
+  private final LogColumns log;
   private final long position;
   private final VersionReads versions;
   private final Batch batch = new Batch();
 
-  private Rewind(LogStore store, VersionReads versions, long position) {
+  private Rewind(LogColumns log, VersionReads versions, long position) {
     this.versions = versions;
-    this.store = store;
+    this.log = log;
     this.position = position;
   }
 
   /**
    * Takes back a store whose lists are written up to its head.
    *
-   * @param position from 1 to the head
+   * @param position from 0 to the head
    */
-  static void to(LogStore store, long position) {
-    if (position < store.state().head()) {
-      try (VersionReads versions = new VersionReads(store)) {
-        new Rewind(store, versions, position).run();
+  static void to(LogColumns log, long position) {
+    if (position < log.state().head()) {
+      try (VersionReads versions = new VersionReads(log)) {
+        new Rewind(log, versions, position).run();
       }
     }
   }
 
   private void run() {
-    StoreState before = store.state();
-    ByteString chainHash = new CommittedLog(store).chainHash(position);
-    long recorded = store.events().get(position).recordedMicros();
+    StoreState before = log.state();
+    ByteString chainHash = new CommittedLog(log).chainHash(position);
+    long recorded = position == 0 ? 0 : log.events().get(position).recordedMicros();
     // Both are numbered in the order in which they begin in the log.
     long nextSource = firstNew(before.nextSource(), source -> versions.find(source, 1));
     long nextLabel;
-    try (LabelReads lists = new LabelReads(store)) {
+    try (LabelReads lists = new LabelReads(log)) {
       nextLabel = firstNew(before.nextLabel(), label -> lists.ceiling(label, 1));
     }
     origins();
     latest(nextSource);
-    cut(store.bySource());
-    cut(store.labels());
-    if (store.meta().listedUpTo().isPresent()) {
-      store.meta().putListedUpTo(batch, position);
+    cut(log.store().bySource());
+    cut(log.store().labels());
+    if (log.meta().listedUpTo().isPresent()) {
+      log.meta().putListedUpTo(batch, position);
     }
     names(nextSource, nextLabel);
-    store.appends().put(batch, store.appends().lastRowUpTo(position, store.scanReads()), true);
-    batch.deleteRange(store.appends().id(), Keys.of(position + 1), AFTER_ALL);
-    batch.deleteRange(store.events().id(), Keys.of(position + 1), AFTER_ALL);
-    store.meta().deleteChainHashes(batch, position);
+    log.appends().put(batch, log.appends().lastRowUpTo(position, log.store().scanReads()), true);
+    log.appends().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
+    log.events().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
+    log.meta().deleteChainHashes(batch, position);
     StoreState after =
         new StoreState(
             before.appliedTerm(),
@@ -74,7 +73,23 @@ final class Rewind {
             nextSource,
             nextLabel,
             chainHash);
-    store.meta().putState(batch, after);
+    log.meta().putState(batch, after);
+    write();
+    if (log.number() != 0) {
+      appendIds();
+    }
+  }
+
+  /** An id that was used again above the position names its earlier append once more. */
+  private void appendIds() {
+    log.appends()
+        .forEachAfter(
+            0,
+            log.store().scanReads(),
+            append -> {
+              log.appendIds().put(batch, append);
+              writeIfLarge();
+            });
     write();
   }
 
@@ -111,7 +126,7 @@ final class Rewind {
           }
         });
     forEachOrigin((key, kept) -> shorten(key, kept, count[0]));
-    store.origins().putCount(batch, count[0]);
+    log.origins().putCount(batch, count[0]);
   }
 
   private interface OriginAction {
@@ -119,10 +134,9 @@ final class Rewind {
   }
 
   private void forEachOrigin(OriginAction action) {
-    store
-        .origins()
+    log.origins()
         .forEach(
-            store.wholeReads(),
+            log.store().wholeReads(),
             (key, value) -> {
               if (!OriginsColumn.isCount(key)) {
                 action.accept(key, OriginsColumn.decode(value));
@@ -131,9 +145,9 @@ final class Rewind {
   }
 
   private boolean hasEventThatStays(long origin) {
-    try (RocksIterator numbers = store.byOrigin().iterator(store.listReads())) {
-      for (numbers.seek(Keys.of(origin, 1)); Column.isValid(numbers); numbers.next()) {
-        if (Keys.first(numbers.key()) != origin) {
+    try (Rows numbers = log.byOrigin().rows(log.store().listReads())) {
+      for (numbers.seek(log.byOrigin().key(origin, 1)); numbers.isValid(); numbers.next()) {
+        if (ByOriginColumn.origin(numbers.key()) != origin) {
           return false;
         }
         long at = Keys.first(numbers.value());
@@ -152,19 +166,22 @@ final class Rewind {
       return;
     }
     if (last == 0) {
-      batch.delete(store.origins().id(), key);
+      log.origins().delete(batch, key);
     } else {
-      store.origins().put(batch, OriginName.of(key), origin, last);
+      log.origins().put(batch, OriginName.of(key), origin, last);
     }
-    batch.deleteRange(
-        store.byOrigin().id(), Keys.of(origin, last + 1), Keys.of(origin, kept.last() + 1));
+    log.byOrigin()
+        .deleteRange(
+            batch,
+            log.byOrigin().key(origin, last + 1),
+            log.byOrigin().key(origin, kept.last() + 1));
     writeIfLarge();
   }
 
   private long lastThatStays(long origin, long newest) {
     long last = newest;
     for (long number = newest; number > 0; number--) {
-      long at = store.byOrigin().position(origin, number);
+      long at = log.byOrigin().position(origin, number);
       if (at > position) {
         last = number - 1;
       } else if (at > 0) {
@@ -180,15 +197,15 @@ final class Rewind {
     // The keys of one source at a time.
     Set<String> overwritten = new HashSet<>();
     long source = 0;
-    try (RocksIterator rows = store.latest().iterator(store.wholeReads())) {
-      for (rows.seekToFirst(); Column.isValid(rows); rows.next()) {
+    try (Rows rows = log.latest().rows(log.store().wholeReads())) {
+      for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         byte[] key = rows.key();
         if (LatestColumn.source(key) != source) {
           findEarlier(source, overwritten);
           source = LatestColumn.source(key);
         }
         if (Keys.first(rows.value()) > position) {
-          batch.delete(store.latest().id(), key);
+          log.latest().delete(batch, key);
           if (source < nextSource) {
             overwritten.add(LatestColumn.key(key));
           }
@@ -204,9 +221,9 @@ final class Rewind {
       long version = versions.version(source, position);
       for (; version > 0 && !keys.isEmpty(); version--) {
         long at = versions.position(source, version);
-        String key = store.events().get(at).key();
+        String key = log.events().get(at).key();
         if (keys.remove(key)) {
-          store.latest().put(batch, source, key, at);
+          log.latest().put(batch, source, key, at);
         }
       }
       keys.clear();
@@ -218,7 +235,8 @@ final class Rewind {
 
   private void cut(ListColumn lists) {
     lists.forEach(
-        store.wholeReads(),
+        KeyRange.lists(log.number()),
+        log.store().wholeReads(),
         (key, row) -> {
           lists.cut(batch, key, row, position);
           writeIfLarge();
@@ -226,17 +244,18 @@ final class Rewind {
   }
 
   private void names(long nextSource, long nextLabel) {
-    deleteFrom(nextSource, store.sources());
-    deleteFrom(nextLabel, store.names());
+    deleteFrom(nextSource, log.sources());
+    deleteFrom(nextLabel, log.names());
+    deleteFrom(position + 1, log.appendIds());
   }
 
   /** Deletes the names whose numbers are at least this. */
   private void deleteFrom(long number, Column names) {
     names.forEach(
-        store.wholeReads(),
+        log.store().wholeReads(),
         (name, value) -> {
           if (Keys.first(value) >= number) {
-            batch.delete(names.id(), name);
+            names.delete(batch, name);
             writeIfLarge();
           }
         });
@@ -249,7 +268,7 @@ final class Rewind {
   }
 
   private void write() {
-    store.write(batch);
+    log.store().write(batch);
     batch.clear();
   }
 }

@@ -6,7 +6,8 @@ import java.util.Arrays;
 
 /**
  * Derives each event's salt from the seed that the leader put into the entry: the first 16 bytes of
- * SHA-256(seed ‖ position as eight bytes, most significant first). Not thread-safe.
+ * SHA-256(seed ‖ position as eight bytes, most significant first ‖ the number of a log beside the
+ * default one, likewise). Not thread-safe.
  */
 final class Salts {
 
@@ -22,10 +23,13 @@ final class Salts {
     input = Arrays.copyOf(seed.toByteArray(), seed.size() + Long.BYTES);
   }
 
-  /** Writes the salt of the event at a position. */
-  void write(long position, ByteWriter out) {
+  /** Writes the salt of the event at a position of a log; 0 = the default one. */
+  void write(int log, long position, ByteWriter out) {
     Keys.setLong(input, input.length - Long.BYTES, position);
     sha256.update(input, 0, input.length);
+    if (log != 0) {
+      sha256.update(Keys.of(log), 0, Long.BYTES);
+    }
     sha256.digest(hash);
     out.write(hash, 0, BYTES);
   }

@@ -20,10 +20,10 @@ final class SourceCursor extends StoreCursor {
   /**
    * @param source the source's number; 0 if it does not exist
    */
-  SourceCursor(LogStore store, long head, long source, long fromVersion, Direction direction) {
-    super(store, head);
+  SourceCursor(LogColumns log, long head, long source, long fromVersion, Direction direction) {
+    super(log, head);
     this.direction = direction;
-    this.versions = new VersionReads(store);
+    this.versions = new VersionReads(log);
     this.source = source;
     this.version = fromVersion;
   }

@@ -13,7 +13,7 @@ final class SourceTable {
 
   private final SourcesColumn sources;
   private final BySourceColumn bySource;
-  private final LogStore store;
+  private final LogColumns log;
   private final LruMap<String, SourceEntry> cache;
 
   private long nextNumber;
@@ -21,10 +21,10 @@ final class SourceTable {
   /** Reads the lists while one entry is applied; opened when first needed. */
   private @Nullable VersionReads reads;
 
-  SourceTable(LogStore store, int capacity, long nextNumber) {
-    this.store = store;
-    this.sources = store.sources();
-    this.bySource = store.bySource();
+  SourceTable(LogColumns log, int capacity, long nextNumber) {
+    this.log = log;
+    this.sources = log.sources();
+    this.bySource = log.store().bySource();
     this.cache = new LruMap<>(capacity);
     this.nextNumber = nextNumber;
   }
@@ -58,7 +58,7 @@ final class SourceTable {
   /** Adds an event to a source; returns its version. */
   long add(SourceEntry source, long position) {
     long version = source.add(position);
-    bySource.add(source.number(), version, position);
+    bySource.add(log.list(source.number()), version, position);
     return version;
   }
 
@@ -99,8 +99,13 @@ final class SourceTable {
 
   private VersionReads reads() {
     if (reads == null) {
-      reads = new VersionReads(store);
+      reads = new VersionReads(log);
     }
     return reads;
+  }
+
+  /** How many it has in memory. */
+  int cached() {
+    return cache.size();
   }
 }

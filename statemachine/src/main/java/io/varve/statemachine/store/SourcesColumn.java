@@ -1,21 +1,19 @@
 package io.varve.statemachine.store;
 
 import java.nio.charset.StandardCharsets;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksDB;
 
 /** {@code sources}: source → its number, from 1 in log order. Keeps names out of other keys. */
 final class SourcesColumn extends Column {
 
   static final String NAME = "sources";
 
-  SourcesColumn(RocksDB db, ColumnFamilyHandle handle) {
-    super(db, handle);
+  SourcesColumn(Family family, int log) {
+    super(family, KeyRange.prefixed(log));
   }
 
   void put(Batch batch, String source, long number) {
     byte[] key = key(source);
-    batch.put(id(), key.length).write(key);
+    put(batch, key.length).write(key);
     batch.value(Long.BYTES).writeLong(number);
   }
 

@@ -27,7 +27,7 @@ public final class StagedLog implements LogView {
   /** What stands in the header of an event that is not local-first, behind its number. */
   private static final byte[] NOBODY = {};
 
-  private final LogStore store;
+  private final LogColumns log;
   private final SourceTable sources;
   private final LabelTable labels;
   private final OriginTable origins;
@@ -41,20 +41,22 @@ public final class StagedLog implements LogView {
 
   private Optional<LogSettings> settings;
   private long head;
+  private long writtenHead;
   private long recordedMicros;
 
-  StagedLog(StagedStore staged, LogStore store, StoreOptions options) {
+  StagedLog(StagedStore staged, LogColumns log, StoreOptions options) {
     this.staged = staged;
     this.batch = staged.batch();
     this.salts = staged.salts();
-    this.store = store;
-    StoreState committed = store.state();
-    this.settings = store.settings();
+    this.log = log;
+    StoreState committed = log.state();
+    this.writtenHead = committed.head();
+    this.settings = log.settings();
     this.head = committed.head();
     this.recordedMicros = committed.recordedMicros();
-    this.sources = new SourceTable(store, options.cachedSources(), committed.nextSource());
-    this.labels = new LabelTable(store, options.cachedLabels(), committed.nextLabel());
-    this.origins = new OriginTable(store);
+    this.sources = new SourceTable(log, options.cachedSources(), committed.nextSource());
+    this.labels = new LabelTable(log, options.cachedLabels(), committed.nextLabel());
+    this.origins = new OriginTable(log);
     this.chain = new ChainHash(committed.chainHash());
     this.stagedEvents.clear(head);
   }
@@ -67,7 +69,7 @@ public final class StagedLog implements LogView {
   /** Fixes the log's settings. */
   public void found(LogSettings founded) {
     settings = Optional.of(founded);
-    store.meta().putSettings(batch, founded);
+    log.meta().putSettings(batch, founded);
   }
 
   /** What may stand in the log: a {@link FormatLevel}. */
@@ -155,7 +157,7 @@ public final class StagedLog implements LogView {
       labels.add(LabelKind.TAG, event.getTags(i), position, batch);
     }
     if (!event.getKey().isEmpty()) {
-      store.latest().put(batch, source.number(), event.getKey(), position);
+      log.latest().put(batch, source.number(), event.getKey(), position);
     }
     if (source.isFirstOf(first)) {
       touched.add(source);
@@ -173,16 +175,16 @@ public final class StagedLog implements LogView {
         EventCodec.headerLength(
             encoded, index, position, version, recordedMicros, clientSequence, origin);
     int recordLength = headerLength + Salts.BYTES + encoded.payloadLength(index);
-    ByteWriter out = store.events().put(batch, position, recordLength);
+    ByteWriter out = log.events().put(batch, position, recordLength);
     int offset = out.size();
     EventCodec.writeHeader(
         encoded, index, position, version, recordedMicros, clientSequence, origin, out);
-    salts.write(position, out);
+    salts.write(log.number(), position, out);
     encoded.writePayload(index, out);
     stagedEvents.add(offset, recordLength);
     chain.append(out.array(), offset, headerLength, recordLength);
     if (position % MetaColumn.CHAIN_INTERVAL == 0) {
-      store.meta().putChainHash(batch, position, chain.array());
+      log.meta().putChainHash(batch, position, chain.array());
     }
   }
 
@@ -193,7 +195,7 @@ public final class StagedLog implements LogView {
 
   /** Forgets the appends of positions above {@code after}, up to {@code upTo} inclusive. */
   public void forget(long after, long upTo) {
-    store.appends().trim(batch, after, upTo);
+    log.appends().trim(batch, after, upTo);
     stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
   }
 
@@ -201,7 +203,7 @@ public final class StagedLog implements LogView {
   public Optional<AppendRow> remembered(long firstPosition) {
     return stagedEvents.contains(firstPosition)
         ? AppendRow.startingAt(firstPosition, stagedAppends)
-        : store.appends().find(firstPosition, store.listReads());
+        : log.appends().find(firstPosition, log.store().listReads());
   }
 
   /** An origin, of which nothing may have landed. */
@@ -227,7 +229,7 @@ public final class StagedLog implements LogView {
   public StoredEvent event(long position) {
     return stagedEvents.contains(position)
         ? StoredEvent.at(position, stagedEvents.record(position, batch))
-        : store.events().get(position);
+        : log.events().get(position);
   }
 
   /** Adds to the batch where the log stands, as of an applied entry, and returns that. */
@@ -241,9 +243,54 @@ public final class StagedLog implements LogView {
             sources.nextNumber(),
             labels.nextNumber(),
             chain.current());
-    store.meta().putState(batch, state);
-    store.appends().put(batch, stagedAppends, FormatLevel.BLOCKS.isIn(formatLevel()));
+    log.meta().putState(batch, state);
+    if (log.number() != 0) {
+      stageAppendIds();
+    }
+    log.appends().put(batch, stagedAppends, FormatLevel.BLOCKS.isIn(formatLevel()));
     return state;
+  }
+
+  /** Forgets the ids that have left the window since the last entry, and adds the new ones. */
+  private void stageAppendIds() {
+    long after = log.idsForgottenUpTo(writtenHead, settings.orElseThrow().dedupWindow());
+    long upTo = idsForgottenUpTo();
+    if (upTo > after) {
+      log.appends()
+          .remove(
+              batch,
+              after,
+              upTo,
+              log.store().listReads(),
+              row -> log.appendIds().forget(batch, row));
+      stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
+    }
+    stagedAppends.forEach(row -> log.appendIds().put(batch, row));
+  }
+
+  /** Up to which position appends may be deleted at the head. */
+  public long idsForgottenUpTo() {
+    return log.idsForgottenUpTo(head, settings.orElseThrow().dedupWindow());
+  }
+
+  /** The first position of an id's append as the store has it, in a log beside the default one. */
+  public long storedFirstPosition(long idHigh, long idLow) {
+    return log.appendIds().find(idHigh, idLow);
+  }
+
+  /** 0 for the default log. */
+  int number() {
+    return log.number();
+  }
+
+  /** The head before the entry that is being applied. */
+  long writtenHead() {
+    return writtenHead;
+  }
+
+  /** How many sources, labels and origins it has in memory. */
+  public int cached() {
+    return sources.cached() + labels.cached() + origins.cached();
   }
 
   /** The batch is in the store. */
@@ -251,6 +298,7 @@ public final class StagedLog implements LogView {
     sources.commit();
     labels.commit();
     origins.commit();
+    writtenHead = head;
     stagedEvents.clear(head);
     stagedAppends.clear();
   }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
@@ -10,8 +11,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -30,14 +33,19 @@ public final class StoreContents implements AutoCloseable {
   /** How far apart the chain hashes kept in {@code meta} are, in positions. */
   public static final int CHAIN_INTERVAL = MetaColumn.CHAIN_INTERVAL;
 
-  private final LogStore store;
+  private final LogColumns log;
   private final Consumer<String> malformed;
+
+  /** Whether the lists' tails are, which all logs of the store share. */
+  private final AtomicBoolean recovered;
+
   private @Nullable Lists lists;
 
   private record Lists(VersionReads versions, LabelReads labels) {}
 
-  private StoreContents(LogStore store, Consumer<String> malformed) {
-    this.store = store;
+  private StoreContents(LogColumns log, Consumer<String> malformed, AtomicBoolean recovered) {
+    this.recovered = recovered;
+    this.log = log;
     this.malformed = malformed;
   }
 
@@ -48,22 +56,43 @@ public final class StoreContents implements AutoCloseable {
    * @throws StoreException if there is none, it cannot be read, or has an unknown format
    */
   public static StoreContents open(Path directory, Consumer<String> malformed) {
-    return new StoreContents(LogStore.openReadOnly(directory), malformed);
+    return new StoreContents(
+        LogStore.openReadOnly(directory).defaultLog(), malformed, new AtomicBoolean());
+  }
+
+  /** The logs beside the default one. */
+  public List<LogEntry> otherLogs() {
+    return new Catalog(log.store()).all();
+  }
+
+  /** The contents of one of them. To be closed before these. */
+  public StoreContents of(LogEntry other) {
+    return new StoreContents(log.store().log(other.number()), malformed, recovered);
+  }
+
+  /**
+   * The first position that an append id is stored with; empty in the default log, which stores
+   * none.
+   */
+  public OptionalLong storedFirstPosition(AppendRow append) {
+    return log.number() == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(log.appendIds().find(append.idHigh(), append.idLow()));
   }
 
   /** Where the store stands. */
   public StoreState state() {
-    return store.state();
+    return log.state();
   }
 
   /** The format it is written in. */
   public int format() {
-    return store.formatLevel();
+    return log.store().formatLevel();
   }
 
   /** Its tables, as they were written; without those of which that is not known. */
   public List<WholeFile> tables() {
-    return store.files().stream()
+    return log.store().files().stream()
         .filter(WholeFile.class::isInstance)
         .map(WholeFile.class::cast)
         .toList();
@@ -71,7 +100,7 @@ public final class StoreContents implements AutoCloseable {
 
   /** What was fixed when the log was founded; empty before. */
   public Optional<LogSettings> settings() {
-    return store.settings();
+    return log.settings();
   }
 
   // ---- All rows
@@ -80,7 +109,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachEvent(Consumer<EventRow> action) {
     forEach(
         EventsColumn.NAME,
-        store.events(),
+        log.events(),
         (key, value) -> EventRow.of(EventsColumn.position(exactly(Long.BYTES, key)), value),
         action);
   }
@@ -89,7 +118,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachAppend(Consumer<AppendRow> action) {
     forEach(
         AppendsColumn.NAME,
-        store.appends(),
+        log.appends(),
         (key, value) -> AppendsColumn.decode(exactly(Long.BYTES, key), value),
         rows -> rows.forEach(action));
   }
@@ -98,7 +127,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachSource(Consumer<SourceRow> action) {
     forEach(
         SourcesColumn.NAME,
-        store.sources(),
+        log.sources(),
         (key, value) -> new SourceRow(SourcesColumn.source(key), number(value)),
         action);
   }
@@ -107,7 +136,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachVersion(Consumer<VersionRow> action) {
     forEachBlock(
         BySourceColumn.NAME,
-        store.bySource(),
+        log.store().bySource(),
         (source, block) -> {
           for (int i = 0; i < block.size(); i++) {
             action.accept(new VersionRow(source, block.start() + i, block.get(i)));
@@ -119,7 +148,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachLabel(Consumer<LabelRow> action) {
     forEach(
         NamesColumn.NAME,
-        store.names(),
+        log.names(),
         (key, value) -> {
           Label label = NamesColumn.label(key);
           return new LabelRow(label.kind(), label.value(), number(value));
@@ -131,7 +160,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachPosting(Consumer<PostingRow> action) {
     forEachBlock(
         LabelsColumn.NAME,
-        store.labels(),
+        log.store().labels(),
         (label, block) -> {
           for (int i = 0; i < block.size(); i++) {
             action.accept(new PostingRow(label, block.get(i)));
@@ -143,7 +172,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachLatest(Consumer<LatestRow> action) {
     forEach(
         LatestColumn.NAME,
-        store.latest(),
+        log.latest(),
         (key, value) ->
             new LatestRow(LatestColumn.source(key), LatestColumn.key(key), number(value)),
         action);
@@ -153,7 +182,7 @@ public final class StoreContents implements AutoCloseable {
   public void forEachOrigin(Consumer<OriginRow> action) {
     forEach(
         OriginsColumn.NAME,
-        store.origins(),
+        log.origins(),
         (key, value) -> {
           if (OriginsColumn.isCount(key)) {
             number(value);
@@ -171,10 +200,12 @@ public final class StoreContents implements AutoCloseable {
   public void forEachSequence(Consumer<SequenceRow> action) {
     forEach(
         ByOriginColumn.NAME,
-        store.byOrigin(),
+        log.byOrigin(),
         (key, value) ->
             new SequenceRow(
-                Keys.first(exactly(2 * Long.BYTES, key)), Keys.second(key), number(value)),
+                ByOriginColumn.origin(exactly(2 * Long.BYTES, key)),
+                Keys.second(key),
+                number(value)),
         action);
   }
 
@@ -184,10 +215,9 @@ public final class StoreContents implements AutoCloseable {
    * @param head the newest position, above which {@code meta} keeps no chain hash
    */
   public void forEachStray(long head, Consumer<String> action) {
-    store
-        .meta()
+    log.meta()
         .forEach(
-            store.wholeReads(),
+            log.store().wholeReads(),
             (key, value) -> {
               if (!MetaColumn.isExpected(key, head)) {
                 action.accept(named(MetaColumn.NAME, key) + ": extra");
@@ -199,7 +229,7 @@ public final class StoreContents implements AutoCloseable {
 
   /** The event record at a position, if there is one that can be decoded. */
   public Optional<EventRow> event(long position) {
-    byte[] record = store.events().find(position);
+    byte[] record = log.events().find(position);
     try {
       return record == null ? Optional.empty() : Optional.of(EventRow.of(position, record));
     } catch (StoreException e) {
@@ -209,12 +239,12 @@ public final class StoreContents implements AutoCloseable {
 
   /** A source's number; 0 if it has none. */
   public long sourceNumber(String source) {
-    return store.sources().number(source);
+    return log.sources().number(source);
   }
 
   /** A label's number; 0 if it has none. */
   public long labelNumber(LabelKind kind, String value) {
-    return store.names().number(new Label(kind, value));
+    return log.names().number(new Label(kind, value));
   }
 
   /** The position of a version of the source with a number; 0 if there is no such version. */
@@ -231,18 +261,17 @@ public final class StoreContents implements AutoCloseable {
    * The position of the newest event with a key, of the source with a number; 0 if none is kept.
    */
   public long latest(long source, String key) {
-    return store.latest().find(source, key);
+    return log.latest().find(source, key);
   }
 
   /** How many origins there are, as their column family says. */
   public long originCount() {
-    return store.origins().count();
+    return log.origins().count();
   }
 
   /** An origin's number; 0 if it has none. */
   public long originNumber(String client, String buffer) {
-    return store
-        .origins()
+    return log.origins()
         .find(new OriginName(client, buffer))
         .map(OriginsColumn.Value::number)
         .orElse(0L);
@@ -250,14 +279,14 @@ public final class StoreContents implements AutoCloseable {
 
   /** The position that is kept for a number of the origin with a number, if any is. */
   public Optional<Long> sequence(long origin, long sequence) {
-    return store.byOrigin().contains(origin, sequence)
-        ? Optional.of(store.byOrigin().position(origin, sequence))
+    return log.byOrigin().contains(origin, sequence)
+        ? Optional.of(log.byOrigin().position(origin, sequence))
         : Optional.empty();
   }
 
   /** The chain hash kept at a position, if one is. */
   public Optional<ByteString> chainHash(long position) {
-    return store.meta().chainHash(position);
+    return log.meta().chainHash(position);
   }
 
   @Override
@@ -266,13 +295,16 @@ public final class StoreContents implements AutoCloseable {
       lists.versions().close();
       lists.labels().close();
     }
-    store.close();
+    if (log.number() == 0) {
+      log.store().close();
+    }
   }
 
   private <T> void forEach(
       String name, Column column, BiFunction<byte[], byte[], T> decoder, Consumer<T> action) {
     column.forEach(
-        store.wholeReads(),
+        column instanceof ListColumn ? KeyRange.lists(log.number()) : column.range(),
+        log.store().wholeReads(),
         (key, value) -> {
           T row;
           try {
@@ -287,8 +319,10 @@ public final class StoreContents implements AutoCloseable {
 
   private Lists lists() {
     if (lists == null) {
-      ListTails.recover(store);
-      lists = new Lists(new VersionReads(store), new LabelReads(store));
+      if (!recovered.getAndSet(true)) {
+        ListTails.recover(log.store());
+      }
+      lists = new Lists(new VersionReads(log), new LabelReads(log));
     }
     return lists;
   }
@@ -296,12 +330,21 @@ public final class StoreContents implements AutoCloseable {
   /** Visits the blocks of all lists in order: of each list its rows, then its tail. */
   private void forEachBlock(String name, ListColumn column, BiConsumer<Long, ListBlock> action) {
     lists();
-    SortedMap<Long, ListBlock> tails = new TreeMap<>(column.tails());
+    SortedMap<Long, ListBlock> tails = new TreeMap<>();
+    column
+        .tails()
+        .forEach(
+            (list, tail) -> {
+              if (list / KeyRange.LISTS_PER_LOG == log.number()) {
+                tails.put(list - log.list(0), tail);
+              }
+            });
     forEach(
         name,
         column,
         (key, value) ->
-            Map.entry(Keys.first(exactly(2 * Long.BYTES, key)), column.decode(key, value)),
+            Map.entry(
+                Keys.first(exactly(2 * Long.BYTES, key)) - log.list(0), column.decode(key, value)),
         row -> {
           SortedMap<Long, ListBlock> before = tails.headMap(row.getKey());
           before.forEach(action);

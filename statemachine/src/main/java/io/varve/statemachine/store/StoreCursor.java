@@ -11,17 +11,17 @@ import java.util.Optional;
  */
 abstract class StoreCursor implements EventCursor {
 
-  private final LogStore store;
+  private final LogColumns log;
   private final long head;
   private final EventFetch events;
   private boolean ended;
   private boolean closed;
 
   /** Over a store that the caller has retained for this cursor. */
-  StoreCursor(LogStore store, long head) {
-    this.store = store;
+  StoreCursor(LogColumns log, long head) {
+    this.log = log;
     this.head = head;
-    this.events = new EventFetch(store);
+    this.events = new EventFetch(log);
   }
 
   final EventFetch events() {
@@ -74,7 +74,7 @@ abstract class StoreCursor implements EventCursor {
       try (events) {
         closeReads();
       } finally {
-        store.release();
+        log.store().release();
       }
     }
   }

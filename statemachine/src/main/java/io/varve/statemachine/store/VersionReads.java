@@ -4,22 +4,25 @@ import io.varve.statemachine.StoreException;
 
 /** Finds versions and their positions in the lists of sources. */
 final class VersionReads extends ListReads {
-  VersionReads(LogStore store) {
-    super(store.bySource(), store.listReads());
+  private final LogColumns log;
+
+  VersionReads(LogColumns log) {
+    super(log.store().bySource(), log.store().listReads());
+    this.log = log;
   }
 
   /** How many events of a source are at or below a head. Source 0 has none. */
   long version(long source, long head) {
-    ListBlock block = source == 0 ? null : atOrBefore(source, Long.MAX_VALUE);
+    ListBlock block = source == 0 ? null : atOrBefore(log.list(source), Long.MAX_VALUE);
     while (block != null && block.first() > head) {
-      block = atOrBefore(source, block.start() - 1);
+      block = atOrBefore(log.list(source), block.start() - 1);
     }
     return block == null ? 0 : block.start() + block.countUpTo(head) - 1;
   }
 
   /** The position of a version; 0 if the source has no such version. */
   long find(long source, long version) {
-    ListBlock block = source == 0 || version < 1 ? null : holding(source, version);
+    ListBlock block = source == 0 || version < 1 ? null : holding(log.list(source), version);
     return block == null ? 0 : block.get((int) (version - block.start()));
   }
 

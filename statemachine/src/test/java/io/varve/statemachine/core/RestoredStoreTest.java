@@ -49,7 +49,8 @@ class RestoredStoreTest {
     write(seed, whole, 400);
     long position = write(seed, stopped, STOP);
 
-    TakenOver taken = RestoredStore.begin(whole, OPTIONS, RestorePoint.at(position), NEW_IDENTITY);
+    TakenOver taken =
+        RestoredStore.begin(whole, OPTIONS, RestorePoint.at(position), NEW_IDENTITY).get("default");
 
     StoreAudit.Report audit = StoreAudit.run(whole);
     assertThat(audit.problems()).isEmpty();
@@ -178,7 +179,7 @@ class RestoredStoreTest {
     refuses(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
 
     RestorePoint between = RestorePoint.recordedBy(TestLog.RECORDED + 25);
-    TakenOver taken = RestoredStore.begin(directory, OPTIONS, between, NEW_IDENTITY);
+    TakenOver taken = RestoredStore.begin(directory, OPTIONS, between, NEW_IDENTITY).get("default");
 
     assertThat(taken.position()).isEqualTo(3);
     assertThat(taken.recordedMicros()).isEqualTo(TestLog.RECORDED + 20);

@@ -354,7 +354,7 @@ final class Comparison {
   // ---- What is compared
 
   /** Messages are for people. */
-  private static List<Outcome> normalized(List<Outcome> outcomes) {
+  static List<Outcome> normalized(List<Outcome> outcomes) {
     return outcomes.stream()
         .map(
             outcome ->

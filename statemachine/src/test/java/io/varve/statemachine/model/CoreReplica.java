@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
@@ -65,6 +66,10 @@ final class CoreReplica implements Replica {
     return core.reader();
   }
 
+  Logs logs() {
+    return core.logs();
+  }
+
   @Override
   public void restart() {
     core.close();
@@ -122,7 +127,7 @@ final class CoreReplica implements Replica {
       Map<String, Map<String, String>> dump = StoreDump.of(copy);
       // How lists are cut into rows depends on when they were written; what they hold does not.
       dump.keySet().removeAll(Set.of("appends", "by_source", "labels"));
-      dump.get("meta").remove("04");
+      dump.get("meta").keySet().removeIf(key -> key.matches("04|07.*"));
       List<Record> listed = new ArrayList<>();
       try (StoreContents contents = StoreContents.open(copy, row -> {})) {
         contents.forEachAppend(listed::add);

@@ -84,14 +84,14 @@ class BatchTest {
   void isWrittenAllOrNothing() {
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {
       Batch batch = new Batch();
-      store.sources().put(batch, "a", 1);
-      store.latest().put(batch, 1, "k", 77);
-      assertThat(store.sources().number("a")).isZero();
+      store.defaultLog().sources().put(batch, "a", 1);
+      store.defaultLog().latest().put(batch, 1, "k", 77);
+      assertThat(store.defaultLog().sources().number("a")).isZero();
 
       store.write(batch);
 
-      assertThat(store.sources().number("a")).isEqualTo(1);
-      assertThat(store.latest().find(1, "k")).isEqualTo(77);
+      assertThat(store.defaultLog().sources().number("a")).isEqualTo(1);
+      assertThat(store.defaultLog().latest().find(1, "k")).isEqualTo(77);
     }
   }
 }

@@ -227,7 +227,7 @@ class EventCodecTest {
         .isEqualTo(out.size());
     Salts salts = new Salts();
     salts.seed(SEED);
-    salts.write(position, out);
+    salts.write(0, position, out);
     encoded.writePayload(0, out);
     return out.toByteArray();
   }

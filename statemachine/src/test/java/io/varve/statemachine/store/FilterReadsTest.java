@@ -48,7 +48,7 @@ class FilterReadsTest {
       LogStore store, int expected, Function<CommittedLog, EventCursor> open) {
     long before = store.entriesRead();
     List<Long> positions = new ArrayList<>();
-    try (EventCursor cursor = open.apply(new CommittedLog(store))) {
+    try (EventCursor cursor = open.apply(new CommittedLog(store.defaultLog()))) {
       for (Optional<StoredEvent> next = cursor.next();
           next.isPresent() && positions.size() < expected;
           next = cursor.next()) {

@@ -40,7 +40,7 @@ class LabelReadsTest {
           store.flush(); // Two files, a memtable and the tails to merge.
         }
       }
-      try (LabelReads reads = new LabelReads(store)) {
+      try (LabelReads reads = new LabelReads(store.defaultLog())) {
         for (int i = 0; i < 20_000; i++) {
           int label = random.nextInt(1, LABELS + 1);
           long bound = random.nextLong(-1, POSITIONS + 2);

@@ -2,7 +2,6 @@ package io.varve.client.internal.append;
 
 import io.grpc.ManagedChannel;
 import io.varve.client.internal.transport.Address;
-import io.varve.client.internal.transport.Network;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,30 +10,35 @@ import org.jspecify.annotations.Nullable;
  */
 final class AppendChannel {
 
-  private final Network network;
-  private @Nullable Address address;
-  private @Nullable ManagedChannel channel;
+  private final AppendConnections connections;
+  private AppendConnections.@Nullable Connection held;
 
-  AppendChannel(Network network) {
-    this.network = network;
+  AppendChannel(AppendConnections connections) {
+    this.connections = connections;
   }
 
-  /** The connection to a node; closes the one to another node. */
+  /** The connection to a node; lets go of the one to another node. */
   ManagedChannel to(Address node) {
-    if (channel == null || !node.equals(address)) {
-      close();
-      channel = network.appendChannel(node);
-      address = node;
+    if (held == null || !node.equals(held.address)) {
+      release();
+      held = connections.take(node);
     }
-    return channel;
+    return held.channel;
   }
 
-  /** Closes the connection, if there is one. The next call of {@link #to} makes a new one. */
-  void close() {
-    ManagedChannel old = channel;
-    channel = null;
-    if (old != null) {
-      old.shutdownNow();
+  /** The connection seems broken: the next call of {@link #to} gets another. */
+  void failed() {
+    if (held != null) {
+      connections.distrust(held);
+    }
+    release();
+  }
+
+  /** Lets go of the connection, if there is one. */
+  void release() {
+    if (held != null) {
+      connections.release(held);
+      held = null;
     }
   }
 }

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>OPENING</td><td>the stream is being opened</td>
  *     <td>it is ready: OPEN; it fails or takes too long: WAITING</td></tr>
  * <tr><td>OPEN</td><td>appends are sent</td>
- *     <td>the stream ends: WAITING; another node leads: OPENING</td></tr>
+ *     <td>the stream ends: WAITING; another node leads: OPENING; it rests: IDLE</td></tr>
  * <tr><td>WAITING</td><td>a pause before the next attempt</td><td>its end: IDLE</td></tr>
  * <tr><td>CLOSED</td><td>the client is closed</td><td></td></tr>
  * </table>
@@ -134,6 +134,7 @@ public final class Appender implements AppendStream.Owner {
   private @Nullable Address nextLeader;
 
   private boolean needsHead;
+  private boolean used;
   private long lastAnswerNanos;
   private @Nullable Timer pause;
   private @Nullable Timer openTimer;
@@ -142,6 +143,7 @@ public final class Appender implements AppendStream.Owner {
       Nodes nodes,
       LogState log,
       Network network,
+      AppendConnections connections,
       Completions completions,
       ClientSettings settings) {
     this.nodes = nodes;
@@ -156,7 +158,7 @@ public final class Appender implements AppendStream.Owner {
             settings.appendWindow() + settings.appendQueue(), MAX_SENT_BYTES + MAX_QUEUED_BYTES);
     this.intake = new AppendIntake(open, completions, thread, this::takeArrivals);
     this.results = new AppendResults(open, completions, log);
-    this.channel = new AppendChannel(network);
+    this.channel = new AppendChannel(connections);
     this.alarm = new Alarm(thread, clock, this::checkDeadlines);
     this.maxAttempts = settings.retry().maxAttempts();
     this.backoff = new Backoff(settings.retry(), network::random);
@@ -189,6 +191,28 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
+  /**
+   * Ends the stream if nothing was appended since the call before, so that a client of many logs
+   * holds streams only for those in use. For the append thread.
+   */
+  public void restIfIdle() {
+    boolean idle =
+        !used && line.sent().isEmpty() && line.waiting().isEmpty() && line.again().isEmpty();
+    used = false;
+    if (idle && state == State.OPEN && stream != null && !draining && pause == null) {
+      stream.abandon("idle");
+      stream = null;
+      channel.release();
+      state = State.IDLE;
+    }
+  }
+
+  /** As {@link #close}, without waiting for the append thread. */
+  public void closeSoon() {
+    closing = true;
+    boolean unused = thread.execute(this::shutDown);
+  }
+
   /** Fails every append that has no answer yet, and every later one. */
   public void close() {
     closing = true;
@@ -219,6 +243,7 @@ public final class Appender implements AppendStream.Owner {
       if (closing) {
         results.fail(op, new ClientClosedException("the client is closed"));
       } else {
+        used = true;
         line.waiting().add(op);
         alarm.ringBy(op.deadlineNanos);
       }
@@ -524,7 +549,7 @@ public final class Appender implements AppendStream.Owner {
     endReason = null;
     LOG.debug("append stream to {} ended: {}", ended.address(), failure.exception().getMessage());
     if (!failure.fromServer()) {
-      channel.close();
+      channel.failed();
       nodes.failed(ended.address());
     }
     boolean turnedDown =
@@ -682,7 +707,7 @@ public final class Appender implements AppendStream.Owner {
       stream.abandon("the client was closed");
       stream = null;
     }
-    channel.close();
+    channel.release();
     AppendOp op;
     while ((op = line.pollSent()) != null) {
       op.maybeLanded = true;

@@ -51,6 +51,7 @@ final class SimulatedClient implements Network, TaskThread {
             nodes,
             new LogState("", Optional.empty()),
             this,
+            new AppendConnections(this),
             new Completions(Optional.empty()),
             settings);
   }

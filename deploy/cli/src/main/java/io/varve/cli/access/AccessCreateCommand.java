@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
-      "  varve access create billing --rights read,append --prefix invoices/ --expires 90d"
+      "  varve access create billing --rights read,append --prefix invoices/ --expires 90d",
+      "  varve access create acme --rights read,append --log tenant-acme"
     })
 public final class AccessCreateCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "What lists, errors and metrics call it.")
@@ -43,7 +44,7 @@ public final class AccessCreateCommand extends ClientCommand {
       required = true,
       split = ",",
       paramLabel = "RIGHT",
-      description = "Of read, append, gateway, backup, administer.")
+      description = "Of read, append, gateway, backup, create-logs, drop-logs, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(
@@ -51,6 +52,13 @@ public final class AccessCreateCommand extends ClientCommand {
       paramLabel = "PREFIX",
       description = "Only for sources that begin with this; repeatable. Default: all sources.")
   private List<String> prefixes = new ArrayList<>();
+
+  @Option(
+      names = "--log",
+      paramLabel = "LOG",
+      description =
+          "For this log; a name that ends in . - or _ is a prefix. Repeatable. Default: the log default.")
+  private List<String> logs = new ArrayList<>();
 
   @Option(
       names = "--expires",
@@ -88,7 +96,8 @@ public final class AccessCreateCommand extends ClientCommand {
   private AccessToken token(String secret) {
     try {
       Grant grant =
-          new Grant(name, rights.stream().map(Right::of).collect(Collectors.toSet()), prefixes);
+          new Grant(
+              name, rights.stream().map(Right::of).collect(Collectors.toSet()), prefixes, logs);
       return new AccessToken(
           grant,
           AccessToken.hashOf(secret),

@@ -10,6 +10,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
 import io.varve.client.text.Printable;
 import io.varve.node.security.AccessToken;
+import io.varve.node.security.Grant;
 import java.time.Instant;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -32,15 +33,17 @@ public final class AccessListCommand extends ClientCommand {
       tokens.forEach(token -> output.line(Json.object(out -> AccessRecords.write(out, token))));
       return ExitCode.DONE;
     }
-    TextTable table = new TextTable("NAME", "STATUS", "RIGHTS", "EXPIRES", "SOURCES");
+    TextTable table = new TextTable("NAME", "STATUS", "RIGHTS", "EXPIRES", "SOURCES", "LOGS");
     for (AccessToken token : tokens) {
       List<String> prefixes = token.grant().prefixes();
+      List<String> logs = token.grant().visibleLogs();
       table.row(
           token.grant().name(),
           AccessRecords.status(token),
           String.join(",", AccessRecords.rights(token)),
           token.expires().map(Instant::toString).orElse("never"),
-          prefixes.isEmpty() ? "all" : Printable.line(String.join(", ", prefixes)));
+          prefixes.isEmpty() ? "all" : Printable.line(String.join(", ", prefixes)),
+          logs.equals(Grant.EVERY_LOG) ? "all" : String.join(", ", logs));
     }
     output.line(table.toString().stripTrailing());
     return ExitCode.DONE;

@@ -71,6 +71,10 @@ final class AccessRecords {
     out.writeFieldName("prefixes");
     out.writeArray(
         token.grant().prefixes().toArray(String[]::new), 0, token.grant().prefixes().size());
+    if (!token.grant().logs().isEmpty()) {
+      out.writeFieldName("logs");
+      out.writeArray(token.grant().logs().toArray(String[]::new), 0, token.grant().logs().size());
+    }
     if (token.expires().isPresent()) {
       out.writeStringField("expires", token.expires().get().toString());
     }

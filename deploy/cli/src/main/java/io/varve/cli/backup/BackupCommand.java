@@ -24,6 +24,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.command.Version;
+import io.varve.cli.text.Sizes;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.client.UnavailableException;
@@ -299,8 +300,8 @@ public final class BackupCommand extends ClientCommand {
             backup.name(),
             backup.node(),
             lacks.isEmpty() ? "complete" : "PARTIAL, as " + lacks,
-            BackupText.size(backup.bytes()),
-            BackupText.size(written.copied()),
+            Sizes.text(backup.bytes()),
+            Sizes.text(written.copied()),
             seconds,
             gone.isEmpty() ? "" : "; deleted " + gone.size() + " older",
             BackupText.unconfirmed(backup)));

@@ -10,6 +10,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Sizes;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -79,7 +80,7 @@ public final class BackupDeleteCommand implements Callable<Integer> {
           "deleted "
               + String.join(", ", deleted.backups())
               + "; "
-              + BackupText.size(deleted.bytes())
+              + Sizes.text(deleted.bytes())
               + " are free");
     } catch (IOException e) {
       throw at.failed(e);

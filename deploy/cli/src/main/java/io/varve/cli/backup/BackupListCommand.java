@@ -7,6 +7,7 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
 import java.io.IOException;
 import java.util.List;
@@ -71,7 +72,7 @@ public final class BackupListCommand implements Callable<Integer> {
           backup.name(),
           backup.node(),
           Long.toString(backup.head()),
-          BackupText.size(backup.bytes()),
+          Sizes.text(backup.bytes()),
           backup.logIdentity().toString());
     }
     output.line(backups.isEmpty() ? "no backups" : table.toString());

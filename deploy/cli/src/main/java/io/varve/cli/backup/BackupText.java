@@ -5,12 +5,10 @@ import io.varve.backup.Backup;
 import io.varve.client.json.Json;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** How commands tell what a backup is. */
 final class BackupText {
-  private static final double KIB = 1024;
 
   private BackupText() {}
 
@@ -45,17 +43,5 @@ final class BackupText {
     return backups.stream()
         .map(one -> "%s (log %s, head %d)".formatted(one.name(), one.logIdentity(), one.head()))
         .collect(Collectors.joining(", "));
-  }
-
-  /** Bytes for people. */
-  static String size(long bytes) {
-    double size = bytes;
-    for (String unit : new String[] {"B", "KiB", "MiB"}) {
-      if (size < KIB) {
-        return String.format(Locale.ROOT, size == bytes ? "%.0f %s" : "%.1f %s", size, unit);
-      }
-      size /= KIB;
-    }
-    return String.format(Locale.ROOT, "%.1f GiB", size);
   }
 }

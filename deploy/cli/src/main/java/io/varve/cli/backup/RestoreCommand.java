@@ -13,6 +13,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.servers.NodeConfigOptions;
+import io.varve.cli.text.Sizes;
 import io.varve.client.json.Json;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.restore.Restoration;
@@ -200,7 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (free < backup.bytes()) {
       throw new RestoreException(
           "it has %s, and %s are free in %s"
-              .formatted(BackupText.size(backup.bytes()), BackupText.size(free), directory));
+              .formatted(Sizes.text(backup.bytes()), Sizes.text(free), directory));
     }
   }
 

@@ -11,8 +11,10 @@ import io.varve.cli.load.Timing;
 import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -103,6 +105,13 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       description = "Subscriptions at a follower; delivery is timed from the acknowledgement.")
   private int subscribers;
 
+  @Option(
+      names = "--logs",
+      paramLabel = "N",
+      description =
+          "Spread the sources over the logs bench-1 to bench-N, which are made if need be.")
+  private @Nullable Integer logs;
+
   public BenchAppendCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -117,6 +126,12 @@ public final class BenchAppendCommand extends BenchLoadCommand {
     range("--max-size", maxSize(), size, MAX_PAYLOAD_BYTES);
     range("--tags", tags, 0, MAX_TAGS);
     range("--subscribers", subscribers, 0, MAX_SUBSCRIBERS);
+    if (logs != null) {
+      range("--logs", logs, 1, sources());
+      if (subscribers > 0) {
+        throw new UsageException("--logs and --subscribers exclude each other");
+      }
+    }
   }
 
   @Override
@@ -142,7 +157,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
   @Override
   LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
     return AppendBench.run(
-        client,
+        logs(client),
         () -> atAFollower(client),
         new AppendBench.Plan(
             inFlight,
@@ -173,6 +188,15 @@ public final class BenchAppendCommand extends BenchLoadCommand {
                 + " expecting an exact version"
             : "without conditions",
         LoadReport.deliveries(measured, subscribers + " subscribers"));
+  }
+
+  private List<VarveClient> logs(VarveClient client) {
+    if (logs == null) {
+      return List.of(client);
+    }
+    List<String> names = IntStream.rangeClosed(1, logs).mapToObj(n -> "bench-" + n).toList();
+    client.logs().create(names);
+    return names.stream().map(client::log).toList();
   }
 
   private int sources() {

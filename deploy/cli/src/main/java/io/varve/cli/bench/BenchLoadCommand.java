@@ -1,7 +1,7 @@
 package io.varve.cli.bench;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -12,7 +12,7 @@ import io.varve.client.VarveClient;
 import picocli.CommandLine.Mixin;
 
 /** What every {@code varve bench} scenario takes, and how it tells what it measured. */
-abstract class BenchLoadCommand extends ClientCommand {
+abstract class BenchLoadCommand extends EventsCommand {
 
   private static final int MAX_IN_FLIGHT = 65_536;
 

@@ -1,13 +1,16 @@
 package io.varve.cli.bench;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.SubscribeBench;
 import io.varve.cli.load.Timing;
+import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
 import java.util.Locale;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code varve bench subscribe}: subscriptions that catch up. */
@@ -15,7 +18,7 @@ import picocli.CommandLine.Option;
     name = "subscribe",
     sortOptions = false,
     description = {
-      "Catch up by subscription: N slots, each following the whole log from its first event until",
+      "Catch up by subscription: N slots, each following the log from its first event until",
       "it has caught up, again and again. An operation is a whole catch-up."
     })
 public final class BenchSubscribeCommand extends BenchLoadCommand {
@@ -27,8 +30,16 @@ public final class BenchSubscribeCommand extends BenchLoadCommand {
       description = "Subscriptions at a time. Default: ${DEFAULT-VALUE}.")
   private int inFlight;
 
+  @Mixin private final EventSelection events = new EventSelection();
+
   public BenchSubscribeCommand(GlobalOptions globals, Console console) {
     super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    super.check();
+    events.check();
   }
 
   @Override
@@ -48,7 +59,10 @@ public final class BenchSubscribeCommand extends BenchLoadCommand {
 
   @Override
   LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
-    return SubscribeBench.run(client, inFlight, timing);
+    SubscribeOptions.Builder options = SubscribeOptions.builder();
+    events.source().ifPresent(options::source);
+    events.filter().ifPresent(options::filter);
+    return SubscribeBench.run(client, options.build(), inFlight, timing);
   }
 
   @Override

@@ -20,7 +20,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     check();
     VarveClient client;
     try {
-      client = configure(globals.client(console.environment())).build();
+      client = configure(globals.client(console.environment()).log(log())).build();
     } catch (IllegalArgumentException e) {
       throw new UsageException("--target: " + e.getMessage());
     } catch (UncheckedIOException e) {
@@ -36,7 +36,12 @@ public abstract class ClientCommand implements Callable<Integer> {
 
   /** Starts building a client like this command's, but of other nodes. */
   protected final VarveClient.Builder client(String target) {
-    return globals.client(console.environment(), target);
+    return globals.client(console.environment(), target).log(log());
+  }
+
+  /** The log that the command is about; empty = the default one. */
+  String log() {
+    return "";
   }
 
   /** Refuses options that contradict each other, before anything is connected. */

@@ -1,8 +1,8 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
       "  varve append --source doc-1 --type Scanned --data @scan.pdf --content-type application/pdf",
       "  varve append --source s --type T --append-id 6f1c1f0e-3c57-4b52-9d1e-1f0a52d6a0b1"
     })
-public final class AppendCommand extends ClientCommand {
+public final class AppendCommand extends EventsCommand {
 
   /** More than any log accepts, so that a mistaken file is refused before it fills memory. */
   private static final int MAX_PAYLOAD_BYTES = 64 << 20;

@@ -1,7 +1,7 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
       "  varve head",
       "  varve head --local --target localhost:4702 --json"
     })
-public final class HeadCommand extends ClientCommand {
+public final class HeadCommand extends EventsCommand {
 
   @Option(
       names = "--local",

@@ -1,7 +1,7 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
       "  varve latest canvas-3 --prefix cell:12: --json",
       "  varve tail --source canvas-3 --from 4711"
     })
-public final class LatestCommand extends ClientCommand {
+public final class LatestCommand extends EventsCommand {
 
   /** How often it is noticed that nobody reads the output any more, in events. */
   private static final int CHECK_EVERY = 1_000;

@@ -1,8 +1,8 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventSelection;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
       "  varve read --backward --limit 10",
       "  varve read --json --filter '{\"anyOf\":[{\"types\":[\"MoneyDeposited\"]}]}' --from 1001"
     })
-public final class ReadCommand extends ClientCommand {
+public final class ReadCommand extends EventsCommand {
 
   /** How often it is noticed that nobody reads the output any more, in events. */
   private static final int CHECK_EVERY = 1_000;

@@ -1,7 +1,7 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = "Print a source's version and the position of its newest event.",
     footer = {"", "Example:", "  varve source account-7 --json"})
-public final class SourceCommand extends ClientCommand {
+public final class SourceCommand extends EventsCommand {
 
   @Parameters(paramLabel = "S", description = "The event source.")
   private String source = "";

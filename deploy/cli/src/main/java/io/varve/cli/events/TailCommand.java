@@ -1,8 +1,8 @@
 package io.varve.cli.events;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventSelection;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "  varve tail --json --source account-7 --limit 2",
       "  varve tail --filter '{\"anyOf\":[{\"tags\":[\"branch:oslo\"]}]}'"
     })
-public final class TailCommand extends ClientCommand {
+public final class TailCommand extends EventsCommand {
 
   /** With nothing new for this long, what was printed is made visible. */
   private static final Duration QUIET = Duration.ofMillis(20);

@@ -32,7 +32,7 @@ public final class AppendBench {
   private static final int CREATE_EVENTS_PER_APPEND = 128;
   private static final int CREATE_IN_FLIGHT = 16;
 
-  private final VarveClient client;
+  private final List<VarveClient> logs;
   private final Plan plan;
 
   private final String prefix;
@@ -68,8 +68,8 @@ public final class AppendBench {
       int subscribers,
       String run) {}
 
-  private AppendBench(VarveClient client, Plan plan) {
-    this.client = client;
+  private AppendBench(List<VarveClient> logs, Plan plan) {
+    this.logs = logs;
     this.plan = plan;
 
     this.prefix = "bench-" + plan.run() + "-";
@@ -84,13 +84,14 @@ public final class AppendBench {
   /**
    * Runs it.
    *
+   * @param logs the sources are dealt out to these in turn
    * @param following makes the subscribers' client, if there are any; it is closed here
    * @throws InterruptedException if the thread was interrupted; what is under way runs out by
    *     itself
    */
-  public static LoadResult run(VarveClient client, Supplier<VarveClient> following, Plan plan)
+  public static LoadResult run(List<VarveClient> logs, Supplier<VarveClient> following, Plan plan)
       throws InterruptedException {
-    AppendBench bench = new AppendBench(client, plan);
+    AppendBench bench = new AppendBench(logs, plan);
     bench.createSources();
     if (plan.subscribers() == 0) {
       return bench.loop.run(bench.meter, Optional.empty());
@@ -102,17 +103,27 @@ public final class AppendBench {
     }
   }
 
+  private VarveClient logOf(int source) {
+    return logs.get(source % logs.size());
+  }
+
   private void createSources() {
+    for (int log = 0; log < logs.size(); log++) {
+      createSources(log);
+    }
+  }
+
+  private void createSources(int first) {
     OrderedAppends appends =
-        new OrderedAppends(client, Math.min(CREATE_IN_FLIGHT, plan.inFlight()));
+        new OrderedAppends(logOf(first), Math.min(CREATE_IN_FLIGHT, plan.inFlight()));
     List<CompletableFuture<Void>> results = new ArrayList<>();
     List<NewEvent> events = new ArrayList<>();
-    for (int source = 0; source < plan.sources(); source++) {
+    for (int source = first; source < plan.sources(); source += logs.size()) {
       events.add(writers.get(source % writers.size()).event(prefix + source));
       versions.set(source, 1);
       if (events.size() == CREATE_EVENTS_PER_APPEND
           || events.size() * plan.mostPayloadBytes() >= CREATE_BYTES_PER_APPEND
-          || source == plan.sources() - 1) {
+          || source + logs.size() >= plan.sources()) {
         results.add(appends.append(AppendRequest.of(events, List.of())).thenAccept(result -> {}));
         events.clear();
       }
@@ -147,7 +158,7 @@ public final class AppendBench {
         append.expectVersion(name, versions.get(source));
       }
       var unused =
-          client
+          logOf(source)
               .appendAsync(append.build())
               .whenComplete((result, failure) -> answer(slot, source, name, result));
     }
@@ -177,7 +188,7 @@ public final class AppendBench {
         return;
       }
       var unused =
-          client
+          logOf(source)
               .sourceAsync(prefix + source, ReadConsistency.linearizable())
               .whenComplete(
                   (state, failure) -> {

@@ -15,9 +15,13 @@ import java.util.Optional;
 public final class SubscribeBench {
 
   private final VarveClient client;
+  private final SubscribeOptions options;
+  private final boolean whole;
   private final Meter meter = new Meter();
 
-  private SubscribeBench(VarveClient client) {
+  private SubscribeBench(VarveClient client, SubscribeOptions options) {
+    this.options = options;
+    this.whole = options.source().isEmpty() && options.filter().isEmpty();
     this.client = client;
   }
 
@@ -27,9 +31,10 @@ public final class SubscribeBench {
    * @param inFlight slots, each with one subscription
    * @throws InterruptedException if the thread was interrupted
    */
-  public static LoadResult run(VarveClient client, int inFlight, Timing timing)
+  public static LoadResult run(
+      VarveClient client, SubscribeOptions options, int inFlight, Timing timing)
       throws InterruptedException {
-    SubscribeBench bench = new SubscribeBench(client);
+    SubscribeBench bench = new SubscribeBench(client, options);
     return new Slots(inFlight, timing, number -> bench.new CatchUps())
         .run(bench.meter, Optional.empty());
   }
@@ -40,7 +45,7 @@ public final class SubscribeBench {
     @Override
     public void issue(Slots.Slot slot) {
       CatchUp catchUp = new CatchUp(slot.begunNanos());
-      Subscription subscription = client.subscribe(SubscribeOptions.wholeLog(), catchUp);
+      Subscription subscription = client.subscribe(options, catchUp);
       catchUp.end =
           () -> {
             subscription.close();
@@ -78,7 +83,7 @@ public final class SubscribeBench {
 
     @Override
     public void onEvent(Event event) {
-      if (event.position() != position + 1) {
+      if (whole ? event.position() != position + 1 : event.position() <= position) {
         meter.error();
       }
       position = event.position();

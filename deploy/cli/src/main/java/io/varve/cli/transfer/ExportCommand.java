@@ -1,9 +1,9 @@
 package io.varve.cli.transfer;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.EventSelection;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "  varve export --from 1001 | gzip >new.jsonl.gz",
       "  varve export --target old:4520 | varve import --target new:4520 --as old-log"
     })
-public final class ExportCommand extends ClientCommand {
+public final class ExportCommand extends EventsCommand {
 
   /** How often it is noticed that the output cannot be written, in events. */
   private static final int CHECK_EVERY = 1_000;

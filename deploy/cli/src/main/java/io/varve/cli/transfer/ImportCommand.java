@@ -1,8 +1,8 @@
 package io.varve.cli.transfer;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Parameters;
       "  psql -c '…' --csv | varve import --as 2026-11-orders",
       "  varve import events.jsonl --as 2026-11-again      # another name: it lands another time"
     })
-public final class ImportCommand extends ClientCommand {
+public final class ImportCommand extends EventsCommand {
 
   @Parameters(
       arity = "0..1",

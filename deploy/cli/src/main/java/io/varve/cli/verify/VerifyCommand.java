@@ -1,8 +1,8 @@
 package io.varve.cli.verify;
 
-import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.MemberNames;
@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
       "  varve verify",
       "  varve verify --nodes localhost:4701,localhost:4702,localhost:4703   # through tunnels"
     })
-public final class VerifyCommand extends ClientCommand {
+public final class VerifyCommand extends EventsCommand {
 
   private static final int SHOWN_HASH_CHARACTERS = 16;
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,6 +93,37 @@ class RestoreCommandTest {
     JsonNode next = done(append(restored, source, UUID.randomUUID().toString()));
     assertThat(next.get("versions").get(source).asLong()).isEqualTo(2);
     assertThat(restored.run("verify").exit()).isZero();
+  }
+
+  @Test
+  void aBackupHoldsAllLogsAndATimeTakesEachBack() throws Exception {
+    try (CliNodes former = new CliNodes(Files.createDirectory(root.resolve("former")))) {
+      former.startAll();
+      Cli cli = former.cli();
+      assertThat(cli.run("log", "create", "a", "late", "gone").exit()).isZero();
+      String id = UUID.randomUUID().toString();
+      JsonNode kept = done(append(cli.with("VARVE_LOG", "a"), "s", id));
+      for (String log : List.of("a", "late", "gone")) {
+        done(append(cli.with("VARVE_LOG", log), "s", UUID.randomUUID().toString()));
+      }
+      done(cli.run("log", "drop", "gone", "--yes", "--json"));
+      JsonNode before = done(cli.run("log", "describe", "a", "--json"));
+      done(cli.run("backup", target(), "--json"));
+      former.stop();
+
+      assertThat(refusal("--until-position", "1")).contains("3 logs", "name a time");
+      done(restore("--until-time", kept.get("recorded").asText(), "--json"));
+      nodes.startAll();
+
+      Cli restored = nodes.cli().with("VARVE_LOG", "a");
+      assertThat(done(append(restored, "s", id)).get("replayed").asBoolean()).isTrue();
+      assertThat(restored.run("read", "--source=s", "--json").json()).hasSize(1);
+      assertThat(restored.run("read", "--source=s", "--log=late", "--json").json()).isEmpty();
+      assertThat(done(restored.run("log", "describe", "a", "--json")).get("logIdentity"))
+          .isNotEqualTo(before.get("logIdentity"));
+      assertThat(restored.run("log", "create", "gone").err()).contains("never used again");
+      assertThat(restored.run("verify").exit()).isZero();
+    }
   }
 
   @Test

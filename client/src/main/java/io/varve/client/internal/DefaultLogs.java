@@ -1,0 +1,106 @@
+package io.varve.client.internal;
+
+import io.grpc.MethodDescriptor;
+import io.varve.client.InternalException;
+import io.varve.client.LogDescription;
+import io.varve.client.Logs;
+import io.varve.client.internal.transport.Convert;
+import io.varve.client.internal.transport.Unary;
+import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.DropLogRequest;
+import io.varve.proto.v1.DropLogResponse;
+import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListLogsResponse;
+import io.varve.proto.v1.LogInfo;
+import io.varve.proto.v1.LogServiceGrpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+
+/** Makes, lists and drops logs. */
+final class DefaultLogs implements Logs {
+  /** As many as a node takes in one call. */
+  private static final int NAMES_AT_A_TIME = 1_000;
+
+  private final Unary unary;
+  private final Duration deadline;
+  private final DefaultClusterAdmin.Waiter waiter;
+
+  DefaultLogs(Unary unary, Duration deadline, DefaultClusterAdmin.Waiter waiter) {
+    this.unary = unary;
+    this.deadline = deadline;
+    this.waiter = waiter;
+  }
+
+  @Override
+  public List<String> create(Collection<String> names) {
+    List<String> all = List.copyOf(names);
+    List<String> created = new ArrayList<>();
+    for (int from = 0; from < all.size(); from += NAMES_AT_A_TIME) {
+      List<String> some = all.subList(from, Math.min(all.size(), from + NAMES_AT_A_TIME));
+      created.addAll(
+          call(
+                  ClusterServiceGrpc.getCreateLogsMethod(),
+                  CreateLogsRequest.newBuilder().addAllNames(some).build())
+              .getCreatedList());
+    }
+    return List.copyOf(created);
+  }
+
+  @Override
+  public List<LogDescription> list(String prefix) {
+    List<LogDescription> logs = new ArrayList<>();
+    ListLogsRequest.Builder request = ListLogsRequest.newBuilder().setPrefix(prefix);
+    while (true) {
+      ListLogsResponse page = call(LogServiceGrpc.getListLogsMethod(), request.build());
+      page.getLogsList().forEach(log -> logs.add(description(log)));
+      if (!page.getMore()) {
+        return List.copyOf(logs);
+      }
+      if (page.getLogsCount() > 0) {
+        request.setAfterLog(logs.get(logs.size() - 1).name());
+      }
+    }
+  }
+
+  @Override
+  public Optional<LogDescription> describe(String name) {
+    // Of all names with this prefix, the name itself is the first.
+    return call(
+            LogServiceGrpc.getListLogsMethod(),
+            ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build())
+        .getLogsList()
+        .stream()
+        .filter(log -> log.getName().equals(name))
+        .map(DefaultLogs::description)
+        .findFirst();
+  }
+
+  @Override
+  public void drop(String name) {
+    DropLogResponse unused =
+        call(
+            ClusterServiceGrpc.getDropLogMethod(),
+            DropLogRequest.newBuilder().setName(name).build());
+  }
+
+  private static LogDescription description(LogInfo log) {
+    return new LogDescription(
+        log.getName(),
+        Uuids.fromBytes(log.getLogIdentity())
+            .orElseThrow(
+                () -> new InternalException("the node answered without a log identity", null)),
+        log.getHead(),
+        log.getBytes(),
+        log.hasCreated() ? Optional.of(Convert.instant(log.getCreated())) : Optional.empty());
+  }
+
+  private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
+    return waiter.await(
+        () -> unary.call(method, () -> request, response -> response, true, deadline));
+  }
+}

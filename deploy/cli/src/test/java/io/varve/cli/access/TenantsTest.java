@@ -1,0 +1,264 @@
+package io.varve.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.varve.client.Event;
+import io.varve.client.LogDescription;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.NewEvent;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.SubscribeOptions;
+import io.varve.client.Subscription;
+import io.varve.client.VarveClient;
+import io.varve.client.internal.NodeCalls;
+import io.varve.proto.v1.BackupServiceGrpc;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.LogServiceGrpc;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tenants on a secured cluster of three: a caller of one log learns nothing of another. */
+@Timeout(180)
+class TenantsTest {
+  private static final String MINE = "tenant-mine";
+  private static final String THEIRS = "tenant-theirs";
+  private static final String NOBODYS = "tenant-nobodys";
+
+  @TempDir static Path directory;
+  private static SecuredNodes cluster;
+  private static VarveClient administrator;
+  private static VarveClient tenant;
+
+  @BeforeAll
+  static void start() throws IOException {
+    cluster = new SecuredNodes(directory);
+    administrator = cluster.client(cluster.administrator).build();
+    cluster.administer("log create " + MINE + " " + THEIRS);
+    administrator.log(THEIRS).append(event("secret"));
+    tenant = holder("mine --rights gateway --log " + MINE);
+  }
+
+  @AfterAll
+  static void stop() {
+    tenant.close();
+    administrator.close();
+    cluster.close();
+  }
+
+  private static VarveClient holder(String token) throws IOException {
+    return cluster.client(cluster.administer("access create " + token)).build();
+  }
+
+  private static NewEvent event(String source) {
+    return NewEvent.builder(source, "Written").build();
+  }
+
+  static Stream<MethodDescriptor<?, ?>> calls() {
+    return Stream.of(
+            LogServiceGrpc.getServiceDescriptor(),
+            ClusterServiceGrpc.getServiceDescriptor(),
+            BackupServiceGrpc.getServiceDescriptor())
+        .flatMap(service -> service.getMethods().stream());
+  }
+
+  /** A request that would be served if its log were the caller's. */
+  private static Message request(MethodDescriptor<?, ?> call, String log) throws IOException {
+    Message.Builder request =
+        ((Message)
+                ((MethodDescriptor.PrototypeMarshaller<?>) call.getRequestMarshaller())
+                    .getMessagePrototype())
+            .toBuilder();
+    String text =
+        switch (call.getBareMethodName()) {
+          case "Append", "AppendStream" -> "log: 'LOG' append {events {source: 's' type: 'T'}}";
+          case "GetAppend" -> "log: 'LOG' append_id {id: '0123456789abcdef' known_position: 0}";
+          case "Read", "Subscribe", "GetHead", "ListSources", "GetChainHash" -> "log: 'LOG'";
+          case "GetSource", "ReadLatest" -> "log: 'LOG' source: 'secret'";
+          case "GetPosition" -> "log: 'LOG' recorded {}";
+          case "GetOrigin" -> "log: 'LOG' client_id: 'c' buffer_id: 'b'";
+          case "ReadBatch" ->
+              "reads {events {log: '"
+                  + MINE
+                  + "' source: 'none' limit: 1}} reads {events {log: 'LOG' limit: 1}}";
+          case "ListLogs" -> "prefix: 'LOG'";
+          case "CreateLogs" -> "names: 'LOG'";
+          case "DropLog" -> "name: 'LOG'";
+          default -> {
+            assertThat(request.getDescriptorForType().findFieldByName("log"))
+                .as("a new call needs a row here")
+                .isNull();
+            yield "";
+          }
+        };
+    TextFormat.merge(text.replace("LOG", log), request);
+    return request.build();
+  }
+
+  /** The first answer of a node, or how the call ended, as text. */
+  @SuppressWarnings("unchecked")
+  private static String answer(
+      VarveClient caller, int node, MethodDescriptor<?, ?> method, String log) throws IOException {
+    CompletableFuture<String> answer = new CompletableFuture<>();
+    ClientCall<Message, Message> call =
+        NodeCalls.channel(caller, cluster.nodes.address(node))
+            .newCall((MethodDescriptor<Message, Message>) method, CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(Message message) {
+            answer.complete("answered " + message);
+            call.cancel("answered", null);
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            answer.complete(status.getCode() + " " + status.getDescription());
+          }
+        },
+        new Metadata());
+    call.sendMessage(request(method, log));
+    call.halfClose();
+    call.request(1);
+    return answer.join();
+  }
+
+  @ParameterizedTest
+  @MethodSource("calls")
+  void anotherTenantsLogLooksLikeNoLogOnEveryNode(MethodDescriptor<?, ?> call) throws IOException {
+    for (int node = 0; node < 3; node++) {
+      String told = answer(tenant, node, call, THEIRS);
+      if (request(call, THEIRS).getSerializedSize() == 0) {
+        assertThat(told)
+            .doesNotContain(THEIRS)
+            .startsWith(
+                call.getBareMethodName().equals("Describe") ? "answered" : "PERMISSION_DENIED");
+      } else {
+        assertThat(told).isEqualTo(answer(tenant, node, call, NOBODYS).replace(NOBODYS, THEIRS));
+        if (request(call, MINE).getDescriptorForType().findFieldByName("log") != null) {
+          assertThat(told).contains("there is no log named");
+          assertThat(answer(tenant, node, call, "")).contains("is for the logs [" + MINE + "]");
+          assertThat(answer(tenant, node, call, MINE))
+              .as("its own log")
+              .startsWith("answered")
+              .doesNotContain("error");
+        }
+      }
+    }
+    assertThat(administrator.log(THEIRS).head().position()).isOne();
+    assertThat(administrator.version("s")).isZero();
+  }
+
+  @Test
+  void aTokenThatNamesNoLogIsForTheDefaultOne() throws IOException {
+    try (VarveClient plain = holder("plain --rights read,append")) {
+      plain.append(event("plain"));
+
+      assertThat(plain.logs().list("")).extracting(LogDescription::name).containsExactly("default");
+      assertThatThrownBy(() -> plain.log(THEIRS).append(event("s")))
+          .isInstanceOf(LogNotFoundException.class);
+    }
+    assertThat(tenant.logs().list("")).extracting(LogDescription::name).containsExactly(MINE);
+  }
+
+  @Test
+  void makingAndDroppingAreRightsOfTheirOwn() throws IOException {
+    try (VarveClient maker = holder("maker --rights create-logs --log trial-");
+        VarveClient dropper = holder("dropper --rights drop-logs --log trial-")) {
+      for (int node = 0; node < 3; node++) {
+        assertThat(answer(maker, node, ClusterServiceGrpc.getCreateLogsMethod(), "trial-" + node))
+            .contains("created");
+      }
+      assertThatThrownBy(() -> maker.logs().create("tenant-new"))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> maker.logs().drop("trial-0"))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> maker.log("trial-0").append(event("s")))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> dropper.logs().create("trial-9"))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> dropper.logs().drop(THEIRS))
+          .isInstanceOf(LogNotFoundException.class);
+
+      dropper.logs().drop("trial-0");
+
+      assertThat(maker.logs().list(""))
+          .extracting(LogDescription::name)
+          .containsExactly("trial-1", "trial-2");
+    }
+  }
+
+  @Test
+  void aNewLogIsThereAtOnceOnEveryNode() throws IOException {
+    for (int round = 0; round < 12; round++) {
+      String log = "fresh-" + round;
+      administrator.logs().create(log);
+      MethodDescriptor<?, ?> first =
+          round % 2 == 0 ? LogServiceGrpc.getAppendMethod() : LogServiceGrpc.getGetHeadMethod();
+
+      assertThat(answer(administrator, round % 3, first, log)).startsWith("answered");
+      assertThat(administrator.log(log).head().position()).isEqualTo(round % 2 == 0 ? 1 : 0);
+    }
+  }
+
+  @Test
+  void aDroppedLogEndsItsSubscriptionsAndKeepsItsName() throws Exception {
+    administrator.logs().create("leaving");
+    VarveClient leaving = administrator.log("leaving");
+    BlockingQueue<Event> seen = new LinkedBlockingQueue<>();
+    Subscription following = leaving.subscribe(SubscribeOptions.wholeLog(), seen::add);
+    for (int position = 1; position <= 3; position++) {
+      administrator.append(event("elsewhere"));
+      leaving.append(event("here"));
+      assertThat(seen.take())
+          .extracting(Event::source, Event::position)
+          .containsExactly("here", (long) position);
+    }
+
+    administrator.logs().drop("leaving");
+
+    assertThatThrownBy(following.done()::join).hasCauseInstanceOf(LogNotFoundException.class);
+    assertThatThrownBy(() -> leaving.append(event("here")))
+        .isInstanceOf(LogNotFoundException.class);
+    assertThatThrownBy(() -> leaving.version("here")).isInstanceOf(LogNotFoundException.class);
+    assertThatThrownBy(() -> administrator.logs().create("leaving"))
+        .hasMessageContaining("never used again");
+  }
+
+  @Test
+  void moreLogsThanAPageOrAConnectionHoldsShareOneClient() {
+    List<String> names = IntStream.range(0, 1_100).mapToObj(n -> "many-%04d".formatted(n)).toList();
+    assertThat(administrator.logs().create(names)).isEqualTo(names);
+
+    names.subList(0, 300).stream()
+        .map(name -> administrator.log(name).appendAsync(event(name)))
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    List<LogDescription> listed = administrator.logs().list("many-");
+    assertThat(listed).extracting(LogDescription::name).isEqualTo(names);
+    assertThat(listed.subList(0, 300)).allMatch(log -> log.head() == 1);
+    assertThat(listed.subList(300, 1_100)).allMatch(log -> log.head() == 0);
+    assertThat(listed).extracting(LogDescription::identity).doesNotHaveDuplicates();
+  }
+}

@@ -1,0 +1,139 @@
+package io.varve.node.api;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
+import io.varve.node.routing.Destination;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.validation.AppendValidator;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Finds the log that a request names, once, where the request enters the node. Thread-safe.
+ *
+ * <p>A log that this node does not know may have been made a moment ago. So only a node that has
+ * caught up says that there is none: for a read after a read index, for an append the state
+ * machine.
+ */
+public final class LogGates {
+  private static final int MOST_KEPT = 4_096;
+
+  /**
+   * Where an append goes, or why it does not.
+   *
+   * @param destination also of one that is refused, whose answer names that log's identity
+   */
+  record Admitted(Destination destination, Optional<Error> refusal) {}
+
+  private final LogReader defaultLog;
+  private final Logs logs;
+  private final AppendValidator validator;
+  private final LogGate defaultGate;
+  private final Cache<String, LogGate> others =
+      CacheBuilder.newBuilder()
+          .maximumSize(MOST_KEPT)
+          .expireAfterAccess(Duration.ofMinutes(1))
+          .build();
+
+  public LogGates(LogReader defaultLog, Logs logs, AppendValidator validator) {
+    this.defaultLog = defaultLog;
+    this.logs = logs;
+    this.validator = validator;
+    this.defaultGate = new LogGate("", defaultLog, validator);
+  }
+
+  /** The default log's identity; empty while this node does not know it. */
+  public ByteString logIdentity() {
+    return defaultGate.logIdentity();
+  }
+
+  LogGate defaultGate() {
+    return defaultGate;
+  }
+
+  /**
+   * The gate of a log that this node knows. One that is dropped meanwhile says so when it is read.
+   */
+  private Optional<LogGate> find(String name) {
+    if (LogEntry.isDefault(name)) {
+      return Optional.of(defaultGate);
+    }
+    Optional<LogGate> kept = Optional.ofNullable(others.getIfPresent(name));
+    if (kept.isPresent() || !canExist(name)) {
+      return kept;
+    }
+    Optional<LogGate> found =
+        logs.find(name)
+            .filter(log -> !log.dropped())
+            .map(log -> new LogGate(name, logs.reader(log), validator));
+    found.ifPresent(gate -> others.put(name, gate));
+    return found;
+  }
+
+  private boolean canExist(String name) {
+    return LogEntry.isName(name) && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
+  }
+
+  /** Whether a log may exist though this node does not know it. */
+  boolean mayBeNew(String name) {
+    try {
+      return find(name).isEmpty() && canExist(name) && logs.find(name).isEmpty();
+    } catch (RuntimeException e) {
+      return false; // The check that follows says what is wrong.
+    }
+  }
+
+  /** What a log's gate says; LOG_NOT_FOUND if this node knows none. */
+  Optional<Error> check(String name, Function<LogGate, Optional<Error>> check) {
+    try {
+      return find(name).map(check).orElseGet(() -> Optional.of(Errors.noLog(name)));
+    } catch (RuntimeException e) {
+      return Optional.of(Errors.of(e));
+    }
+  }
+
+  /**
+   * Checks an append.
+   *
+   * @param fromGateway whether its caller may do what only gateways may
+   */
+  Admitted admit(String name, ByteString expectedIdentity, Append append, boolean fromGateway) {
+    Destination unknown = unknown(name);
+    try {
+      Optional<LogGate> gate = find(name);
+      if (gate.isPresent()) {
+        return new Admitted(
+            gate.get().destination(),
+            gate.get().checkAppend(expectedIdentity, append, fromGateway));
+      }
+      if (!canExist(name) || logs.find(name).filter(LogEntry::dropped).isPresent()) {
+        return new Admitted(unknown, Optional.of(Errors.noLog(name)));
+      }
+      if (!expectedIdentity.isEmpty()) {
+        return new Admitted(
+            unknown,
+            Optional.of(
+                Errors.of(
+                    ErrorCode.ERROR_CODE_UNAVAILABLE,
+                    "this node cannot compare the identity of a log that it does not know")));
+      }
+      return new Admitted(unknown, defaultGate.checkContent(name, append, fromGateway));
+    } catch (RuntimeException e) {
+      return new Admitted(unknown, Optional.of(Errors.of(e)));
+    }
+  }
+
+  /** For the answer to an append that nothing of its log may be told to. */
+  static Destination unknown(String name) {
+    return new Destination(name.isEmpty() ? LogEntry.DEFAULT : name, ByteString.EMPTY);
+  }
+}

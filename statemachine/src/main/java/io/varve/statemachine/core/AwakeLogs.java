@@ -1,0 +1,98 @@
+package io.varve.statemachine.core;
+
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.dedup.IdsInStore;
+import io.varve.statemachine.store.Catalog;
+import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.StagedStore;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs beside the default one that were appended to lately. What they keep in memory is bounded
+ * for all together: those that were used least recently are forgotten. For the store's one writer.
+ */
+final class AwakeLogs {
+
+  /** What a log costs without any cache, counted in cached sources. */
+  private static final int BASE_WEIGHT = 32;
+
+  private static final class Awake {
+    private final LogCore core;
+    private int weight;
+
+    Awake(LogCore core) {
+      this.core = core;
+    }
+  }
+
+  private final StagedStore staged;
+  private final Catalog catalog;
+  private final EncodedEvents encoded;
+  private final long mostWeight;
+  private final Map<String, Awake> awake = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Those that the entry being applied has used. */
+  private Map<String, Awake> used = new HashMap<>();
+
+  private long weight;
+
+  AwakeLogs(StagedStore staged, Catalog catalog, EncodedEvents encoded, StoreOptions options) {
+    this.staged = staged;
+    this.catalog = catalog;
+    this.encoded = encoded;
+    this.mostWeight = (long) options.cachedSources() + options.cachedLabels();
+  }
+
+  /** Decides an append to a log. */
+  Outcome decide(String name, Append append, long recordedMicros) {
+    Awake log = awake.computeIfAbsent(name, this::wake);
+    if (log == null) {
+      return new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogEntry.notFound(name));
+    }
+    if (used.put(name, log) == null) {
+      staged.use(log.core.staged());
+    }
+    return log.core.decide(append, recordedMicros);
+  }
+
+  private @Nullable Awake wake(String name) {
+    return catalog
+        .find(name)
+        .filter(entry -> !entry.dropped())
+        .map(staged::wake)
+        .map(log -> new Awake(new LogCore(log, new IdsInStore(log), encoded)))
+        .orElse(null);
+  }
+
+  void dropped(String name) {
+    Awake gone = awake.remove(name);
+    weight -= gone == null ? 0 : gone.weight;
+  }
+
+  /** The entry is written; returns the names of the logs that it has used. */
+  Set<String> published() {
+    if (used.isEmpty()) {
+      return Set.of();
+    }
+    for (Awake log : used.values()) {
+      log.core.published();
+      weight -= log.weight;
+      log.weight = BASE_WEIGHT + log.core.staged().cached();
+      weight += log.weight;
+    }
+    for (Iterator<Awake> eldest = awake.values().iterator(); weight > mostWeight; eldest.remove()) {
+      weight -= eldest.next().weight;
+    }
+    Set<String> names = Set.copyOf(used.keySet());
+    used = new HashMap<>();
+    return names;
+  }
+}

@@ -1,0 +1,97 @@
+package io.varve.statemachine.core;
+
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.store.Catalog;
+import io.varve.statemachine.store.CommittedLog;
+import io.varve.statemachine.store.LogSettings;
+import io.varve.statemachine.store.LogStore;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Reads the logs of a {@link StoreCore} beside the default one, straight from its store. */
+final class CoreLogs implements Logs {
+
+  /** Of how many entries it is remembered which logs they have changed. */
+  private static final int REMEMBERED_ENTRIES = 64;
+
+  private record Change(long index, Set<String> names) {}
+
+  private final LogStore store;
+  private final Catalog catalog;
+  private final Supplier<Published> published;
+
+  // Guarded by this.
+  private final Deque<Change> changes = new ArrayDeque<>();
+  private long forgottenUpTo;
+
+  CoreLogs(LogStore store, Supplier<Published> published) {
+    this.store = store;
+    this.catalog = new Catalog(store);
+    this.published = published;
+    this.forgottenUpTo = published.get().appliedIndex();
+  }
+
+  /** An entry has changed these logs. To be told before its index is published. */
+  synchronized void changed(long index, Set<String> names) {
+    changes.addLast(new Change(index, names));
+    if (changes.size() > REMEMBERED_ENTRIES) {
+      forgottenUpTo = changes.removeFirst().index();
+    }
+  }
+
+  @Override
+  public synchronized Optional<Set<String>> changedAfter(long index) {
+    if (index < forgottenUpTo) {
+      return Optional.empty();
+    }
+    Set<String> names = new HashSet<>();
+    for (Change change : changes) {
+      if (change.index() > index) {
+        names.addAll(change.names());
+      }
+    }
+    return Optional.of(names);
+  }
+
+  @Override
+  public Optional<LogEntry> find(String name) {
+    return catalog.find(name);
+  }
+
+  @Override
+  public List<LogEntry> list(String prefix, String after, int most) {
+    return catalog.list(prefix, after, most);
+  }
+
+  @Override
+  public long count() {
+    return catalog.count();
+  }
+
+  @Override
+  public long bytes(LogEntry log) {
+    return catalog.bytes(log);
+  }
+
+  @Override
+  public LogReader reader(LogEntry entry) {
+    CommittedLog log = new CommittedLog(store.log(entry.number()));
+    Optional<LogSettings> settings = log.settings();
+    return new CoreReader(
+        log,
+        log::firstPosition,
+        () ->
+            new Published(
+                log.state().orElseThrow(() -> new LogDroppedException(entry.name())),
+                settings,
+                published.get().formatLevel()));
+  }
+}

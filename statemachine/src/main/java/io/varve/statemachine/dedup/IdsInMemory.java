@@ -1,0 +1,50 @@
+package io.varve.statemachine.dedup;
+
+import io.varve.statemachine.store.AppendRow;
+import io.varve.statemachine.store.CommittedLog;
+import io.varve.statemachine.store.StagedLog;
+
+/** The default log's append ids: all in memory, where looking one up costs the least. */
+public final class IdsInMemory implements AppendIds {
+
+  private final StagedLog log;
+  private final AppendIndex index = new AppendIndex();
+  private long trimmedUpTo;
+
+  /** Loads those of the window. */
+  public IdsInMemory(StagedLog log, CommittedLog committed) {
+    this.log = log;
+    if (log.settings().isPresent()) {
+      committed.forEachRemembered(
+          Math.max(0, log.head() - window()),
+          row -> index.add(row.idHigh(), row.idLow(), row.firstPosition()));
+    }
+  }
+
+  /** From any thread. */
+  @Override
+  public long find(long high, long low) {
+    return index.find(high, low);
+  }
+
+  @Override
+  public void add(AppendRow append) {
+    index.add(append.idHigh(), append.idLow(), append.firstPosition());
+    long trimUpTo = log.idsForgottenUpTo();
+    if (trimUpTo > trimmedUpTo) {
+      log.forget(trimmedUpTo, trimUpTo);
+      trimmedUpTo = trimUpTo;
+    }
+  }
+
+  @Override
+  public void published() {
+    if (log.settings().isPresent()) {
+      index.forgetUpTo(log.head() - window());
+    }
+  }
+
+  private long window() {
+    return log.settings().orElseThrow().dedupWindow();
+  }
+}

@@ -1,0 +1,35 @@
+package io.varve.statemachine.dedup;
+
+import io.varve.statemachine.store.AppendRow;
+import io.varve.statemachine.store.StagedLog;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The append ids of a log beside the default one: looked up in the store, so that none is loaded.
+ */
+public final class IdsInStore implements AppendIds {
+  private final StagedLog log;
+  private Map<UUID, Long> staged = new HashMap<>();
+
+  public IdsInStore(StagedLog log) {
+    this.log = log;
+  }
+
+  @Override
+  public long find(long high, long low) {
+    Long first = staged.get(new UUID(high, low));
+    return first != null ? first : log.storedFirstPosition(high, low);
+  }
+
+  @Override
+  public void add(AppendRow append) {
+    staged.put(new UUID(append.idHigh(), append.idLow()), append.firstPosition());
+  }
+
+  @Override
+  public void published() {
+    staged = new HashMap<>();
+  }
+}

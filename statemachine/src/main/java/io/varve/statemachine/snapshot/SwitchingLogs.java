@@ -1,0 +1,63 @@
+package io.varve.statemachine.snapshot;
+
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.core.StoreCore;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** The logs of the newest generation of a store. */
+final class SwitchingLogs implements Logs {
+  private final Generations generations;
+
+  /** A log's reader, and the generation that it is of. */
+  private record Opened(StoreCore core, LogReader reader) {}
+
+  SwitchingLogs(Generations generations) {
+    this.generations = generations;
+  }
+
+  @Override
+  public LogReader reader(LogEntry log) {
+    AtomicReference<@Nullable Opened> last = new AtomicReference<>();
+    return new SwitchingReader(
+        generations,
+        core -> {
+          Opened opened = last.get();
+          if (opened == null || !opened.core().equals(core)) {
+            opened = new Opened(core, core.logs().reader(log));
+            last.set(opened);
+          }
+          return opened.reader();
+        });
+  }
+
+  @Override
+  public Optional<LogEntry> find(String name) {
+    return generations.read(core -> core.logs().find(name));
+  }
+
+  @Override
+  public List<LogEntry> list(String prefix, String after, int most) {
+    return generations.read(core -> core.logs().list(prefix, after, most));
+  }
+
+  @Override
+  public long count() {
+    return generations.read(core -> core.logs().count());
+  }
+
+  @Override
+  public long bytes(LogEntry log) {
+    return generations.read(core -> core.logs().bytes(log));
+  }
+
+  @Override
+  public Optional<Set<String>> changedAfter(long index) {
+    return generations.read(core -> core.logs().changedAfter(index));
+  }
+}

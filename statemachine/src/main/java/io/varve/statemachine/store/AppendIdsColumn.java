@@ -1,0 +1,28 @@
+package io.varve.statemachine.store;
+
+/**
+ * In {@code names}: append id → first position, for a log beside the default one. So a log that
+ * wakes has nothing to load.
+ */
+final class AppendIdsColumn extends Column {
+  AppendIdsColumn(Family names, int log) {
+    super(names, KeyRange.appendIds(log));
+  }
+
+  void put(Batch batch, AppendRow append) {
+    put(batch, 2 * Long.BYTES).write(Keys.of(append.idHigh(), append.idLow()));
+    batch.value(Long.BYTES).writeLong(append.firstPosition());
+  }
+
+  /** The first position of an id's append; 0 if it has none. */
+  long find(long high, long low) {
+    return getLong(Keys.of(high, low));
+  }
+
+  /** Deletes an append's id, unless a later append has used it again. */
+  void forget(Batch batch, AppendRow append) {
+    if (find(append.idHigh(), append.idLow()) == append.firstPosition()) {
+      delete(batch, Keys.of(append.idHigh(), append.idLow()));
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.Logs;
+import java.util.List;
+import java.util.Optional;
+
+/** The list of a store's logs beside the default one. Thread-safe. */
+public final class Catalog {
+  private final LogStore store;
+
+  public Catalog(LogStore store) {
+    this.store = store;
+  }
+
+  /** See {@link Logs#find}. */
+  public Optional<LogEntry> find(String name) {
+    return store.reading(() -> store.catalog().find(name));
+  }
+
+  /** See {@link Logs#list}. */
+  public List<LogEntry> list(String prefix, String after, int most) {
+    return store.reading(() -> store.catalog().list(prefix, after, most, store.scanReads()));
+  }
+
+  /** All that are not dropped. */
+  public List<LogEntry> all() {
+    return list("", "", Integer.MAX_VALUE);
+  }
+
+  /** See {@link Logs#count}. */
+  public long count() {
+    CatalogColumn.Counts counts = store.reading(store.catalog()::counts);
+    return counts.made() - counts.dropped();
+  }
+
+  /** See {@link Logs#bytes}. */
+  public long bytes(LogEntry log) {
+    return store.reading(store.log(log.number()).events()::approximateBytes);
+  }
+}

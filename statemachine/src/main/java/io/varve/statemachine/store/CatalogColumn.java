@@ -1,0 +1,110 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.LogEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.rocksdb.ReadOptions;
+
+/** In {@code meta}: which logs there are beside the default one, and whose lists have tails. */
+final class CatalogColumn extends Column {
+  private static final byte NAME = 5;
+  private static final byte COUNTS = 6;
+  private static final byte UNLISTED = 7;
+
+  /**
+   * How many logs there are.
+   *
+   * @param made ever, so also the number of the newest
+   */
+  record Counts(int made, int dropped) {}
+
+  CatalogColumn(Family meta) {
+    super(meta, KeyRange.prefixed(0));
+  }
+
+  /** Whether a key of the default log's part is one of these. */
+  static boolean has(byte[] key) {
+    return key.length > 0 && key[0] >= NAME && key[0] <= UNLISTED;
+  }
+
+  void put(Batch batch, LogEntry log) {
+    byte[] key = key(log.name());
+    put(batch, key.length).write(key);
+    ByteWriter value = batch.value(2 * Long.BYTES + 1);
+    value.writeLong(log.number());
+    value.writeLong(log.createdMicros());
+    value.writeByte(log.dropped() ? 1 : 0);
+  }
+
+  Optional<LogEntry> find(String name) {
+    return Optional.ofNullable(get(key(name))).map(value -> decode(name, value));
+  }
+
+  List<LogEntry> list(String prefix, String after, int most, ReadOptions options) {
+    List<LogEntry> logs = new ArrayList<>();
+    PrefixScan scan = new PrefixScan(key(prefix), key(after));
+    try (Rows rows = rows(options)) {
+      for (scan.start(rows); logs.size() < most && scan.contains(rows); rows.next()) {
+        byte[] key = rows.key();
+        LogEntry log =
+            decode(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), rows.value());
+        if (!log.dropped()) {
+          logs.add(log);
+        }
+      }
+    }
+    return logs;
+  }
+
+  private static byte[] key(String name) {
+    return ((char) NAME + name).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static LogEntry decode(String name, byte[] value) {
+    ByteReader in = new ByteReader(value);
+    return new LogEntry(name, (int) in.readLong(), in.readLong(), in.readByte() != 0);
+  }
+
+  Counts counts() {
+    long both = getLong(new byte[] {COUNTS});
+    return new Counts((int) (both >>> Integer.SIZE), (int) both);
+  }
+
+  void put(Batch batch, Counts counts) {
+    put(batch, 1).writeByte(COUNTS);
+    batch.value(Long.BYTES).writeLong((long) counts.made() << Integer.SIZE | counts.dropped());
+  }
+
+  /** The rows of a log's lists are complete only up to a position. */
+  void putUnlisted(Batch batch, int log, long listedUpTo) {
+    put(batch, 1 + Long.BYTES).write(unlistedKey(log));
+    batch.value(Long.BYTES).writeLong(listedUpTo);
+  }
+
+  void deleteUnlisted(Batch batch, int log) {
+    delete(batch, unlistedKey(log));
+  }
+
+  /** By the numbers of those logs, that position. */
+  Map<Integer, Long> unlisted(ReadOptions options) {
+    Map<Integer, Long> logs = new TreeMap<>();
+    PrefixScan scan = new PrefixScan(new byte[] {UNLISTED}, new byte[0]);
+    try (Rows rows = rows(options)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        logs.put((int) ByteReader.longAt(rows.key(), 1), Keys.first(rows.value()));
+      }
+    }
+    return logs;
+  }
+
+  private static byte[] unlistedKey(int log) {
+    byte[] key = new byte[1 + Long.BYTES];
+    key[0] = UNLISTED;
+    Keys.setLong(key, 1, log);
+    return key;
+  }
+}

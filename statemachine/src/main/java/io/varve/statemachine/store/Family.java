@@ -1,0 +1,15 @@
+package io.varve.statemachine.store;
+
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDB;
+
+/**
+ * A column family of an open store.
+ *
+ * @param id what stands for it in a batch
+ */
+record Family(RocksDB db, ColumnFamilyHandle handle, int id) {
+  Family(RocksDB db, ColumnFamilyHandle handle) {
+    this(db, handle, handle.getID());
+  }
+}

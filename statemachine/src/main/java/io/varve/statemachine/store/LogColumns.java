@@ -1,0 +1,117 @@
+package io.varve.statemachine.store;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The keys of one log in a store. Cheap to make, and holds nothing. Thread-safe.
+ *
+ * <p>Sources, labels and origins are numbered within their log, from 1.
+ */
+public final class LogColumns {
+  private final LogStore store;
+  private final int number;
+  private final EventsColumn events;
+  private final AppendsColumn appends;
+  private final AppendIdsColumn appendIds;
+  private final SourcesColumn sources;
+  private final NamesColumn names;
+  private final LatestColumn latest;
+  private final OriginsColumn origins;
+  private final ByOriginColumn byOrigin;
+  private final MetaColumn meta;
+
+  LogColumns(LogStore store, int number, Map<String, Family> families) {
+    this.store = store;
+    this.number = number;
+    this.events = new EventsColumn(families.get(EventsColumn.NAME), number);
+    this.appends = new AppendsColumn(families.get(AppendsColumn.NAME), number);
+    this.appendIds = new AppendIdsColumn(families.get(NamesColumn.NAME), number);
+    this.sources = new SourcesColumn(families.get(SourcesColumn.NAME), number);
+    this.names = new NamesColumn(families.get(NamesColumn.NAME), number);
+    this.latest = new LatestColumn(families.get(LatestColumn.NAME), number);
+    this.origins = new OriginsColumn(families.get(OriginsColumn.NAME), number);
+    this.byOrigin = new ByOriginColumn(families.get(ByOriginColumn.NAME), number);
+    this.meta = new MetaColumn(families.get(MetaColumn.NAME), number);
+  }
+
+  LogStore store() {
+    return store;
+  }
+
+  /** 0 for the default log. */
+  int number() {
+    return number;
+  }
+
+  /** What one of its lists is called in the columns that all logs share. */
+  long list(long own) {
+    return number * KeyRange.LISTS_PER_LOG + own;
+  }
+
+  /** Where the log stands. */
+  public StoreState state() {
+    return meta.state();
+  }
+
+  /** What was fixed when the log was founded; empty before. */
+  public Optional<LogSettings> settings() {
+    return meta.settings();
+  }
+
+  /**
+   * Up to which position the log's appends are forgotten at a head. Those of the default log are
+   * deleted as ranges, and so in long stretches; the others' row by row, with their ids.
+   */
+  long idsForgottenUpTo(long head, long window) {
+    long stretch = number == 0 ? 65_536 : AppendsColumn.STRETCH;
+    return Math.max(0, head - window) / stretch * stretch;
+  }
+
+  /** Deletes every row that it has. Its lists must have no tails. */
+  void deleteAll(Batch batch) {
+    for (Column column :
+        List.of(events, appends, appendIds, sources, names, latest, origins, byOrigin, meta)) {
+      column.deleteAll(batch, column.range());
+    }
+    store.bySource().deleteAll(batch, KeyRange.lists(number));
+    store.labels().deleteAll(batch, KeyRange.lists(number));
+  }
+
+  EventsColumn events() {
+    return events;
+  }
+
+  AppendsColumn appends() {
+    return appends;
+  }
+
+  AppendIdsColumn appendIds() {
+    return appendIds;
+  }
+
+  SourcesColumn sources() {
+    return sources;
+  }
+
+  NamesColumn names() {
+    return names;
+  }
+
+  LatestColumn latest() {
+    return latest;
+  }
+
+  OriginsColumn origins() {
+    return origins;
+  }
+
+  ByOriginColumn byOrigin() {
+    return byOrigin;
+  }
+
+  MetaColumn meta() {
+    return meta;
+  }
+}

@@ -1,0 +1,248 @@
+package io.varve.statemachine.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.AppendBatch;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.CreateLogs;
+import io.varve.proto.replicated.v1.DropLog;
+import io.varve.proto.v1.Append;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.audit.StoreAudit;
+import io.varve.statemachine.core.StoreCore;
+import io.varve.statemachine.store.RestorePoint;
+import io.varve.statemachine.store.RestoredStore;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+
+/** Each log of a store gets what the model gives a log that is alone. */
+class ManyLogsTest {
+  private static final List<String> NAMES = List.of("default", "a", "a.", "tenant-7");
+
+  /** One log: its history still to come, and what it must hold by now. */
+  private static final class Tenant {
+    final String name;
+    final Iterator<Plan.Entry> entries;
+    final Planner planner = new Planner();
+    final LogModel model = new LogModel();
+    boolean dropped;
+
+    Tenant(String name, Plan plan, Command founding) {
+      this.name = name;
+      this.entries = plan.entries().stream().filter(Plan.Appends.class::isInstance).iterator();
+      model.apply(founding);
+    }
+  }
+
+  /** Two replicas: one is left in peace, the other forgets, restarts and goes back to snapshots. */
+  private static final class Cluster implements AutoCloseable {
+    final Scratch scratch = new Scratch();
+    final CoreReplica calm = new CoreReplica(scratch, CoreReplica.SMALL);
+    final CoreReplica shaken;
+    final List<ByteString> raftLog = new ArrayList<>();
+
+    Cluster(boolean flushes) {
+      shaken =
+          new CoreReplica(
+              scratch,
+              CoreReplica.SMALL.withCachedLabels(1).withCachedSources(1).withFlushOnClose(flushes));
+    }
+
+    List<Outcome> apply(Command.Builder command) {
+      raftLog.add(command.setFormat(FormatLevel.LOGS.number()).build().toByteString());
+      int index = raftLog.size() - 1;
+      List<Outcome> outcomes = calm.apply(1, index, raftLog.get(index));
+      assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
+      return outcomes;
+    }
+
+    void shake(Random random) {
+      switch (random.nextInt(16)) {
+        case 0 -> shaken.restart();
+        case 1 -> shaken.kill();
+        case 2, 3 -> shaken.takeSnapshot();
+        default -> {}
+      }
+      for (int index = (int) shaken.appliedIndex() + 1; index < raftLog.size(); index++) {
+        shaken.apply(1, index, raftLog.get(index));
+      }
+    }
+
+    @Override
+    public void close() {
+      calm.close();
+      shaken.close();
+      scratch.close();
+    }
+  }
+
+  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+  void eachLogGetsWhatItWouldAlone(@ForAll("histories") List<Plan> plans, @ForAll long seed) {
+    Random random = new Random(seed);
+    try (Cluster cluster = new Cluster(random.nextBoolean())) {
+      List<Tenant> tenants = found(cluster, plans);
+      long clock = Planner.CLOCK_START;
+      while (tenants.stream().anyMatch(tenant -> tenant.entries.hasNext())) {
+        clock += random.nextInt(-1, 4);
+        appendTogether(cluster, tenants, clock, random);
+        if (random.nextInt(30) == 0) {
+          Tenant leaving = tenants.get(random.nextInt(1, tenants.size()));
+          cluster.apply(
+              Command.newBuilder().setDropLog(DropLog.newBuilder().setName(leaving.name)));
+          leaving.dropped = true;
+          // Its name stays taken.
+          cluster.apply(create(List.of(leaving.name)));
+        }
+        cluster.shake(random);
+      }
+      for (Tenant tenant : tenants) {
+        requireHeld(tenant, cluster.calm);
+        requireHeld(tenant, cluster.shaken);
+      }
+      assertThat(cluster.shaken.state(true)).isEqualTo(cluster.calm.state(true));
+    }
+  }
+
+  @Property(edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+  void goingBackToATimeTakesEveryLogBack(@ForAll("histories") List<Plan> plans, @ForAll long seed) {
+    Random random = new Random(seed);
+    try (Cluster cluster = new Cluster(true)) {
+      List<Tenant> tenants = found(cluster, plans);
+      List<LogModel> then = List.of();
+      long until = Planner.CLOCK_START + random.nextInt(1, 4);
+      for (long clock = Planner.CLOCK_START; clock < Planner.CLOCK_START + 12; clock++) {
+        appendTogether(cluster, tenants, clock, random);
+        if (clock == until) {
+          then = tenants.stream().map(tenant -> new LogModel(tenant.model)).toList();
+        }
+      }
+      Path copy = cluster.calm.checkpoint();
+
+      RestoredStore.begin(copy, CoreReplica.SMALL, RestorePoint.recordedBy(until), Planner.id(99));
+
+      assertThat(StoreAudit.run(copy).problems()).isEmpty();
+      try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL)) {
+        for (int i = 0; i < NAMES.size(); i++) {
+          LogReader restored = reader(NAMES.get(i), core.reader(), core.logs());
+          // Ids that the copy had forgotten stay so, and a void has no time to go back to.
+          assertThat(differences(then.get(i), restored))
+              .as(NAMES.get(i))
+              .allMatch(
+                  difference ->
+                      difference.startsWith("append ") || difference.startsWith("last number"));
+          assertThat(restored.logIdentity())
+              .isNotEqualTo(
+                  reader(NAMES.get(i), cluster.calm.reader(), cluster.calm.logs()).logIdentity());
+        }
+      }
+    }
+  }
+
+  private static List<Tenant> found(Cluster cluster, List<Plan> plans) {
+    Command founding = Planner.founding(plans.get(0));
+    cluster.apply(founding.toBuilder());
+    cluster.apply(create(NAMES.subList(1, NAMES.size())));
+    return IntStream.range(0, NAMES.size())
+        .mapToObj(i -> new Tenant(NAMES.get(i), plans.get(i), founding))
+        .toList();
+  }
+
+  private static Command.Builder create(List<String> names) {
+    return Command.newBuilder()
+        .setCreateLogs(
+            CreateLogs.newBuilder()
+                .setCreatedMicros(1)
+                .setIdentitySeed(Planner.id(77))
+                .addAllNames(names));
+  }
+
+  /** One entry with the next appends of some logs, shuffled together. */
+  private static void appendTogether(
+      Cluster cluster, List<Tenant> tenants, long clock, Random random) {
+    Map<Tenant, Iterator<Append>> waiting = new HashMap<>();
+    List<Tenant> turns = new ArrayList<>();
+    for (Tenant tenant : tenants) {
+      if (tenant.entries.hasNext() && random.nextInt(4) > 0) {
+        List<Append> appends =
+            tenant
+                .planner
+                .command(tenant.entries.next(), tenant.model)
+                .orElseThrow()
+                .getAppendBatch()
+                .getAppendsList();
+        waiting.put(tenant, appends.iterator());
+        turns.addAll(Collections.nCopies(appends.size(), tenant));
+      }
+    }
+    Collections.shuffle(turns, random);
+    AppendBatch.Builder batch =
+        AppendBatch.newBuilder()
+            .setRecordedMicros(clock)
+            .setSaltSeed(Planner.id(random.nextLong()));
+    turns.forEach(tenant -> batch.addLogs(tenant.name).addAppends(waiting.get(tenant).next()));
+
+    List<Outcome> outcomes = cluster.apply(Command.newBuilder().setAppendBatch(batch));
+
+    for (int i = 0; i < turns.size(); i++) {
+      Tenant tenant = turns.get(i);
+      if (tenant.dropped) {
+        assertThat(outcomes.get(i))
+            .isInstanceOfSatisfying(
+                Outcome.Refused.class,
+                refused -> assertThat(refused.refusal()).isEqualTo(Outcome.Refusal.LOG_NOT_FOUND));
+      } else {
+        AppendBatch.Builder alone =
+            AppendBatch.newBuilder().setRecordedMicros(clock).addAppends(batch.getAppends(i));
+        assertThat(Comparison.normalized(outcomes.subList(i, i + 1)))
+            .isEqualTo(Comparison.normalized(tenant.model.apply(Planner.command(alone))));
+      }
+    }
+  }
+
+  private static void requireHeld(Tenant tenant, CoreReplica replica) {
+    if (tenant.dropped) {
+      assertThat(replica.logs().find(tenant.name).orElseThrow().dropped()).isTrue();
+      assertThatThrownBy(() -> reader(tenant.name, replica.reader(), replica.logs()).head())
+          .isInstanceOf(LogDroppedException.class);
+    } else {
+      assertThat(differences(tenant.model, reader(tenant.name, replica.reader(), replica.logs())))
+          .as(tenant.name)
+          .isEmpty();
+    }
+  }
+
+  private static LogReader reader(String name, LogReader defaultLog, Logs logs) {
+    return LogEntry.isDefault(name) ? defaultLog : logs.reader(logs.find(name).orElseThrow());
+  }
+
+  private static List<String> differences(LogModel model, LogReader reader) {
+    Map<String, Object> expected = Reads.all(new ModelReader(model));
+    expected.put("log identity", reader.logIdentity());
+    return Reads.differences(expected, Reads.all(reader));
+  }
+
+  @Provide
+  Arbitrary<List<Plan>> histories() {
+    return Plans.plans(15, List.of(Plans.NO_STEP_LIMIT)).list().ofSize(NAMES.size());
+  }
+}
