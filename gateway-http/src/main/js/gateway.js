@@ -43,6 +43,7 @@ function query(parameters) {
 /** Speaks HTTP with the first gateway that answers, with a token that is fresh. */
 class Gateway {
   #bases;
+  #log;
   #current = 0;
   #fetch;
   #identity;
@@ -54,9 +55,10 @@ class Gateway {
   #renewable = null; // the newest token that came with a login: a newer login lets it last longer
   #closing = new AbortController();
 
-  constructor({ bases, fetch, identity, timing, cookie, login }) {
+  constructor({ bases, log, fetch, identity, timing, cookie, login }) {
     this.#login = login;
     this.#bases = bases;
+    this.#log = log;
     this.#fetch = fetch;
     this.#identity = identity;
     this.#timing = timing;
@@ -67,7 +69,7 @@ class Gateway {
   async json(method, path, { parameters = {}, body, signal, timeoutMs = this.#timing.requestTimeoutMs }) {
     return this.#somewhere(signal, (base) =>
       this.#authorized(base, signal, async (token) => {
-        const { status, headers, text } = await this.#exchange(base, method, path + query(parameters), { token, body, signal, timeoutMs });
+        const { status, headers, text } = await this.#exchange(base, method, path + query({ ...parameters, log: this.#log }), { token, body, signal, timeoutMs });
         if (status >= 200 && status < 300) {
           try {
             return parseEvents(text);
@@ -87,7 +89,7 @@ class Gateway {
         const limit = deadline(this.#timing.requestTimeoutMs, signal);
         const headers = { accept: 'text/event-stream', ...(token === null ? {} : { authorization: `Bearer ${token}` }) };
         try {
-          const response = await this.#send(base + '/v1/stream' + query(parameters), { headers, signal: limit.signal, cache: 'no-store' });
+          const response = await this.#send(base + '/v1/stream' + query({ ...parameters, log: this.#log }), { headers, signal: limit.signal, cache: 'no-store' });
           if (response.status !== 200) {
             throw problemOf(response.status, await readText(response), response.headers);
           }

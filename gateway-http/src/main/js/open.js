@@ -10,7 +10,7 @@ import { Users } from './users.js';
 import { Varve } from './varve.js';
 import { deadline } from './waiting.js';
 
-const OPTIONS = new Set(['gateway', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user']);
+const OPTIONS = new Set(['gateway', 'log', 'name', 'store', 'fetch', 'onError', 'overlay', 'cookie', 'timing', 'limits', 'onRejected', 'whenRejected', 'token', 'user']);
 
 const isName = (text) => typeof text === 'string' && text.length >= 1 && text.length <= 512;
 
@@ -33,12 +33,13 @@ export async function openVarve(options = {}) {
   for (const option of Object.keys(options)) {
     if (!OPTIONS.has(option)) throw invalid(option, `openVarve has no option '${option}'; it has ${[...OPTIONS].join(', ')}`);
   }
-  const { gateway = '', name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
+  const { gateway = '', log, name: given = 'default', user, onError, onRejected, whenRejected = 'keep', overlay = true, cookie = false, token } = options;
   if (token !== undefined && typeof token !== 'function') throw invalid('token', "token must be a function that returns the user's current token");
   if (!isName(given)) throw invalid('name', 'name must be a text of 1 to 512 characters');
   if (user !== undefined && !isName(user)) throw invalid('user', "user must be the user's id, a text of 1 to 512 characters");
+  if (log !== undefined && !(typeof log === 'string' && /^[\w.-]{1,128}$/.test(log))) throw invalid('log', 'log must be 1 to 128 characters of A-Za-z0-9._-');
   // What follows a name in those of databases and locks begins with ~ or :, so a name has neither.
-  const escaped = given.replace(/[^\w.-]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const escaped = given.replace(/[^\w.-]/g, (c) => `%${c.charCodeAt(0).toString(16).padStart(4, '0')}`) + (log === undefined ? '' : `~log=${log}`);
   if (onError !== undefined && typeof onError !== 'function') throw invalid('onError', 'onError must be a function');
   if (onRejected !== undefined && typeof onRejected !== 'function') throw invalid('onRejected', 'onRejected must be a function');
   if (!['keep', 'discard'].includes(whenRejected) && typeof whenRejected !== 'function') {
@@ -70,13 +71,13 @@ export async function openVarve(options = {}) {
   const users = new Users(root, token, user);
   const store = await users.open(timing.requestTimeoutMs, async () => {
     const identity = await ClientKeys.of(root);
-    return (await askOrigin(new Gateway({ bases, fetch, identity, timing, login: token }), identity.clientId)).code === 'CLIENT_UNKNOWN';
+    return (await askOrigin(new Gateway({ bases, log, fetch, identity, timing, login: token }), identity.clientId)).code === 'CLIENT_UNKNOWN';
   });
   const name = escaped + users.suffix;
   try {
     const identity = await ClientKeys.of(store);
-    const gatewayOf = () => new Gateway({ bases, fetch, identity, timing, cookie, login: token && (() => users.token()) });
-    const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '')));
+    const gatewayOf = () => new Gateway({ bases, log, fetch, identity, timing, cookie, login: token && (() => users.token()) });
+    const places = new Places(store, bases.map((base) => new URL(base, globalThis.location?.href).href.replace(/\/+$/, '') + (log === undefined ? '' : `?log=${log}`)));
     const place = await places.open(async () => (await askOrigin(gatewayOf(), identity.clientId)).logIdentity ?? null);
     const common = { identity, timing, limits, onError, onRejected, whenRejected, overlay, places };
     const left = new Map(); // other places of the same log → what sends the events that they still hold

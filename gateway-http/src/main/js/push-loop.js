@@ -8,7 +8,7 @@ import { Wakeup } from './waiting.js';
 const REFUSED_CLIENT = new Set(['CLIENT_UNKNOWN', 'CLIENT_REVOKED']);
 /** Refused because of what is in the run; without a number, a smaller run finds out which event it is. */
 const REFUSED_RUN = new Set(['INVALID_ARGUMENT', 'PAYLOAD_TOO_LARGE', 'HTTP_413', 'ORIGIN_DIVERGED']);
-const NOT_OF_AN_EVENT = new Set(['clientId', 'bufferId', 'logIdentity']);
+const NOT_OF_AN_EVENT = new Set(['clientId', 'bufferId', 'logIdentity', 'log']);
 
 /** Drains the buffer in order. Whatever the outcome of a push, sending the run again is safe. */
 class PushLoop {

@@ -175,3 +175,27 @@ scenario('what the first release stored is there offline', async (a, b, open) =>
   assert.deepEqual([...board.state].map(([key, event]) => [key, event.pending ?? false]).sort(), [['1:2', false], ['1:3', true], ['1:4', true]]);
   assert.equal(board.pending, 3);
 });
+
+scenario('each log of a gateway has a buffer of its own', async (own, other, open) => {
+  const asked = [];
+  // The other gateway plays the tenant's log, at the address of the first.
+  const fetch = (address, init) => {
+    const url = new URL(address);
+    const log = url.searchParams.get('log');
+    asked.push(`${url.pathname.startsWith('/v1/identity')} ${log}`);
+    url.searchParams.delete('log');
+    return globalThis.fetch(new URL(url.pathname + url.search, other.url), init);
+  };
+  const store = released();
+  const away = await open(own, fileStore(store), { fetch: offline });
+  await write(away, 'for the default log');
+  await away.close();
+
+  const tenant = await open(own, fileStore(store), { log: 'tenant-a', fetch });
+  await write(tenant, 'for the tenant');
+  await tenant.drained();
+
+  assert.deepEqual(texts(other), ['for the tenant']);
+  assert.deepEqual([...new Set(asked)].sort(), ['false tenant-a', 'true null']);
+  await assert.rejects(open(own, memoryStore(), { log: 'a b' }), { code: 'INVALID_ARGUMENT', field: 'log' });
+});

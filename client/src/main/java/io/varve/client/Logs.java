@@ -3,10 +3,11 @@ package io.varve.client;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * The logs of a cluster. Thread-safe. Every method waits for its answer, may be repeated, and
- * throws a {@link VarveException} if it fails.
+ * The logs of a cluster. Thread-safe. Every call may be repeated, and fails with a {@link
+ * VarveException}. All but {@link #describeAsync} wait for their answers.
  */
 public interface Logs {
 
@@ -31,6 +32,9 @@ public interface Logs {
 
   /** One log; empty if there is none of this name, or this client may not use it. */
   Optional<LogDescription> describe(String name);
+
+  /** The same, without waiting. */
+  CompletableFuture<Optional<LogDescription>> describeAsync(String name);
 
   /**
    * Ends a log for good. Its events are gone for every reader, and its name is never used again.

@@ -10,9 +10,11 @@ import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.NetUtil;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.Routes;
 import io.varve.gateway.web.ResetFloods;
 import io.varve.gateway.web.Router;
+import io.varve.sources.LogNames;
 import io.varve.tls.OwnCertificate;
 import io.varve.tls.Trust;
 import java.net.Inet6Address;
@@ -39,16 +41,16 @@ public final class Gateway implements AutoCloseable {
   private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
   private final GatewayConfig config;
-  private final Cluster cluster;
+  private final ServedLogs logs;
   private final Routes routes;
   private final GatewayParts parts;
   private final Server server;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private Gateway(
-      GatewayConfig config, Cluster cluster, Routes routes, GatewayParts parts, Server server) {
+      GatewayConfig config, ServedLogs logs, Routes routes, GatewayParts parts, Server server) {
     this.config = config;
-    this.cluster = cluster;
+    this.logs = logs;
     this.routes = routes;
     this.parts = parts;
     this.server = server;
@@ -60,34 +62,36 @@ public final class Gateway implements AutoCloseable {
    * @throws RuntimeException if it cannot listen, or its keys cannot be read
    */
   public static Gateway start(GatewayConfig config) {
-    return start(config, (cluster, registry) -> new IdentityAndStreams(config, cluster, registry));
+    return start(config, (logs, registry) -> new IdentityAndStreams(config, logs, registry));
   }
 
   /** Starts a gateway of the given parts; returns when it listens. */
   static Gateway start(GatewayConfig config, GatewayParts.Maker maker) {
-    Cluster cluster = new Cluster(() -> client(config));
+    Cluster own =
+        new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), () -> client(config));
+    ServedLogs logs = new ServedLogs(own, config.servedLogs(), () -> client(config));
     MetricRegistry registry = new MetricRegistry();
     GatewayParts parts;
     try {
-      parts = maker.make(cluster, registry);
+      parts = maker.make(logs, registry);
     } catch (RuntimeException | Error e) {
-      cluster.close();
+      logs.close();
       throw e;
     }
     Router router = new Router(parts.authenticator(), config.limits().heldBodyBytes(), registry);
     Routes routes =
-        new Routes(cluster, router, config.admin(), config.clusterTls(), config.limits(), registry);
+        new Routes(logs, router, config.admin(), config.clusterTls(), config.limits(), registry);
     try {
       Server server = server(config, router, routes, parts);
       CertificateMetrics.register(registry, config);
       listen(server, config.listen());
-      Gateway gateway = new Gateway(config, cluster, routes, parts, server);
+      Gateway gateway = new Gateway(config, logs, routes, parts, server);
       LOG.info("the gateway listens at {}", gateway.uri());
       return gateway;
     } catch (RuntimeException | Error e) {
       routes.close();
       parts.close();
-      cluster.close();
+      logs.close();
       throw e;
     }
   }
@@ -133,7 +137,7 @@ public final class Gateway implements AutoCloseable {
     server.stop().join();
     routes.close();
     parts.close();
-    cluster.close();
+    logs.close();
     LOG.info("the gateway has stopped");
   }
 

@@ -2,8 +2,10 @@ package io.varve.gateway;
 
 import io.varve.client.TlsOptions;
 import io.varve.gateway.http.Limits;
+import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.gateway.sse.StreamOptions;
+import io.varve.sources.LogNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -21,7 +23,7 @@ import java.util.function.Consumer;
  * @param targets nodes of the cluster, each {@code HOST:PORT}; at least one
  * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, from which it reads
  *     their figures for {@code /v1/stats}; at most 64. Default none
- * @param log the log's name; empty = {@code default}
+ * @param log the log of requests that name none; empty = {@code default}
  * @param tls its certificate; empty = plaintext. Default empty
  * @param allowedOrigins origins whose pages may use it from other addresses, each exactly as
  *     browsers send it: {@code https://app.example.com}, or with {@code :*} for any port of a host.
@@ -35,6 +37,8 @@ import java.util.function.Consumer;
  * @param limits what its routes hold at most
  * @param drain how long requests and streams that are under way when it is closed may take; up to 1
  *     min. Default 10 s
+ * @param otherLogs that requests may name: names, prefixes that end in {@code .}, {@code -} or
+ *     {@code _}, or {@code *} for all. Default none
  */
 public record GatewayConfig(
     InetSocketAddress listen,
@@ -49,7 +53,8 @@ public record GatewayConfig(
     IdentityOptions identity,
     StreamOptions streams,
     Limits limits,
-    Duration drain) {
+    Duration drain,
+    List<String> otherLogs) {
 
   private static final int MAX_ADMIN = 64;
   private static final Duration MAX_DEADLINE = Duration.ofSeconds(20);
@@ -78,6 +83,44 @@ public record GatewayConfig(
     allowedOrigins.forEach(GatewayConfig::requireOrigin);
     requireWithin(deadline, MAX_DEADLINE, "deadline");
     requireWithin(drain, MAX_DRAIN, "drain");
+    otherLogs = Grants.everything().in(otherLogs).logs();
+  }
+
+  /** Without other logs. */
+  public GatewayConfig(
+      InetSocketAddress listen,
+      List<String> targets,
+      List<String> admin,
+      String log,
+      Optional<TlsFiles> tls,
+      Set<String> allowedOrigins,
+      Optional<TlsOptions> clusterTls,
+      Optional<String> clusterToken,
+      Duration deadline,
+      IdentityOptions identity,
+      StreamOptions streams,
+      Limits limits,
+      Duration drain) {
+    this(
+        listen,
+        targets,
+        admin,
+        log,
+        tls,
+        allowedOrigins,
+        clusterTls,
+        clusterToken,
+        deadline,
+        identity,
+        streams,
+        limits,
+        drain,
+        List.of());
+  }
+
+  /** The other logs as {@link LogNames#include} takes them. */
+  List<String> servedLogs() {
+    return otherLogs.contains(Grants.EVERYTHING) ? List.of("") : otherLogs;
   }
 
   /** A gateway before some nodes, with the defaults. */
@@ -111,6 +154,11 @@ public record GatewayConfig(
   /** The same for a log of another name. */
   public GatewayConfig withLog(String name) {
     return with(copy -> copy.log = name);
+  }
+
+  /** The same, serving these logs too. */
+  public GatewayConfig withOtherLogs(List<String> named) {
+    return with(copy -> copy.otherLogs = named);
   }
 
   /** The same, encrypted. */
@@ -218,6 +266,7 @@ public record GatewayConfig(
     private StreamOptions streams;
     private Limits limits;
     private Duration drain;
+    private List<String> otherLogs;
 
     private Copy(GatewayConfig of) {
       listen = of.listen;
@@ -233,6 +282,7 @@ public record GatewayConfig(
       streams = of.streams;
       limits = of.limits;
       drain = of.drain;
+      otherLogs = of.otherLogs;
     }
 
     private GatewayConfig build() {
@@ -249,7 +299,8 @@ public record GatewayConfig(
           identity,
           streams,
           limits,
-          drain);
+          drain,
+          otherLogs);
     }
   }
 }

@@ -2,7 +2,7 @@ package io.varve.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Router;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +27,6 @@ interface GatewayParts extends AutoCloseable {
   @FunctionalInterface
   interface Maker {
     /** The parts of a gateway that speaks to a cluster. */
-    GatewayParts make(Cluster cluster, MetricRegistry registry);
+    GatewayParts make(ServedLogs logs, MetricRegistry registry);
   }
 }

@@ -2,7 +2,7 @@ package io.varve.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.server.ServerBuilder;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.identity.IdentityService;
 import io.varve.gateway.sse.StreamService;
 import io.varve.gateway.web.Authenticator;
@@ -15,9 +15,9 @@ final class IdentityAndStreams implements GatewayParts {
   private final IdentityService identity;
   private final StreamService streams;
 
-  IdentityAndStreams(GatewayConfig config, Cluster cluster, MetricRegistry registry) {
-    this.identity = new IdentityService(cluster, config.identity(), Clock.systemUTC());
-    this.streams = new StreamService(cluster, identity, config.streams(), registry);
+  IdentityAndStreams(GatewayConfig config, ServedLogs logs, MetricRegistry registry) {
+    this.identity = new IdentityService(logs.own(), config.identity(), Clock.systemUTC());
+    this.streams = new StreamService(logs, identity, config.streams(), registry);
   }
 
   @Override

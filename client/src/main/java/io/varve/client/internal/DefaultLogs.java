@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Makes, lists and drops logs. */
 final class DefaultLogs implements Logs {
@@ -69,15 +70,22 @@ final class DefaultLogs implements Logs {
 
   @Override
   public Optional<LogDescription> describe(String name) {
+    return waiter.await(() -> describeAsync(name));
+  }
+
+  @Override
+  public CompletableFuture<Optional<LogDescription>> describeAsync(String name) {
     // Of all names with this prefix, the name itself is the first.
-    return call(
-            LogServiceGrpc.getListLogsMethod(),
-            ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build())
-        .getLogsList()
-        .stream()
-        .filter(log -> log.getName().equals(name))
-        .map(DefaultLogs::description)
-        .findFirst();
+    return unary.call(
+        LogServiceGrpc.getListLogsMethod(),
+        () -> ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build(),
+        page ->
+            page.getLogsList().stream()
+                .filter(log -> log.getName().equals(name))
+                .map(DefaultLogs::description)
+                .findFirst(),
+        true,
+        deadline);
   }
 
   @Override

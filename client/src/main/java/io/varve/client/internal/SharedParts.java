@@ -1,6 +1,5 @@
 package io.varve.client.internal;
 
-import io.varve.client.ClientClosedException;
 import io.varve.client.internal.append.AppendConnections;
 import io.varve.client.internal.append.Appender;
 import io.varve.client.internal.read.OpenReads;
@@ -86,14 +85,16 @@ final class SharedParts {
 
   /** The client of a log, the same one each time. */
   synchronized DefaultVarveClient clientOf(String log) {
-    if (closed) {
-      throw new ClientClosedException("the client is closed");
-    }
     if (others.isEmpty()) {
       restLater();
     }
-    return others.computeIfAbsent(
-        log, name -> new DefaultVarveClient(this, new LogState(name, Optional.empty()), false));
+    DefaultVarveClient client =
+        others.computeIfAbsent(
+            log, name -> new DefaultVarveClient(this, new LogState(name, Optional.empty()), false));
+    if (closed) {
+      client.appender().closeSoon();
+    }
+    return client;
   }
 
   private synchronized List<Appender> otherAppenders() {

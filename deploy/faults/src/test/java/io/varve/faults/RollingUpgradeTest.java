@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Timestamp;
 import io.varve.client.ClusterDescription;
+import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
@@ -146,9 +147,19 @@ class RollingUpgradeTest {
   private static void activate(ProcessCluster cluster) {
     try (VarveClient client = DeviceLoad.client(cluster)) {
       assertThat(client.describe().activationWaitsFor()).isEmpty();
-      assertThat(client.admin().activate()).isEqualTo(3);
+      assertThatThrownBy(() -> client.logs().create("too-early"))
+          .hasMessageContaining("format level 4");
+      assertThat(client.admin().activate()).isEqualTo(4);
       Eventually.holds(
-          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 3);
+          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 4);
+      client.logs().create("after-the-upgrade");
+      assertThat(
+              client
+                  .log("after-the-upgrade")
+                  .append(NewEvent.builder("s", "T").build())
+                  .orThrow()
+                  .lastPosition())
+          .isOne();
     }
   }
 
@@ -159,7 +170,7 @@ class RollingUpgradeTest {
     Eventually.holds(
         "the old release to give up", LIMIT, () -> !node.alive(), () -> node.logTail(40));
     assertThat(node.logSinceStart())
-        .anyMatch(line -> line.contains("the store has format 3; this version of Varve reads 1"));
+        .anyMatch(line -> line.contains("the store has format 4; this version of Varve reads "));
     Release.THIS.install(node);
     node.start();
     cluster.awaitReady();

@@ -7,6 +7,7 @@ import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.sources.LogNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,31 +20,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster behind the gateway. A client of it speaks to one log identity for as long as it
- * lives; when the cluster turns out to have another one (it was restored or replaced), a new client
- * takes its place, so that nothing that began with one history ends with another. Thread-safe.
+ * One log of the cluster behind the gateway. A client of it speaks to one log identity for as long
+ * as it lives; when the cluster turns out to have another one (it was restored or replaced), a new
+ * client takes its place, so that nothing that began with one history ends with another.
+ * Thread-safe.
  */
 public final class Cluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
 
-  private final Supplier<VarveClient> clients;
-  private final List<Runnable> replaced = new CopyOnWriteArrayList<>();
-  private VarveClient client;
-  private boolean closed;
+  /** The client that some logs share. Guarded by itself. */
+  private static final class Connection {
+    final Supplier<VarveClient> clients;
+    final List<Runnable> replaced = new CopyOnWriteArrayList<>();
+    VarveClient client;
+    boolean closed;
+
+    Connection(Supplier<VarveClient> clients) {
+      this.clients = clients;
+      this.client = clients.get();
+    }
+  }
+
+  private final Connection connection;
+  private final String name;
+
+  /** Whether the connection's client itself is of this log. */
+  private final boolean direct;
 
   /**
-   * A way to the cluster.
+   * A way to the default log.
    *
    * @param clients makes clients; the first one at once
    */
   public Cluster(Supplier<VarveClient> clients) {
-    this.clients = clients;
-    this.client = clients.get();
+    this(LogNames.DEFAULT, clients);
+  }
+
+  /** The same for the log of a name, which the clients must be of. */
+  public Cluster(String name, Supplier<VarveClient> clients) {
+    this(new Connection(clients), name, true);
+  }
+
+  private Cluster(Connection connection, String name, boolean direct) {
+    this.connection = connection;
+    this.name = name;
+    this.direct = direct;
+  }
+
+  /** A log over the same connections; it ends with this one. */
+  public Cluster log(String other) {
+    return other.equals(name) ? this : new Cluster(connection, other, false);
+  }
+
+  /** The log's name. */
+  public String name() {
+    return name;
   }
 
   /** The client of the log as it is known now. Not to be kept over calls. */
-  public synchronized VarveClient client() {
-    return client;
+  public VarveClient client() {
+    synchronized (connection) {
+      return direct ? connection.client : connection.client.log(name);
+    }
   }
 
   /** The log identity, if any answer has told it yet. */
@@ -103,30 +141,32 @@ public final class Cluster implements AutoCloseable {
         || !(Problems.unwrap(failure) instanceof LogIdentityMismatchException mismatch)) {
       return;
     }
-    synchronized (this) {
-      if (client != used || closed) {
+    VarveClient old;
+    synchronized (connection) {
+      if (client() != used || connection.closed) {
         return;
       }
-      client = clients.get();
+      old = connection.client;
+      connection.client = connection.clients.get();
     }
     LOG.warn("the cluster has another log identity than before: {}", mismatch.getMessage());
-    replaced.forEach(Runnable::run);
+    connection.replaced.forEach(Runnable::run);
     // What is still under way with the old client fails for the same reason.
-    used.close();
+    old.close();
   }
 
   /** Asks to be told whenever the log identity has changed. Must be short. */
   public void onReplaced(Runnable told) {
-    replaced.add(told);
+    connection.replaced.add(told);
   }
 
   /** Closes the client. Idempotent. */
   @Override
   public void close() {
     VarveClient last;
-    synchronized (this) {
-      closed = true;
-      last = client;
+    synchronized (connection) {
+      connection.closed = true;
+      last = connection.client;
     }
     last.close();
   }

@@ -15,7 +15,7 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.json.ResultJson;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
@@ -50,12 +50,10 @@ final class AppendEndpoint implements Endpoint {
   private static final Pattern VERSION = Pattern.compile("0|[1-9][0-9]{0,18}");
   private static final Pattern KEY = Pattern.compile("\"([^\"]*)\"|([^\"]*)");
 
-  private final Cluster cluster;
   private final Workers parsing;
   private final AppendMetrics metrics;
 
-  AppendEndpoint(Cluster cluster, Workers parsing, AppendMetrics metrics) {
-    this.cluster = cluster;
+  AppendEndpoint(Workers parsing, AppendMetrics metrics) {
     this.parsing = parsing;
     this.metrics = metrics;
   }
@@ -175,24 +173,25 @@ final class AppendEndpoint implements Endpoint {
     UUID id = key.orElseGet(UUID::randomUUID);
     // Also when the outcome is unknown: then it is what the client asks with.
     exchange.context().setAdditionalResponseHeader(Answers.APPEND_ID, id.toString());
-    return cluster.call(
-        expected,
-        client ->
-            (known.isPresent()
-                    ? CompletableFuture.completedFuture(known.getAsLong())
-                    : client.recentHeadAsync())
-                .thenCompose(
-                    position ->
-                        client.appendAsync(
-                            AppendRequest.builder()
-                                .events(
-                                    body.events().stream()
-                                        .map(exchange.caller()::attributed)
-                                        .toList())
-                                .conditions(conditions)
-                                .appendId(new AppendId(id, position))
-                                .build()))
-                .thenApply(result -> answer(client, source, result)));
+    return ServedLogs.of(exchange)
+        .call(
+            expected,
+            client ->
+                (known.isPresent()
+                        ? CompletableFuture.completedFuture(known.getAsLong())
+                        : client.recentHeadAsync())
+                    .thenCompose(
+                        position ->
+                            client.appendAsync(
+                                AppendRequest.builder()
+                                    .events(
+                                        body.events().stream()
+                                            .map(exchange.caller()::attributed)
+                                            .toList())
+                                    .conditions(conditions)
+                                    .appendId(new AppendId(id, position))
+                                    .build()))
+                    .thenApply(result -> answer(client, source, result)));
   }
 
   private HttpResponse answer(VarveClient client, Optional<String> source, AppendResult result) {

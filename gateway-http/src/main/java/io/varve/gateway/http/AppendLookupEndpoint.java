@@ -4,7 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AppendId;
 import io.varve.client.AppendLookup;
 import io.varve.client.json.ResultJson;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
@@ -15,23 +15,20 @@ import java.util.concurrent.CompletableFuture;
 
 /** {@code GET /v1/appends/{id}}: what became of a live append. */
 final class AppendLookupEndpoint implements Endpoint {
-  private final Cluster cluster;
-
-  AppendLookupEndpoint(Cluster cluster) {
-    this.cluster = cluster;
-  }
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     UUID id = Query.uuid("id", exchange.context().pathParam("id"));
     String known = exchange.query().required("knownPosition");
     AppendId appendId = new AppendId(id, Query.number("knownPosition", known, 0, Long.MAX_VALUE));
-    return cluster.call(
-        exchange.expectedIdentity(),
-        client ->
-            client
-                .getAppendAsync(appendId)
-                .thenApply(lookup -> answer(exchange, client.logIdentity().orElseThrow(), lookup)));
+    return ServedLogs.of(exchange)
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                client
+                    .getAppendAsync(appendId)
+                    .thenApply(
+                        lookup -> answer(exchange, client.logIdentity().orElseThrow(), lookup)));
   }
 
   private static HttpResponse answer(Exchange exchange, UUID identity, AppendLookup lookup) {

@@ -10,7 +10,7 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.EntityTags;
@@ -39,12 +39,6 @@ final class EventEndpoint {
   private static final String CACHE = "private, no-cache";
 
   private static final String SANDBOX = "sandbox; default-src 'none'";
-
-  private final Cluster cluster;
-
-  EventEndpoint(Cluster cluster) {
-    this.cluster = cluster;
-  }
 
   /** The event. */
   CompletableFuture<HttpResponse> event(Exchange exchange) {
@@ -101,7 +95,7 @@ final class EventEndpoint {
   private CompletableFuture<Found> find(Exchange exchange) {
     long position =
         Query.number("position", exchange.context().pathParam("position"), 1, Long.MAX_VALUE);
-    return cluster
+    return ServedLogs.of(exchange)
         .call(
             exchange.expectedIdentity(),
             client ->

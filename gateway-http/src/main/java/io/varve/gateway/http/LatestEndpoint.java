@@ -5,7 +5,7 @@ import io.varve.client.Event;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
 import io.varve.client.json.EventJson;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
@@ -22,11 +22,6 @@ import java.util.concurrent.CompletableFuture;
  * bytes (1 MiB and one event more).
  */
 final class LatestEndpoint implements Endpoint {
-  private final Cluster cluster;
-
-  LatestEndpoint(Cluster cluster) {
-    this.cluster = cluster;
-  }
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
@@ -45,13 +40,15 @@ final class LatestEndpoint implements Endpoint {
                         .orElse(LatestOptions.MAX_PAGE_SIZE))
             .consistency(query.consistency(false))
             .build();
-    return cluster.call(
-        exchange.expectedIdentity(),
-        client ->
-            client
-                .readLatestPageAsync(options)
-                .thenApply(
-                    page -> answer(exchange, client.logIdentity().orElseThrow(), source, page)));
+    return ServedLogs.of(exchange)
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                client
+                    .readLatestPageAsync(options)
+                    .thenApply(
+                        page ->
+                            answer(exchange, client.logIdentity().orElseThrow(), source, page)));
   }
 
   private static HttpResponse answer(

@@ -5,7 +5,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
@@ -25,13 +25,11 @@ import java.util.concurrent.CompletableFuture;
  * with {@code wait}, as soon as there is something to show.
  */
 final class PullEndpoint implements Endpoint {
-  private final Cluster cluster;
   private final Workers reading;
   private final Waiters waiters;
   private final ByteBudget pages;
 
-  PullEndpoint(Cluster cluster, Workers reading, Waiters waiters, ByteBudget pages) {
-    this.cluster = cluster;
+  PullEndpoint(Workers reading, Waiters waiters, ByteBudget pages) {
     this.reading = reading;
     this.waiters = waiters;
     this.pages = pages;
@@ -41,7 +39,7 @@ final class PullEndpoint implements Endpoint {
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     PullQuery query = PullQuery.of(exchange.query());
     authorize(exchange.caller(), query);
-    return cluster
+    return ServedLogs.of(exchange)
         .call(exchange.expectedIdentity(), client -> page(exchange, client, query))
         .thenApply(page -> answer(exchange, page));
   }

@@ -6,10 +6,9 @@ import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
-import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.FieldNames;
@@ -33,13 +32,11 @@ final class PushEndpoint implements Endpoint {
   /** So many characters are read sooner than they are handed to another thread. */
   private static final int SMALL_BODY = 2_048;
 
-  private final Cluster cluster;
   private final Workers parsing;
   private final AppendMetrics metrics;
   private final PushWaves waves = new PushWaves();
 
-  PushEndpoint(Cluster cluster, Workers parsing, AppendMetrics metrics) {
-    this.cluster = cluster;
+  PushEndpoint(Workers parsing, AppendMetrics metrics) {
     this.parsing = parsing;
     this.metrics = metrics;
   }
@@ -53,7 +50,7 @@ final class PushEndpoint implements Endpoint {
                 json.length() <= SMALL_BODY
                     ? CompletableFuture.completedFuture(read(exchange, json))
                     : parsing.run(() -> read(exchange, json)))
-        .thenCompose(run -> push(exchange.caller(), run));
+        .thenCompose(run -> push(exchange, run));
   }
 
   private static Run read(Exchange exchange, String json) {
@@ -72,23 +69,24 @@ final class PushEndpoint implements Endpoint {
     return new Run(body, client, exchange.expectedIdentity(body.logIdentity()));
   }
 
-  private CompletableFuture<HttpResponse> push(Caller caller, Run run) {
+  private CompletableFuture<HttpResponse> push(Exchange exchange, Run run) {
     PushBody body = run.body();
     AppendRequest request =
         AppendRequest.builder()
-            .events(body.events().stream().map(caller::attributed).toList())
+            .events(body.events().stream().map(exchange.caller()::attributed).toList())
             .origin(body.origin(run.client()))
             .build();
     // The client is taken after the wait: the one from before may have been closed meanwhile.
     return waves
         .send(
             () ->
-                cluster.call(
-                    run.expected(),
-                    client ->
-                        client
-                            .appendAsync(request)
-                            .thenApply(result -> answer(client, run, result))))
+                ServedLogs.of(exchange)
+                    .call(
+                        run.expected(),
+                        client ->
+                            client
+                                .appendAsync(request)
+                                .thenApply(result -> answer(client, run, result))))
         .handle(
             (answer, failure) -> {
               if (failure == null) {

@@ -8,7 +8,7 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.RejectedRouteHandler;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.TlsOptions;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
 import io.varve.gateway.web.Operation;
@@ -34,7 +34,7 @@ public final class Routes implements AutoCloseable {
   private static final int MAX_REQUEST_LINE_BYTES = 64 << 10;
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  private final Cluster cluster;
+  private final ServedLogs logs;
   private final Router router;
   private final Limits limits;
   private final AppendMetrics appends;
@@ -49,22 +49,22 @@ public final class Routes implements AutoCloseable {
   /**
    * The routes.
    *
-   * @param cluster the cluster they speak to
+   * @param logs the logs that they serve
    * @param router makes them
    * @param admin the nodes' admin addresses, {@code HOST:PORT}, for their figures
    * @param limits what they hold at most
    * @param registry where they count
    */
   public Routes(
-      Cluster cluster,
+      ServedLogs logs,
       Router router,
       List<String> admin,
       Optional<TlsOptions> adminTls,
       Limits limits,
       MetricRegistry registry) {
     this.registry = registry;
-    this.health = new Health(cluster);
-    this.cluster = cluster;
+    this.health = new Health(logs.own());
+    this.logs = logs;
     this.router = router;
     this.limits = limits;
     this.appends = new AppendMetrics(registry);
@@ -76,7 +76,7 @@ public final class Routes implements AutoCloseable {
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
         new StatsEndpoint(
-            cluster,
+            logs.own(),
             router.requests(),
             appends,
             registry,
@@ -102,7 +102,7 @@ public final class Routes implements AutoCloseable {
     log(server);
     operations(server);
     pages(server);
-    Router.prepare(server, cluster::knownIdentity, allowedOrigins);
+    Router.prepare(server, logs::knownIdentity, allowedOrigins);
   }
 
   /** Lets all who wait for events go; what else is under way goes on. */
@@ -122,60 +122,56 @@ public final class Routes implements AutoCloseable {
   /** The log itself. */
   private void log(ServerBuilder server) {
     server.service(
-        "/v1/push", router.post(Operation.of("push", new PushEndpoint(cluster, parsing, appends))));
-    get(
+        "/v1/push",
+        router.post(logs.onAny(Operation.of("push", new PushEndpoint(parsing, appends)))));
+    read(
         server,
         "/v1/origin",
         Operation.of(
-            "origin",
-            new OriginEndpoint(cluster),
-            "bufferId",
-            "clientId",
-            "consistency",
-            "atLeast"));
+            "origin", new OriginEndpoint(), "bufferId", "clientId", "consistency", "atLeast"));
     server.service(
         "/v1/events",
         router.route(
             Map.of(
                 HttpMethod.GET,
-                Operation.of(
-                    "pull",
-                    new PullEndpoint(cluster, reading, waiters, pages),
-                    PullQuery.PARAMETERS),
+                logs.onAny(
+                    Operation.of(
+                        "pull", new PullEndpoint(reading, waiters, pages), PullQuery.PARAMETERS)),
                 HttpMethod.POST,
-                Operation.of(
-                        "append",
-                        new AppendEndpoint(cluster, parsing, appends),
-                        AppendEndpoint.PARAMETERS)
-                    .repeating("tag"))));
-    EventEndpoint events = new EventEndpoint(cluster);
-    get(server, "/v1/events/{position}", Operation.of("event", events::event));
-    get(server, "/v1/events/{position}/data", Operation.of("event-data", events::data));
-    get(
+                logs.onAny(
+                    Operation.of(
+                            "append",
+                            new AppendEndpoint(parsing, appends),
+                            AppendEndpoint.PARAMETERS)
+                        .repeating("tag")))));
+    EventEndpoint events = new EventEndpoint();
+    read(server, "/v1/events/{position}", Operation.of("event", events::event));
+    read(server, "/v1/events/{position}/data", Operation.of("event-data", events::data));
+    read(
         server,
         "/v1/appends/{id}",
-        Operation.of("append-lookup", new AppendLookupEndpoint(cluster), "knownPosition"));
-    get(
+        Operation.of("append-lookup", new AppendLookupEndpoint(), "knownPosition"));
+    read(
         server,
         "/v1/source",
-        Operation.of("source", new SourceEndpoint(cluster), "source", "consistency", "atLeast"));
-    get(
+        Operation.of("source", new SourceEndpoint(), "source", "consistency", "atLeast"));
+    read(
         server,
         "/v1/sources",
         Operation.of(
             "sources",
-            new SourcesEndpoint(cluster),
+            new SourcesEndpoint(),
             "prefix",
             "after",
             "limit",
             "consistency",
             "atLeast"));
-    get(
+    read(
         server,
         "/v1/latest",
         Operation.of(
             "latest",
-            new LatestEndpoint(cluster),
+            new LatestEndpoint(),
             "source",
             "prefix",
             "afterKey",
@@ -183,15 +179,13 @@ public final class Routes implements AutoCloseable {
             "limit",
             "consistency",
             "atLeast"));
-    get(
-        server,
-        "/v1/head",
-        Operation.of("head", new HeadEndpoint(cluster), "consistency", "atLeast"));
+    read(server, "/v1/head", Operation.of("head", new HeadEndpoint(), "consistency", "atLeast"));
   }
 
   /** What those who run it look at. */
   private void operations(ServerBuilder server) {
-    get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(cluster)));
+    get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
+    get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));
     get(server, "/v1/stats", Operation.of("stats", stats));
     get(server, "/v1/stats/history", Operation.of("stats-history", stats::history));
     get(server, "/live", Operation.open("live", health::live));
@@ -224,5 +218,9 @@ public final class Routes implements AutoCloseable {
 
   private void get(ServerBuilder server, String path, Operation operation) {
     server.service(path, router.get(operation));
+  }
+
+  private void read(ServerBuilder server, String path, Operation operation) {
+    get(server, path, logs.onAny(operation));
   }
 }

@@ -4,7 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.ListSourcesOptions;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
-import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
@@ -17,12 +17,6 @@ import java.util.concurrent.CompletableFuture;
 /** {@code GET /v1/sources}: sources by name, and where each stands. */
 final class SourcesEndpoint implements Endpoint {
   private static final int DEFAULT_LIMIT = 256;
-
-  private final Cluster cluster;
-
-  SourcesEndpoint(Cluster cluster) {
-    this.cluster = cluster;
-  }
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
@@ -40,12 +34,13 @@ final class SourcesEndpoint implements Endpoint {
                         .orElse(DEFAULT_LIMIT))
             .consistency(query.consistency(false))
             .build();
-    return cluster.call(
-        exchange.expectedIdentity(),
-        client ->
-            client
-                .listSourcesPageAsync(options)
-                .thenApply(page -> answer(exchange, client.logIdentity().orElseThrow(), page)));
+    return ServedLogs.of(exchange)
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                client
+                    .listSourcesPageAsync(options)
+                    .thenApply(page -> answer(exchange, client.logIdentity().orElseThrow(), page)));
   }
 
   private static HttpResponse answer(Exchange exchange, UUID identity, SourcesPage page) {

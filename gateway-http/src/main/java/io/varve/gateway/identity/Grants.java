@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.gateway.web.Permissions;
+import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -17,8 +18,11 @@ import java.util.stream.Stream;
  * @param append prefixes of the sources it may append to, as many
  * @param appendTypes the event types it may append, as many; one that ends with {@code *} stands
  *     for all that begin so. None = any
+ * @param logs that the rest is for, as many: names, prefixes that end in {@code .}, {@code -} or
+ *     {@code _}, or {@code *} for all. None = the default log
  */
-public record Grants(List<String> read, List<String> append, List<String> appendTypes)
+public record Grants(
+    List<String> read, List<String> append, List<String> appendTypes, List<String> logs)
     implements Permissions {
 
   /** Every source. */
@@ -39,6 +43,16 @@ public record Grants(List<String> read, List<String> append, List<String> append
     read = checked(read, "read");
     append = checked(append, "append");
     appendTypes = List.copyOf(appendTypes);
+    logs = List.copyOf(logs);
+    if (logs.size() > MAX_PREFIXES
+        || !logs.stream().allMatch(log -> log.equals(EVERYTHING) || LogNames.isName(log))) {
+      throw new IllegalArgumentException(
+          "grants name at most "
+              + MAX_PREFIXES
+              + " logs, each by "
+              + LogNames.RULE
+              + ", or by '*' alone; a name that ends in '.', '-' or '_' is a prefix");
+    }
     if (appendTypes.size() > MAX_PREFIXES
         || appendTypes.stream()
             .anyMatch(
@@ -54,19 +68,42 @@ public record Grants(List<String> read, List<String> append, List<String> append
     }
   }
 
+  /** For the default log. */
+  public Grants(List<String> read, List<String> append, List<String> appendTypes) {
+    this(read, append, appendTypes, List.of());
+  }
+
   /** For events of any type. */
   public Grants(List<String> read, List<String> append) {
     this(read, append, List.of());
   }
 
-  /** Everything. */
+  /** Everything in the default log. */
   public static Grants everything() {
     return new Grants(List.of(EVERYTHING), List.of(EVERYTHING));
   }
 
   /** The same for one client: {@code {client}} is its id. */
   public Grants of(String clientId) {
-    return new Grants(filled(read, clientId), filled(append, clientId), appendTypes);
+    return new Grants(filled(read, clientId), filled(append, clientId), appendTypes, logs);
+  }
+
+  /** The same for these logs. */
+  public Grants in(List<String> others) {
+    return new Grants(read, append, appendTypes, others);
+  }
+
+  @Override
+  public boolean mayUse(String log) {
+    return LogNames.include(usableLogs(), log);
+  }
+
+  @Override
+  public List<String> usableLogs() {
+    if (logs.isEmpty()) {
+      return List.of(LogNames.DEFAULT);
+    }
+    return logs.contains(EVERYTHING) ? List.of("") : logs;
   }
 
   @Override
@@ -92,7 +129,7 @@ public record Grants(List<String> read, List<String> append, List<String> append
 
   /** About how many bytes of memory it takes. */
   int weight() {
-    return Stream.of(read, append, appendTypes)
+    return Stream.of(read, append, appendTypes, logs)
         .flatMap(List::stream)
         .mapToInt(name -> 48 + name.length())
         .sum();

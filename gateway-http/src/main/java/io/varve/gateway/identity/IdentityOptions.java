@@ -1,5 +1,6 @@
 package io.varve.gateway.identity;
 
+import io.varve.sources.LogNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +168,23 @@ public record IdentityOptions(
   /** The same, taking the logins of these issuers. */
   public IdentityOptions withIssuers(List<Issuer> trusted) {
     return with(copy -> copy.issuers = trusted);
+  }
+
+  /** The same at a gateway whose own log this is: grants that name no log are for it. */
+  IdentityOptions before(String ownLog) {
+    if (LogNames.isDefault(ownLog)) {
+      return this;
+    }
+    List<String> own = List.of(ownLog);
+    return withDefaultGrants(defaultGrants.logs().isEmpty() ? defaultGrants.in(own) : defaultGrants)
+        .withIssuers(
+            issuers.stream()
+                .map(
+                    issuer ->
+                        issuer.logs().templates().isEmpty()
+                            ? issuer.in(new ClaimLogs(own))
+                            : issuer)
+                .toList());
   }
 
   /** The same, letting these clients grant and revoke. */

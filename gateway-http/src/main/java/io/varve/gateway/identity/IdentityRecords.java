@@ -235,6 +235,9 @@ public final class IdentityRecords {
     if (!grants.appendTypes().isEmpty()) {
       prefixes(out, "appendTypes", grants.appendTypes());
     }
+    if (!grants.logs().isEmpty()) {
+      prefixes(out, "logs", grants.logs());
+    }
   }
 
   private static void prefixes(JsonGenerator out, String name, List<String> prefixes)
@@ -271,11 +274,12 @@ public final class IdentityRecords {
   }
 
   static Grants grants(JsonNode json) {
-    StrictJson.requireOnly(json, "grants", Set.of("read", "append", "appendTypes"));
+    StrictJson.requireOnly(json, "grants", Set.of("read", "append", "appendTypes", "logs"));
     return new Grants(
         prefixes(json, "read"),
         prefixes(json, "append"),
-        json.has("appendTypes") ? prefixes(json, "appendTypes") : List.of());
+        json.has("appendTypes") ? prefixes(json, "appendTypes") : List.of(),
+        json.has("logs") ? prefixes(json, "logs") : List.of());
   }
 
   private static List<String> prefixes(JsonNode json, String name) {

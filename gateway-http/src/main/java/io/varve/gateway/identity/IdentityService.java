@@ -6,7 +6,9 @@ import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Router;
+import io.varve.sources.LogNames;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -43,12 +45,14 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   /**
    * Starts.
    *
-   * @param cluster the cluster that holds the identity records
-   * @param options how clients show who they are
+   * @param own the gateway's own log; the identity records are in the default one beside it
+   * @param configured how clients show who they are
    * @param clock what time it is: tokens end by it. Within a few seconds of the other gateways'
    * @throws IdentityFormatException if the file of signing keys cannot be used
    */
-  public IdentityService(Cluster cluster, IdentityOptions options, Clock clock) {
+  public IdentityService(Cluster own, IdentityOptions configured, Clock clock) {
+    Cluster cluster = own.log(LogNames.DEFAULT);
+    IdentityOptions options = configured.before(own.name());
     this.administration = new ClientAdministration(cluster, options.administrators());
     this.logins = new Logins(options.issuers(), clock);
     this.timer =
@@ -60,7 +64,11 @@ public final class IdentityService implements Authenticator, AutoCloseable {
             });
     try {
       if (options.mode() == IdentityMode.OPEN) {
-        Caller everybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
+        Caller everybody =
+            new Caller(
+                Optional.empty(),
+                Grants.everything().in(List.of(Grants.EVERYTHING)),
+                Optional.empty());
         this.authenticator = headers -> CompletableFuture.completedFuture(everybody);
         this.cache = Optional.empty();
         this.routes = new IdentityRoutes(options, Optional.empty());

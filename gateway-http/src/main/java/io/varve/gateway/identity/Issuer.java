@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param appendTypes the event types that they may append; none = any
  * @param jwksUri where its keys are; empty = where its OpenID configuration says
  * @param trustedCertificates a PEM file with the authorities of its servers; empty = the JVM's
+ * @param logs in which its users may do so
  */
 public record Issuer(
     String url,
@@ -30,11 +31,51 @@ public record Issuer(
     ClaimPrefixes append,
     List<String> appendTypes,
     Optional<String> jwksUri,
-    Optional<Path> trustedCertificates) {
+    Optional<Path> trustedCertificates,
+    ClaimLogs logs) {
   public Issuer {
     appendTypes = new Grants(List.of(), List.of(), appendTypes).appendTypes();
     requireSafe(url);
     jwksUri.ifPresent(Issuer::requireSafe);
+  }
+
+  /** The same for other logs. */
+  public Issuer in(ClaimLogs others) {
+    return new Issuer(
+        url,
+        audience,
+        audienceClaim,
+        userPrefix,
+        read,
+        append,
+        appendTypes,
+        jwksUri,
+        trustedCertificates,
+        others);
+  }
+
+  /** For the gateway's own log. */
+  public Issuer(
+      String url,
+      String audience,
+      Optional<String> audienceClaim,
+      String userPrefix,
+      ClaimPrefixes read,
+      ClaimPrefixes append,
+      List<String> appendTypes,
+      Optional<String> jwksUri,
+      Optional<Path> trustedCertificates) {
+    this(
+        url,
+        audience,
+        audienceClaim,
+        userPrefix,
+        read,
+        append,
+        appendTypes,
+        jwksUri,
+        trustedCertificates,
+        new ClaimLogs(List.of()));
   }
 
   /** Whoever can change the keys on their way can be any user. */

@@ -152,10 +152,15 @@ final class Logins implements AutoCloseable {
       requireAudience(issuer, claims.getClaims());
       Set<String> why = new LinkedHashSet<>();
       Grants grants =
-          new Grants(
-              issuer.read().of(claims.getClaims(), why::add),
-              issuer.append().of(claims.getClaims(), why::add),
-              issuer.appendTypes());
+          issuer
+              .logs()
+              .choose(
+                  new Grants(
+                      issuer.read().of(claims.getClaims(), why::add),
+                      issuer.append().of(claims.getClaims(), why::add),
+                      issuer.appendTypes()),
+                  claims.getClaims(),
+                  why::add);
       if (!why.isEmpty()) {
         LOG.warn(
             "claims in the login of user '{}' grant nothing: {}",

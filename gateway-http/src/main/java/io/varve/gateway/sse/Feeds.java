@@ -30,6 +30,9 @@ final class Feeds {
     Feed make(Selection selection, long ringBytes);
   }
 
+  /** What one log's feeds may take: see the constructor. */
+  record Share(int maxSelections, long ringBytes) {}
+
   /**
    * No feeds yet.
    *

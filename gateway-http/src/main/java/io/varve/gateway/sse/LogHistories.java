@@ -9,6 +9,7 @@ final class LogHistories {
   private final Cluster cluster;
   private final StreamContext streams;
   private final Fetcher fetcher;
+  private final Feeds.Share share;
   private final Consumer<LogHistory> ended;
   private volatile LogHistory current;
 
@@ -18,15 +19,24 @@ final class LogHistories {
    * @param ended is told each history that is over, once, by any thread
    */
   LogHistories(
-      Cluster cluster, StreamContext streams, Fetcher fetcher, Consumer<LogHistory> ended) {
+      Cluster cluster,
+      StreamContext streams,
+      Fetcher fetcher,
+      Feeds.Share share,
+      Consumer<LogHistory> ended) {
+    this.share = share;
     this.cluster = cluster;
     this.streams = streams;
     this.fetcher = fetcher;
     this.ended = ended;
-    this.current = new LogHistory(cluster.client(), this, streams, fetcher);
+    this.current = new LogHistory(cluster.client(), this, streams, fetcher, share);
     // Told before asked: one that takes this one's place in between is not missed.
     cluster.onReplaced(this::look);
     look();
+  }
+
+  Cluster log() {
+    return cluster;
   }
 
   LogHistory current() {
@@ -47,7 +57,7 @@ final class LogHistories {
       if (old.client == client) {
         return;
       }
-      current = new LogHistory(client, this, streams, fetcher);
+      current = new LogHistory(client, this, streams, fetcher, share);
       old.end();
     }
     ended.accept(old);

@@ -1,6 +1,7 @@
 package io.varve.gateway.sse;
 
 import io.varve.client.VarveClient;
+import io.varve.gateway.cluster.Cluster;
 
 /**
  * The log for as long as it has one identity: the client that insists on it, and the subscriptions
@@ -13,14 +14,23 @@ final class LogHistory {
   private final LogHistories all;
   private volatile boolean over;
 
-  LogHistory(VarveClient client, LogHistories all, StreamContext streams, Fetcher fetcher) {
+  LogHistory(
+      VarveClient client,
+      LogHistories all,
+      StreamContext streams,
+      Fetcher fetcher,
+      Feeds.Share share) {
     this.client = client;
     this.all = all;
     this.feeds =
         new Feeds(
-            streams.options().maxSelections(),
-            streams.options().ringBytes(),
+            share.maxSelections(),
+            share.ringBytes(),
             (selection, ringBytes) -> new Feed(streams, fetcher, this, selection, ringBytes));
+  }
+
+  Cluster log() {
+    return all.log();
   }
 
   boolean isOver() {

@@ -1,6 +1,7 @@
 package io.varve.gateway.sse;
 
 import com.linecorp.armeria.common.RequestHeaders;
+import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Problem;
@@ -102,6 +103,7 @@ final class Sessions {
     session.confirmed(caller);
     for (ClientStream stream : session.streams) {
       try {
+        Access.requireLog(caller, stream.history().log().name());
         stream.selection().requireRead(caller);
       } catch (ProblemException withdrawn) {
         stream.end(List.of(Frame.problem(withdrawn.problem())));

@@ -16,6 +16,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
@@ -53,36 +54,38 @@ public final class StreamService implements Endpoint {
   private static final long RETRY_MOST_MILLIS = 3_000;
 
   private final StreamOptions options;
+  private final ServedLogs logs;
   private final Streams streams;
   private final StreamPlaces places;
 
   /**
    * Streams of one cluster.
    *
-   * @param cluster where events come from
+   * @param logs where events come from
    * @param authenticator finds out every now and then who those are whose streams are open
    * @param options bounds
    * @param metrics where figures go, named {@code varve_gateway_stream…}
    */
   public StreamService(
-      Cluster cluster, Authenticator authenticator, StreamOptions options, MetricRegistry metrics) {
-    this(cluster, authenticator, options, metrics, Clock.systemUTC());
+      ServedLogs logs, Authenticator authenticator, StreamOptions options, MetricRegistry metrics) {
+    this(logs, authenticator, options, metrics, Clock.systemUTC());
   }
 
   StreamService(
-      Cluster cluster,
+      ServedLogs logs,
       Authenticator authenticator,
       StreamOptions options,
       MetricRegistry metrics,
       Clock clock) {
     this.options = options;
-    this.streams = new Streams(cluster, authenticator, options, metrics, clock);
+    this.logs = logs;
+    this.streams = new Streams(logs.own(), authenticator, options, metrics, clock);
     this.places = new StreamPlaces(options.maxStreams(), options.maxStreamsPerClient());
   }
 
   /** Adds its route to a server. */
   public void addTo(ServerBuilder server, Router router) {
-    server.service("/v1/stream", router.get(StreamQuery.operation(this)));
+    server.service("/v1/stream", router.get(logs.onAny(StreamQuery.operation(this))));
   }
 
   /**
@@ -105,8 +108,10 @@ public final class StreamService implements Endpoint {
           Problem.of(ProblemCode.UNAVAILABLE, "this gateway is shutting down; there may be others")
               .retryAfter(Duration.ofSeconds(1)));
     }
+    Cluster log = ServedLogs.of(exchange);
+    streams.requireRoomFor(log);
     Runnable place = takePlace(exchange.caller());
-    return StreamStart.find(streams::history, query)
+    return StreamStart.find(() -> streams.history(log), query)
         .thenApply(start -> begin(exchange, query, start, place))
         .whenComplete(
             (response, failure) -> {

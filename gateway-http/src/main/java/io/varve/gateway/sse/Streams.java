@@ -5,6 +5,9 @@ import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.Problem;
+import io.varve.gateway.web.ProblemCode;
+import io.varve.gateway.web.ProblemException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,13 +15,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /**
  * The open streams of a gateway, from their beginning to their end. {@link Sessions} knows whose
@@ -35,30 +41,34 @@ final class Streams {
   /** Who takes nothing for this long gives way when memory is short. */
   private static final Duration SLOW = Duration.ofSeconds(10);
 
+  /** How many logs beside the gateway's own have streams at a time; each is a subscription. */
+  private static final int MOST_FOLLOWED = 1_000;
+
   /** How long to look for the new identity of a log that was replaced. */
   private static final Duration IDENTITY_LIMIT = Duration.ofSeconds(5);
 
-  private final Cluster cluster;
   private final StreamContext context;
   private final Fetcher fetcher;
-  private final LogHistories histories;
+  private final Cluster own;
+  private final Map<String, LogHistories> histories = new ConcurrentHashMap<>();
   private final Sessions sessions;
   private final AtomicInteger count = new AtomicInteger();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private volatile boolean closing;
   private volatile int behind;
+  private volatile int followedLogs;
 
   // Touched by the streams' thread only.
   private final Set<ClientStream> open = new LinkedHashSet<>();
   private long closingNanos;
 
   Streams(
-      Cluster cluster,
+      Cluster own,
       Authenticator authenticator,
       StreamOptions options,
       MetricRegistry registry,
       Clock clock) {
-    this.cluster = cluster;
+    this.own = own;
     this.context =
         new StreamContext(
             options,
@@ -68,11 +78,10 @@ final class Streams {
             new StreamMetrics(registry));
     this.fetcher = new Fetcher(context);
     this.sessions = new Sessions(authenticator, context);
-    this.histories = new LogHistories(cluster, context, fetcher, this::replaced);
     registry.registerGauge("varve_gateway_streams_open", count::get);
     registry.registerGauge("varve_gateway_streams_behind", () -> behind);
     registry.registerGauge(
-        "varve_gateway_upstream_subscriptions", () -> histories.current().feeds.count());
+        "varve_gateway_upstream_subscriptions", () -> feeds().mapToInt(Feeds::count).sum());
     registry.registerGauge("varve_gateway_stream_buffer_bytes", context.memory()::bytes);
     context.thread().every(tick(options), this::tick);
   }
@@ -101,9 +110,39 @@ final class Streams {
     return fetcher;
   }
 
-  /** The history that the log has now. */
-  LogHistory history() {
-    return histories.current();
+  /** The history that a log has now. */
+  LogHistory history(Cluster log) {
+    return histories
+        .computeIfAbsent(
+            log.name(),
+            name -> new LogHistories(log, context, fetcher, shareOf(log), this::replaced))
+        .current();
+  }
+
+  /** The streams of each other log share one subscription, and all those logs one budget. */
+  private Feeds.Share shareOf(Cluster log) {
+    StreamOptions options = context.options();
+    return log == own
+        ? new Feeds.Share(options.maxSelections(), options.ringBytes())
+        : new Feeds.Share(0, 2 * options.ringBytes() / MOST_FOLLOWED);
+  }
+
+  /** Refuses a stream of yet another log if too many are followed. */
+  void requireRoomFor(Cluster log) {
+    if (log != own && followedLogs >= MOST_FOLLOWED && history(log).feeds.count() == 0) {
+      context.metrics().refused();
+      throw new ProblemException(
+          Problem.of(
+                  ProblemCode.OVERLOADED,
+                  "this gateway has streams of "
+                      + MOST_FOLLOWED
+                      + " logs already; there may be others")
+              .retryAfter(context.options().linger()));
+    }
+  }
+
+  private Stream<Feeds> feeds() {
+    return histories.values().stream().map(log -> log.current().feeds);
   }
 
   boolean isClosing() {
@@ -144,7 +183,7 @@ final class Streams {
               }
               stream.start(words);
               if (stream.history().isOver()) {
-                reset(List.of(stream));
+                reset(stream.history().log(), List.of(stream));
               }
             });
   }
@@ -178,16 +217,16 @@ final class Streams {
         .execute(
             () -> {
               ended.feeds.closeAll();
-              reset(open.stream().filter(stream -> stream.history() == ended).toList());
+              reset(
+                  ended.log(), open.stream().filter(stream -> stream.history() == ended).toList());
             });
   }
 
   /** Tells streams of a log that was replaced that it was, and ends them. */
-  private void reset(List<ClientStream> ended) {
+  private void reset(Cluster log, List<ClientStream> ended) {
     ended.forEach(ClientStream::halt);
     CompletableFuture<Void> unused =
-        cluster
-            .identity()
+        log.identity()
             .orTimeout(IDENTITY_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
             .handle(
                 (identity, failure) -> {
@@ -214,8 +253,13 @@ final class Streams {
       lacking += stream.isBehind() ? 1 : 0;
     }
     behind = lacking;
-    history().feeds.sweep(nowNanos);
-    history().feeds.closeIdle(context.options().linger(), nowNanos);
+    feeds()
+        .forEach(
+            feeds -> {
+              feeds.sweep(nowNanos);
+              feeds.closeIdle(context.options().linger(), nowNanos);
+            });
+    followedLogs = (int) feeds().filter(feeds -> feeds.count() > 0).count();
     relieve(nowNanos);
     sessions.recheck(nowNanos);
     if (closing && nowNanos - closingNanos >= context.options().drain().toNanos()) {
@@ -272,7 +316,7 @@ final class Streams {
 
   private void closeIfOver() {
     if (closing && open.isEmpty()) {
-      history().feeds.closeAll();
+      feeds().forEach(Feeds::closeAll);
       context.thread().close();
       fetcher.close();
       over.complete(null);

@@ -3,6 +3,7 @@ package io.varve.gateway.web;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
 
 /** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
@@ -14,6 +15,19 @@ public final class Access {
     if (!caller.grants().mayReadEverything()) {
       throw denied(what + " needs the grant to read every source ('*')", "");
     }
+  }
+
+  /** Passes if the caller's grants are for a log whose name is no secret to it. */
+  public static void requireLog(Caller caller, String log) {
+    if (!caller.grants().mayUse(log)) {
+      throw ungranted(caller, "no grant lets this client use the log '" + log + "'", "log");
+    }
+  }
+
+  /** Passes if the cluster may be looked at, which is not for the tenant of a log. */
+  public static void requireOperator(Caller caller, String what) {
+    requireReadEverything(caller, what);
+    requireLog(caller, LogNames.DEFAULT);
   }
 
   /** Passes if a source may be read. */

@@ -7,16 +7,16 @@ import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Headers that every answer has: the log's identity, once known, and that its type is not to be
  * guessed.
  */
 final class AnswerHeaders implements DecoratingHttpServiceFunction {
-  private final Supplier<Optional<UUID>> logIdentity;
+  private final Function<ServiceRequestContext, Optional<UUID>> logIdentity;
 
-  AnswerHeaders(Supplier<Optional<UUID>> logIdentity) {
+  AnswerHeaders(Function<ServiceRequestContext, Optional<UUID>> logIdentity) {
     this.logIdentity = logIdentity;
   }
 
@@ -31,7 +31,7 @@ final class AnswerHeaders implements DecoratingHttpServiceFunction {
                 headers.contains(Answers.LOG_IDENTITY)
                     ? headers
                     : logIdentity
-                        .get()
+                        .apply(context)
                         .map(
                             identity ->
                                 headers.toBuilder()

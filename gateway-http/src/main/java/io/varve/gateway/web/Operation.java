@@ -1,9 +1,13 @@
 package io.varve.gateway.web;
 
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeaders;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * One method of one route. Immutable.
@@ -64,6 +68,36 @@ public record Operation(
         streams,
         bodyBytes,
         endpoint);
+  }
+
+  /** The same with one more parameter. */
+  public Operation taking(String parameter) {
+    return new Operation(
+        name,
+        union(parameters, parameter),
+        repeatable,
+        open,
+        readsQuery,
+        streams,
+        bodyBytes,
+        endpoint);
+  }
+
+  /** The same, answered only once a step has succeeded. */
+  public Operation after(Function<Exchange, CompletableFuture<Void>> step) {
+    Endpoint later =
+        new Endpoint() {
+          @Override
+          public CompletableFuture<HttpResponse> answer(Exchange exchange) {
+            return step.apply(exchange).thenCompose(done -> endpoint.answer(exchange));
+          }
+
+          @Override
+          public HttpResponse refuse(RequestHeaders request, Problem problem) {
+            return endpoint.refuse(request, problem);
+          }
+        };
+    return new Operation(name, parameters, repeatable, open, readsQuery, streams, bodyBytes, later);
   }
 
   /** The same with smaller bodies. */

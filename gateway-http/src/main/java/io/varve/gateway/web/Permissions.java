@@ -1,5 +1,7 @@
 package io.varve.gateway.web;
 
+import java.util.List;
+
 /**
  * What a caller may do. Nobody may append to the sources that are Varve's own, and only who may
  * read every source may read those. Immutable.
@@ -20,4 +22,10 @@ public interface Permissions {
 
   /** Whether events of a type may be appended, where the source may. */
   boolean mayAppendType(String type);
+
+  /** Whether the other grants are for a log. */
+  boolean mayUse(String log);
+
+  /** The names and prefixes of those logs; the empty text = all. */
+  List<String> usableLogs();
 }

@@ -4,11 +4,12 @@ import com.codahale.metrics.MetricRegistry;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Makes the routes of a server. All of them find out who asks, read queries and bodies, fail and
@@ -57,11 +58,13 @@ public final class Router {
    * Gives a server what all its answers have, whichever route they come from or none: problems for
    * errors, the log's identity, leave for pages of other origins.
    *
-   * @param logIdentity the log's identity, once known
+   * @param logIdentity the identity of a request's log, once known
    * @param allowedOrigins origins whose pages may use the server from other addresses
    */
   public static void prepare(
-      ServerBuilder server, Supplier<Optional<UUID>> logIdentity, Set<String> allowedOrigins) {
+      ServerBuilder server,
+      Function<ServiceRequestContext, Optional<UUID>> logIdentity,
+      Set<String> allowedOrigins) {
     server.errorHandler(new ErrorAnswers());
     server.decorator(new AnswerHeaders(logIdentity));
     server.decorator(new Cors(allowedOrigins));

@@ -68,6 +68,8 @@ class OpenApiTest extends RouteTest {
 
   /** Everything that routes answer: results, conflicts, refusals. */
   private void exercise(Http client) {
+    client.get("/v1/logs");
+    client.get("/v1/head?log=nowhere");
     String source = fresh("mine/");
     String encoded = Http.encoded(source);
     String buffer = fresh("b");

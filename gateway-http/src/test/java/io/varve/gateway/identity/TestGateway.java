@@ -49,7 +49,7 @@ final class TestGateway implements AutoCloseable {
                                 caller -> HttpResponse.of(caller.clientId().orElse("(anybody)")))
                             .exceptionally(failure -> Problems.of(failure).toResponse())));
     identity.addTo(routes, new Router(identity, 1 << 20, new MetricRegistry()));
-    Router.prepare(routes, cluster::knownIdentity, Set.of());
+    Router.prepare(routes, request -> cluster.knownIdentity(), Set.of());
     server = routes.build();
     server.start().join();
     http =

@@ -11,6 +11,7 @@ import io.varve.testing.Ports;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Gateways for the console's tests. */
@@ -58,6 +59,7 @@ final class ConsoleGateways {
   private static GatewayConfig config(TestCluster nodes, IdentityOptions identity) {
     return GatewayConfig.of(nodes.targets(), identity)
         .withAdmin(nodes.adminAddresses())
+        .withOtherLogs(List.of("tenant-"))
         .withDeadline(Duration.ofSeconds(20));
   }
 }

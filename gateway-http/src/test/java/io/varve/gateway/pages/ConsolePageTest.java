@@ -734,4 +734,21 @@ class ConsolePageTest {
                 title);
     return points instanceof Number number ? number.intValue() : 0;
   }
+
+  @Test
+  void aLogIsChosenFromTheList() {
+    client.logs().create(List.of("tenant-acme", "tenant-birch"));
+    client.log("tenant-acme").append(NewEvent.builder("invoice-1", "InvoiceSent").build());
+    page.open("/logs", "All logs");
+    page.awaitText(".logs", "tenant-birch");
+    page.awaitCount(".logs tbody tr", 3);
+    browser.screenshot("console-logs");
+
+    page.click(".logs a", "tenant-acme");
+
+    page.awaitText("#view", "InvoiceSent");
+    page.awaitText(".now-head", "tenant-acme head 1");
+    assertThat(page.text("#view")).doesNotContain("PixelPainted");
+    assertThat(page.text("#notices")).isEmpty();
+  }
 }

@@ -36,7 +36,15 @@ class FeedsTest {
   @BeforeEach
   void begin(EmbeddedVarve varve) {
     cluster = new Cluster(() -> varve.clientBuilder().build());
-    feeds = new LogHistories(cluster, streams, fetcher, over -> {}).current().feeds;
+    feeds =
+        new LogHistories(
+                cluster,
+                streams,
+                fetcher,
+                new Feeds.Share(streams.options().maxSelections(), streams.options().ringBytes()),
+                over -> {})
+            .current()
+            .feeds;
   }
 
   @AfterEach

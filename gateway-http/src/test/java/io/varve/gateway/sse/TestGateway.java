@@ -7,6 +7,7 @@ import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
@@ -48,7 +49,7 @@ final class TestGateway implements AutoCloseable {
       StreamOptions options,
       Clock clock) {
     cluster = new Cluster(clients);
-    streams = new StreamService(cluster, authenticator, options, metrics, clock);
+    streams = new StreamService(new ServedLogs(cluster), authenticator, options, metrics, clock);
     ServerBuilder routes =
         Server.builder()
             .http(0)
@@ -57,7 +58,7 @@ final class TestGateway implements AutoCloseable {
             .gracefulShutdownTimeoutMillis(0, 0)
             .idleTimeoutMillis(60_000);
     streams.addTo(routes, new Router(authenticator, 1 << 20, metrics));
-    Router.prepare(routes, cluster::knownIdentity, Set.of());
+    Router.prepare(routes, request -> cluster.knownIdentity(), Set.of());
     server = routes.build();
     server.start().join();
   }

@@ -19,6 +19,7 @@ import io.varve.client.PermissionDeniedException;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Http;
+import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -78,15 +80,17 @@ class ProvidersTest extends WholeGatewayTest {
                 Optional.of("azp"),
                 "t/{path:groups}/",
                 "r/{claim:resource_access.app.example.roles}/"),
-            issuer("entra", Optional.empty(), "t/{claim:groups}/"));
+            issuer("entra", Optional.empty(), "t/{claim:groups}/"),
+            issuer("tenants", Optional.empty(), "*").in(new ClaimLogs(List.of("org-{claim:org}"))));
     trustingGateway =
         start(
             config ->
                 GatewayConfig.of(
-                    config.targets(),
-                    identity()
-                        .withIssuers(issuers)
-                        .withAdministrators(Set.of(operator.clientId()))));
+                        config.targets(),
+                        identity()
+                            .withIssuers(issuers)
+                            .withAdministrators(Set.of(operator.clientId())))
+                    .withOtherLogs(List.of("org-")));
     trusting = new Http(trustingGateway.uri()).as("");
   }
 
@@ -154,6 +158,38 @@ class ProvidersTest extends WholeGatewayTest {
       assertThat(user.post("/v1/push", run(fresh("b"), 1, source, "")).status()).isEqualTo(200);
       refused("403 PERMISSION_DENIED", "source", () -> user.get("/v1/events?source=t/acme2/x"));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      'org':'a'         | org-a
+      'org':['a-1','a'] | org-a org-a-1
+      'org':'a-'        |
+      'org':'*'         |
+      'org':'a/b'       |
+      'org':''          |
+      'other':'a'       |
+      """)
+  void aClaimChoosesLogsBelowItsPrefixOnly(String claims, @Nullable String chosen) {
+    List<String> all = List.of("org-a", "org-a-1", "org-b");
+    log.logs().create(all);
+    for (Http user : bothWays(login("tenants", "ann", 600, "'aud':'app'," + claims))) {
+      assertThat(
+              Stream.concat(Stream.of("default"), all.stream())
+                  .filter(name -> user.get("/v1/events?log=" + name).status() == 200))
+          .containsExactly(chosen == null ? new String[0] : chosen.split(" "));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{claim:org}", "_{claim:org}", "def{claim:org}", "t-{claim:org}-x", "*"})
+  void noClaimCanChooseTheDefaultLogOrOneOfVarves(String template) {
+    assertThatThrownBy(() -> new ClaimLogs(List.of(template)))
+        .hasMessageContaining("tenant-{claim:org}");
   }
 
   @Test

@@ -20,7 +20,7 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.NoteBackupResponse;
-import io.varve.statemachine.LogEntry;
+import io.varve.sources.LogNames;
 import java.util.Optional;
 
 /** The calls of those who make backups. Where gateways need a token, so do they. */
@@ -53,7 +53,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     boolean anyLog = begin.getLog().isEmpty() && begin.getLogIdentity().isEmpty();
     return !request.hasBegin() || (begin.getLocal() && anyLog)
         ? Optional.empty()
-        : LogEntry.isDefault(begin.getLog())
+        : LogNames.isDefault(begin.getLog())
             ? gate.checkRead(begin.getLogIdentity())
             : Optional.of(Errors.noLog(begin.getLog()));
   }

@@ -13,6 +13,7 @@ import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
@@ -60,16 +61,15 @@ public final class LogChanges {
   /** Refuses a name whose log cannot be dropped. */
   static void check(DropLogRequest request) {
     requireName("name", request.getName());
-    if (LogEntry.isDefault(request.getName())) {
+    if (LogNames.isDefault(request.getName())) {
       throw invalid(
           "name", "is \"default\", which keeps the cluster's records and cannot be dropped");
     }
   }
 
   private static void requireName(String field, String name) {
-    if (!LogEntry.isName(name) || name.startsWith("_")) {
-      throw invalid(
-          field, "is no name of a log: " + LogEntry.NAME_RULE + ", not beginning with '_'");
+    if (!LogNames.isName(name) || name.startsWith("_")) {
+      throw invalid(field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
     }
   }
 
@@ -87,7 +87,7 @@ public final class LogChanges {
     List<String> names =
         request.getNamesList().stream()
             .distinct()
-            .filter(name -> !LogEntry.isDefault(name))
+            .filter(name -> !LogNames.isDefault(name))
             .toList();
     List<String> missing = names.stream().filter(name -> alive(name).isEmpty()).toList();
     if (!missing.isEmpty()) {

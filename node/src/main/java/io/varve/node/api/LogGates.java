@@ -8,6 +8,7 @@ import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
@@ -64,7 +65,7 @@ public final class LogGates {
    * The gate of a log that this node knows. One that is dropped meanwhile says so when it is read.
    */
   private Optional<LogGate> find(String name) {
-    if (LogEntry.isDefault(name)) {
+    if (LogNames.isDefault(name)) {
       return Optional.of(defaultGate);
     }
     Optional<LogGate> kept = Optional.ofNullable(others.getIfPresent(name));
@@ -80,7 +81,7 @@ public final class LogGates {
   }
 
   private boolean canExist(String name) {
-    return LogEntry.isName(name) && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
+    return LogNames.isName(name) && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
   }
 
   /** Whether a log may exist though this node does not know it. */
@@ -134,6 +135,6 @@ public final class LogGates {
 
   /** For the answer to an append that nothing of its log may be told to. */
   static Destination unknown(String name) {
-    return new Destination(name.isEmpty() ? LogEntry.DEFAULT : name, ByteString.EMPTY);
+    return new Destination(name.isEmpty() ? LogNames.DEFAULT : name, ByteString.EMPTY);
   }
 }

@@ -7,6 +7,7 @@ import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.LogInfo;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
@@ -35,9 +36,9 @@ final class LogLists {
   }
 
   private static void checkPart(String field, String text) {
-    if (!text.isEmpty() && !LogEntry.isName(text)) {
+    if (!text.isEmpty() && !LogNames.isName(text)) {
       throw new ErrorException(
-          Errors.invalid(field, field + " must be empty, or " + LogEntry.NAME_RULE));
+          Errors.invalid(field, field + " must be empty, or " + LogNames.RULE));
     }
   }
 
@@ -54,15 +55,15 @@ final class LogLists {
       if (one.startsWith(asked) || asked.startsWith(one)) {
         String prefix = one.length() > asked.length() ? one : asked;
         Stream.concat(
-                Stream.of(new LogEntry(LogEntry.DEFAULT, 0, 0, false)),
+                Stream.of(new LogEntry(LogNames.DEFAULT, 0, 0, false)),
                 logs
-                    .list(prefix, request.getAfterLog(), Grant.isPrefix(one) ? most + 1 : 1)
+                    .list(prefix, request.getAfterLog(), LogNames.isPrefix(one) ? most + 1 : 1)
                     .stream())
             .filter(
                 log ->
                     log.name().startsWith(prefix)
                         && log.name().compareTo(request.getAfterLog()) > 0)
-            .filter(log -> Grant.isPrefix(one) || log.name().equals(one))
+            .filter(log -> LogNames.isPrefix(one) || log.name().equals(one))
             .forEach(log -> found.put(log.name(), log));
       }
     }

@@ -31,7 +31,7 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
-import io.varve.statemachine.LogEntry;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.validation.AppendValidator;
@@ -172,7 +172,7 @@ public final class LogReads implements AutoCloseable {
 
   /** Throws if there is no such log. */
   private ServedLog served(String name) {
-    if (LogEntry.isDefault(name)) {
+    if (LogNames.isDefault(name)) {
       return defaultLog;
     }
     LogReader reader =

@@ -16,8 +16,8 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.scrub.WholeFile;
@@ -175,7 +175,7 @@ public final class Restoration {
     copy.into(store);
     Map<String, TakenOver> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
-    TakenOver taken = logs.get(LogEntry.DEFAULT);
+    TakenOver taken = logs.get(LogNames.DEFAULT);
     RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
     files.formatFor(config.self(), TERM, INDEX);
     List<NewEvent> later =
@@ -231,7 +231,7 @@ public final class Restoration {
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
       Append.Builder append =
           Append.newBuilder()
-              .addEvents(RestoreLog.event(restored(logs.get(LogEntry.DEFAULT))))
+              .addEvents(RestoreLog.event(restored(logs.get(LogNames.DEFAULT))))
               .addAllEvents(revocations);
       membership(RosterLog.read(core.reader()), append);
       Command.Builder command = RosterLog.command(append, Instant.now()).toBuilder();

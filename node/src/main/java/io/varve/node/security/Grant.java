@@ -2,7 +2,7 @@ package io.varve.node.security;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.varve.statemachine.LogEntry;
+import io.varve.sources.LogNames;
 import java.util.List;
 import java.util.Set;
 
@@ -34,12 +34,12 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     rights = Set.copyOf(rights);
     prefixes = List.copyOf(prefixes);
     logs = List.copyOf(logs);
-    if (logs.size() > MAX_PREFIXES || !logs.stream().allMatch(LogEntry::isName)) {
+    if (logs.size() > MAX_PREFIXES || !logs.stream().allMatch(LogNames::isName)) {
       throw new IllegalArgumentException(
           "a token names at most "
               + MAX_PREFIXES
               + " logs, each by "
-              + LogEntry.NAME_RULE
+              + LogNames.RULE
               + "; a name that ends in '.', '-' or '_' is a prefix");
     }
     if (!logs.isEmpty() && (rights.contains(Right.ADMINISTER) || rights.contains(Right.BACKUP))) {
@@ -89,23 +89,12 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     if (rights.contains(Right.ADMINISTER)) {
       return EVERY_LOG;
     }
-    return logs.isEmpty() ? List.of(LogEntry.DEFAULT) : logs;
+    return logs.isEmpty() ? List.of(LogNames.DEFAULT) : logs;
   }
 
   /** Whether its rights are for a log; empty = the default one. */
   public boolean mayUse(String log) {
-    String wanted = log.isEmpty() ? LogEntry.DEFAULT : log;
-    for (String visible : visibleLogs()) {
-      if (isPrefix(visible) ? wanted.startsWith(visible) : wanted.equals(visible)) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /** Whether one of {@link #visibleLogs} stands for all names that begin with it. */
-  public static boolean isPrefix(String visible) {
-    return visible.isEmpty() || ".-_".indexOf(visible.charAt(visible.length() - 1)) >= 0;
+    return LogNames.include(visibleLogs(), log);
   }
 
   /** Whether one of its rights is, or includes, this one. */

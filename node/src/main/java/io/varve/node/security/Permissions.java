@@ -28,8 +28,8 @@ import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
-import io.varve.statemachine.LogEntry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ public final class Permissions {
     if (grant.mayUse(log)) {
       return Optional.empty();
     }
-    return LogEntry.isDefault(log)
+    return LogNames.isDefault(log)
         ? denied(
             grant, "log", "is for the logs " + grant.logs() + ", and the call names none of them")
         : Optional.of(Errors.noLog(log));

@@ -3,10 +3,10 @@ package io.varve.node.wire;
 import com.google.protobuf.Duration;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import java.util.concurrent.CompletionException;
@@ -92,7 +92,7 @@ public final class Errors {
 
   /** The one answer for a log that never was, was dropped, or is not the caller's. */
   public static Error noLog(String name) {
-    return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogEntry.notFound(name));
+    return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogNames.notFound(name));
   }
 
   private static ErrorCode code(Outcome.Refusal refusal) {

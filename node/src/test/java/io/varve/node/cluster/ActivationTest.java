@@ -95,7 +95,8 @@ class ActivationTest {
       cluster.stop("n2");
       install(cluster, "n2", OLDER);
       assertThatThrownBy(() -> cluster.start("n2"))
-          .hasMessage("the store has format 3; this version of Varve reads 1");
+          .hasMessage(
+              "the store has format " + FormatLevel.NEWEST + "; this version of Varve reads 1");
       // With an empty disk it would be sent what it cannot read.
       cluster.wipe("n2");
       cluster.start("n2");
@@ -106,7 +107,9 @@ class ActivationTest {
                   .node("n2")
                   .notReady()
                   .orElse("")
-                  .contains("n2 runs a release that knows format level 1; this log has 3"));
+                  .contains(
+                      "n2 runs a release that knows format level 1; this log has "
+                          + FormatLevel.NEWEST));
       assertThat(cluster.halts()).isEmpty();
     }
   }

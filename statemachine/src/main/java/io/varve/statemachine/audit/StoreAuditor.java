@@ -46,6 +46,7 @@ public final class StoreAuditor {
         }
       }
       problems.within("");
+      auditor.reading("meta", contents::findStrayRows);
       return auditor.run(chainPosition, listener);
     }
   }

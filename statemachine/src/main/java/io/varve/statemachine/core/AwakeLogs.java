@@ -1,7 +1,7 @@
 package io.varve.statemachine.core;
 
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.LogEntry;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.dedup.IdsInStore;
@@ -55,7 +55,7 @@ final class AwakeLogs {
   Outcome decide(String name, Append append, long recordedMicros) {
     Awake log = awake.computeIfAbsent(name, this::wake);
     if (log == null) {
-      return new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogEntry.notFound(name));
+      return new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name));
     }
     if (used.put(name, log) == null) {
       staged.use(log.core.staged());

@@ -5,11 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.Applied;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
@@ -157,7 +157,7 @@ public final class StoreCore implements AutoCloseable {
     for (int i = 0; i < batch.getAppendsCount(); i++) {
       String name = i < batch.getLogsCount() ? batch.getLogs(i) : "";
       outcomes.add(
-          LogEntry.isDefault(name)
+          LogNames.isDefault(name)
               ? log.decide(batch.getAppends(i), batch.getRecordedMicros())
               : others.decide(name, batch.getAppends(i), batch.getRecordedMicros()));
     }

@@ -1,6 +1,5 @@
 package io.varve.statemachine.store;
 
-
 /**
  * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. Its numbers
  * have no gaps, and are never forgotten.

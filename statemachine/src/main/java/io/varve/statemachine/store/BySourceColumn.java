@@ -1,6 +1,5 @@
 package io.varve.statemachine.store;
 
-
 /** {@code by_source}: source number, version → the positions of that version and the next ones. */
 final class BySourceColumn extends ListColumn {
   static final String NAME = "by_source";

@@ -1,6 +1,5 @@
 package io.varve.statemachine.store;
 
-
 /** {@code labels}: label number, position → the next positions. One posting list per label. */
 final class LabelsColumn extends ListColumn {
   static final String NAME = "labels";

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -406,6 +407,11 @@ public final class LogStore implements AutoCloseable {
   /** For reading long stretches once; what is read does not drive out what is cached. */
   ReadOptions scanReads() {
     return scanReads;
+  }
+
+  /** By their names. */
+  Map<String, Family> families() {
+    return Collections.unmodifiableMap(families);
   }
 
   /** For reading whole column families. */

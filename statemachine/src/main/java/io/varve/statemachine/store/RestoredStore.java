@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
@@ -63,7 +64,7 @@ public final class RestoredStore {
       new ListTails(store, options).writeNow();
       Map<String, TakenOver> taken = new LinkedHashMap<>();
       taken.put(
-          LogEntry.DEFAULT,
+          LogNames.DEFAULT,
           begin(
               first,
               until,

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreOptions;
@@ -60,8 +61,8 @@ public final class StagedStore implements AutoCloseable {
     List<String> made = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
       int number = counts.made() + made.size() + 1;
-      if (LogEntry.isName(name)
-          && !LogEntry.isDefault(name)
+      if (LogNames.isName(name)
+          && !LogNames.isDefault(name)
           && number <= LogEntry.MOST
           && store.catalog().find(name).isEmpty()) {
         store.catalog().put(batch, new LogEntry(name, number, createdMicros, false));

@@ -65,6 +65,14 @@ public final class StoreContents implements AutoCloseable {
     return new Catalog(log.store()).all();
   }
 
+  /** Tells of rows that belong to no log, as if they could not be decoded. */
+  public void findStrayRows() {
+    StrayRows.find(
+        log.store(),
+        (family, key) ->
+            malformed.accept(named(family, key) + ": malformed: it belongs to no log"));
+  }
+
   /** The contents of one of them. To be closed before these. */
   public StoreContents of(LogEntry other) {
     return new StoreContents(log.store().log(other.number()), malformed, recovered);

@@ -9,9 +9,9 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.v1.Append;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
@@ -232,7 +232,7 @@ class ManyLogsTest {
   }
 
   private static LogReader reader(String name, LogReader defaultLog, Logs logs) {
-    return LogEntry.isDefault(name) ? defaultLog : logs.reader(logs.find(name).orElseThrow());
+    return LogNames.isDefault(name) ? defaultLog : logs.reader(logs.find(name).orElseThrow());
   }
 
   private static List<String> differences(LogModel model, LogReader reader) {

@@ -395,6 +395,10 @@ class StoreAuditTest {
         new Damage(
             raw -> raw.put("by_origin", new byte[] {1}, key(1)), "by_origin 0x01: malformed: "));
     damages.put(
+        "an event of a log that was never made",
+        new Damage(
+            raw -> raw.put("events", key(0xFFFFL << 48 | 1, 1), key(1)), "belongs to no log"));
+    damages.put(
         "an origin missing",
         new Damage(
             raw -> raw.delete("origins", last(raw, "origins").key()),

@@ -88,7 +88,8 @@ public final class GatewayIdentity {
                     new Grants(
                         texts(token.at("/grants/read")),
                         texts(token.at("/grants/append")),
-                        texts(token.at("/grants/appendTypes")))));
+                        texts(token.at("/grants/appendTypes")),
+                        texts(token.at("/grants/logs")))));
   }
 
   private CompletableFuture<JsonNode> exchange(String path, String json) {

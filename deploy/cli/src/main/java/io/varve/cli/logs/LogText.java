@@ -1,6 +1,5 @@
 package io.varve.cli.logs;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Output;
 import io.varve.cli.text.Sizes;
 import io.varve.cli.text.TextTable;
@@ -8,8 +7,8 @@ import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
-import io.varve.client.text.Printable;
-import java.io.IOException;
+import io.varve.client.json.LogJson;
+import io.varve.sources.LogNames;
 import java.util.List;
 
 /** Logs as the terminal shows them. */
@@ -21,15 +20,13 @@ final class LogText {
     return client
         .logs()
         .describe(name)
-        .orElseThrow(
-            () ->
-                new LogNotFoundException("there is no log named \"" + Printable.line(name) + "\""));
+        .orElseThrow(() -> new LogNotFoundException(LogNames.notFound(name)));
   }
 
   /** A table, or a line of JSON for each. */
   static void print(List<LogDescription> logs, Output output) {
     if (output.json()) {
-      logs.forEach(log -> output.line(Json.object(out -> write(out, log))));
+      logs.forEach(log -> output.line(Json.object(out -> LogJson.writeFields(out, log))));
       return;
     }
     TextTable table = new TextTable("LOG", "HEAD", "SIZE", "CREATED", "IDENTITY");
@@ -42,15 +39,5 @@ final class LogText {
           log.identity().toString());
     }
     output.line(table.toString());
-  }
-
-  private static void write(JsonGenerator out, LogDescription log) throws IOException {
-    out.writeStringField("log", log.name());
-    out.writeNumberField("head", log.head());
-    out.writeNumberField("bytes", log.bytes());
-    if (log.created().isPresent()) {
-      out.writeStringField("created", Json.time(log.created().get()));
-    }
-    out.writeStringField("logIdentity", log.identity().toString());
   }
 }

@@ -4,6 +4,7 @@ import io.varve.client.TlsOptions;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.TlsFiles;
 import io.varve.gateway.http.Limits;
+import io.varve.gateway.identity.ClaimLogs;
 import io.varve.gateway.identity.ClaimPrefixes;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityMode;
@@ -87,7 +88,7 @@ public final class GatewayConfigFile {
       } catch (IllegalArgumentException e) {
         throw file.refused("targets", e.getMessage());
       }
-      config = config.withLog(file.text("log", ""));
+      config = config.withLog(file.text("log", "")).withOtherLogs(logs(file, "otherLogs"));
       try {
         config = config.withAdmin(file.texts("admin", List.of()));
       } catch (IllegalArgumentException e) {
@@ -177,11 +178,18 @@ public final class GatewayConfigFile {
       Optional<String> claim =
           Optional.of(section.text("audienceClaim", "")).filter(text -> !text.isEmpty());
       List<String> types = appendTypes(section);
+      ClaimLogs logs = section.taken("logs", () -> new ClaimLogs(section.texts("logs", List.of())));
       return section.taken(
           "issuer",
           () ->
-              new Issuer(url, audience, claim, userPrefix, read, append, types, jwksUri, trusted));
+              new Issuer(
+                  url, audience, claim, userPrefix, read, append, types, jwksUri, trusted, logs));
     }
+  }
+
+  private static List<String> logs(ConfigSection section, String key) {
+    List<String> named = section.texts(key, List.of());
+    return section.taken(key, () -> Grants.everything().in(named).logs());
   }
 
   private static List<String> appendTypes(ConfigSection section) {
@@ -223,6 +231,7 @@ public final class GatewayConfigFile {
     List<String> read = section.texts("read", defaults.defaultGrants().read());
     List<String> append = section.texts("append", defaults.defaultGrants().append());
     List<String> types = appendTypes(section);
+    List<String> logs = logs(section, "logs");
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());
     List<String> administrators = section.texts("administrators", List.of());
     administrators.forEach(
@@ -238,7 +247,7 @@ public final class GatewayConfigFile {
         .taken("challengeLifetime", () -> living.withChallengeLifetime(challenge))
         .withSelfRegistration(register)
         .withCreateSigningKeys(create)
-        .withDefaultGrants(new Grants(reading.read(), appending.append(), types))
+        .withDefaultGrants(new Grants(reading.read(), appending.append(), types, logs))
         .withSecureCookie(secure)
         .withAdministrators(Set.copyOf(administrators));
   }

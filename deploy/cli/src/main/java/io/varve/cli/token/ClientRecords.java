@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /** Reads and changes what the log says about the clients of gateways. */
 final class ClientRecords {
+  static final String LOG_FLAG =
+      "In this log; a name that ends in . - or _ is a prefix, '*' all. May be repeated. Default: the log default.";
+
   private final VarveClient client;
 
   ClientRecords(VarveClient client) {
@@ -67,7 +70,8 @@ final class ClientRecords {
                     + prefixes(own.read())
                     + ", appends to "
                     + prefixes(own.append())
-                    + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes())))
+                    + (own.appendTypes().isEmpty() ? "" : " only " + prefixes(own.appendTypes()))
+                    + (own.logs().isEmpty() ? "" : ", in the logs " + prefixes(own.logs())))
         .orElse("the gateways' default grants");
   }
 
@@ -76,17 +80,22 @@ final class ClientRecords {
    *
    * @throws UsageException if they are none
    */
-  static Optional<Grants> grants(List<String> read, List<String> append, List<String> types) {
+  static Optional<Grants> grants(
+      List<String> read, List<String> append, List<String> types, List<String> logs) {
     if (append.isEmpty() && !types.isEmpty()) {
       throw new UsageException("--append-type goes with --append, which says where");
     }
     if (read.isEmpty() && append.isEmpty()) {
+      if (!logs.isEmpty()) {
+        throw new UsageException(
+            "--log goes with --read or --append, which say what may be done there");
+      }
       return Optional.empty();
     }
     try {
-      return Optional.of(new Grants(read, append, types));
+      return Optional.of(new Grants(read, append, types, logs));
     } catch (IllegalArgumentException e) {
-      throw new UsageException("--read, --append: " + e.getMessage());
+      throw new UsageException("--read, --append, --log: " + e.getMessage());
     }
   }
 

@@ -59,6 +59,9 @@ public final class TokenGrantCommand extends ClientCommand {
           "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
   private List<String> types = new ArrayList<>();
 
+  @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
+  private List<String> logs = new ArrayList<>();
+
   @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
   private @Nullable String name;
 
@@ -71,7 +74,7 @@ public final class TokenGrantCommand extends ClientCommand {
   @Override
   protected void check() {
     ClientRecords.requireClientId(clientId);
-    grants = ClientRecords.grants(read, append, types);
+    grants = ClientRecords.grants(read, append, types, logs);
     if (name != null) {
       ClientRecords.requireName(name);
     } else if (grants.isEmpty()) {

@@ -81,6 +81,9 @@ public final class TokenRegisterCommand extends ClientCommand {
           "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
   private List<String> types = new ArrayList<>();
 
+  @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
+  private List<String> logs = new ArrayList<>();
+
   @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
   private @Nullable String name;
 
@@ -92,7 +95,7 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    grants = ClientRecords.grants(read, append, types);
+    grants = ClientRecords.grants(read, append, types, logs);
     if (publicKey.isEmpty() == (user == null)) {
       throw new UsageException("name one of --public-key and --user");
     }

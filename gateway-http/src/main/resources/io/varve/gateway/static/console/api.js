@@ -7,6 +7,8 @@ import { cannotHoldKeys, loadKeys } from './keys.js';
 const REQUEST_TIMEOUT_MS = 15_000;
 const HEARTBEATS_MISSED_MS = 45_000;
 const MAX_BACKOFF_MS = 15_000;
+/** Paths that are about the gateway or the cluster, and take no log. */
+const OF_NO_LOG = /^(identity|stats|cluster|logs)\b/;
 
 /** The gateway answered that it will not: `problem` is its RFC 9457 body. */
 export class ProblemError extends Error {
@@ -51,8 +53,10 @@ export class Api extends EventTarget {
   identity = null;
 
   /** @param base where `v1/…` begins, such as `http://127.0.0.1:8080/` */
-  constructor(base) {
+  constructor(base, log = '') {
     super();
+    /** The log that was chosen; empty = the gateway's own. */
+    this.log = log;
     this.#base = new URL(base);
   }
 
@@ -119,7 +123,7 @@ export class Api extends EventTarget {
 
   #url(path, query) {
     const url = new URL(`v1/${path}`, this.#base);
-    for (const [name, value] of Object.entries(query ?? {})) {
+    for (const [name, value] of Object.entries({ ...query, log: OF_NO_LOG.test(path) ? '' : this.log })) {
       if (value === undefined || value === null || value === '') continue;
       for (const one of Array.isArray(value) ? value : [value]) url.searchParams.append(name, String(one));
     }
@@ -127,13 +131,15 @@ export class Api extends EventTarget {
   }
 
   async #answer(response, { raw, signal } = {}) {
-    this.#sees(response.headers.get('Varve-Log-Identity'));
+    // Answers that take no log tell the identity of the gateway's own.
+    const ofOurLog = !this.log || new URL(response.url).searchParams.has('log');
+    if (ofOurLog) this.#sees(response.headers.get('Varve-Log-Identity'));
     try {
       if (!response.ok) throw await problemOf(response);
       if (raw) return { status: response.status, headers: response.headers, body: await response.arrayBuffer() };
       const text = await response.text();
       const body = text ? parse(text) : {};
-      this.#sees(body?.logIdentity);
+      if (ofOurLog) this.#sees(body?.logIdentity);
       return { status: response.status, headers: response.headers, body };
     } catch (error) {
       if (error instanceof ProblemError) throw error;

@@ -21,6 +21,7 @@ export class Live extends EventTarget {
   #samples = [];
   #timer = 0;
   #polling = false;
+  #chosenHead = null;
   stats = null;
   cluster = null;
   statsError = null;
@@ -54,6 +55,7 @@ export class Live extends EventTarget {
 
   /** The newest head that anybody told; null when nobody has. */
   get head() {
+    if (this.#api.log) return this.#chosenHead;
     const heads = [this.stats?.head, this.cluster?.head].filter((head) => typeof head === 'number');
     return heads.length ? Math.max(...heads) : null;
   }
@@ -83,10 +85,12 @@ export class Live extends EventTarget {
 
   async #poll() {
     this.#polling = true;
-    const [stats, cluster] = await Promise.allSettled([
+    const [stats, cluster, chosen] = await Promise.allSettled([
       this.#api.get('stats', {}, { timeoutMs: TIMEOUT_MS }),
       this.#api.get('cluster', {}, { timeoutMs: TIMEOUT_MS }),
+      this.#api.log && this.#api.get('head', { consistency: 'local' }, { timeoutMs: TIMEOUT_MS }),
     ]);
+    this.#chosenHead = chosen.value?.head ?? this.#chosenHead;
     this.statsError = stats.reason ?? null;
     this.clusterError = cluster.reason ?? null;
     if (stats.status === 'fulfilled') this.stats = readStats(stats.value);

@@ -11,16 +11,17 @@ import * as clients from './views/clients.js';
 import * as event from './views/event.js';
 import * as health from './views/health.js';
 import * as log from './views/log.js';
+import * as logs from './views/logs.js';
 import * as overview from './views/overview.js';
 import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, clients, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, clients, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
-const api = new Api(new URL('..', new URL(location.pathname, location.origin)));
+const api = new Api(new URL('..', new URL(location.pathname, location.origin)), new URLSearchParams(location.search).get('log') ?? '');
 const live = new Live(api);
 const $ = (id) => document.getElementById(id);
 
@@ -153,7 +154,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', c: 'clients', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', c: 'clients', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {
@@ -221,6 +222,7 @@ $('theme').addEventListener('click', () => {
   toast(`Theme: ${THEME_NAMES[next]}`);
 });
 
+if (api.log) setText($('now-log'), `${api.log} `);
 tellTheme();
 show();
 started = true;

@@ -12,7 +12,7 @@ const PAGE = 50;
  * @property {string} registered
  * @property {string} [name]
  * @property {string} [user]
- * @property {{read: string[], append: string[], appendTypes?: string[]}} [grants]
+ * @property {{read: string[], append: string[], appendTypes?: string[], logs?: string[]}} [grants]
  */
 
 /** @param {string[] | undefined} prefixes */
@@ -29,12 +29,13 @@ const button = (text, onclick) => h('button', { type: 'button', class: 'button',
  * @param {(grants: object) => unknown} save
  */
 function grantsForm(client, save) {
-  const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
+  const inputs = [client.grants?.read, client.grants?.append, client.grants?.appendTypes, client.grants?.logs].map((prefixes) => h('textarea', { rows: '3', spellcheck: 'false' }, (prefixes ?? []).join('\n')));
   const hint = 'One prefix of sources a line; * for all.';
   return [field('May read', inputs[0], hint).element, field('May append to', inputs[1], hint).element,
-    field('Only these event types', inputs[2], 'One a line; web.* for all that begin so. None: any type.').element, button('Save grants', () => {
-    const [read, append, appendTypes] = inputs.map((input) => input.value.split('\n').filter(Boolean));
-    return save({ read, append, ...(appendTypes.length > 0 && { appendTypes }) });
+    field('Only these event types', inputs[2], 'One a line; web.* for all that begin so. None: any type.').element,
+    field('In these logs', inputs[3], 'One a line; tenant- for all that begin so. None: the log default.').element, button('Save grants', () => {
+    const [read, append, appendTypes, logs] = inputs.map((input) => input.value.split('\n').filter(Boolean));
+    return save({ read, append, ...(appendTypes.length > 0 && { appendTypes }), ...(logs.length > 0 && { logs }) });
   })];
 }
 
@@ -93,7 +94,8 @@ export function show({ api, query, signal, fail }) {
     /** @param {{data: Client}} event */
     row: ({ data: client }) => [
       h('code', {}, label(client.clientId)), label(client.user ?? client.name ?? '–'),
-      inWords(client.grants?.read), [inWords(client.grants?.append), client.grants?.appendTypes && label(` (${client.grants.appendTypes.join(', ')})`)], time(client.registered),
+      [inWords(client.grants?.read), client.grants?.logs && label(` in ${client.grants.logs.join(', ')}`)],
+      [inWords(client.grants?.append), client.grants?.appendTypes && label(` (${client.grants.appendTypes.join(', ')})`)], time(client.registered),
       client.status === 'revoked' ? 'revoked' : button('Change', () => view.edit(client)),
     ],
 

@@ -1,0 +1,85 @@
+package io.varve.cli.logs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.cli.servers.GatewayConfigFile;
+import io.varve.gateway.GatewayConfig;
+import io.varve.node.memory.MemoryBudget;
+import io.varve.testing.Checkout;
+import io.varve.testing.Markdown;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs what docs/logs.md shows. */
+@Timeout(120)
+class LogsPageTest {
+  private static final Path PAGE = Checkout.file("docs/logs.md");
+
+  @TempDir Path directory;
+
+  private List<String> run(Cli cli, int block) throws IOException {
+    List<String> printed = new ArrayList<>();
+    for (String line : Markdown.blocks(PAGE, "sh").get(block).strip().split("\n", -1)) {
+      Cli.Result result =
+          cli.run(
+              line.substring("varve ".length())
+                  .replace("acme.jsonl", directory.resolve("acme.jsonl").toString())
+                  .split(" "));
+      assertThat(result.exit()).as("%s: %s", line, result).isZero();
+      printed.add(result.out());
+    }
+    return printed;
+  }
+
+  @Test
+  void aTenantComesMovesAndLeaves() throws IOException {
+    try (TestCluster cluster =
+        TestCluster.whole(directory.resolve("data"), 1).start().awaitReady()) {
+      Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
+
+      List<String> made = run(cli, 0);
+      assertThat(made.get(2)).contains("InvoiceSent");
+      assertThat(made.get(3))
+          .containsPattern("tenant-acme +1 ")
+          .containsPattern("tenant-birch +0 ")
+          .doesNotContain("default");
+      assertThat(cli.run("read").out()).doesNotContain("InvoiceSent");
+      assertThat(cli.run("log", "create", "tenant-acme").out()).contains("exists");
+
+      run(cli, 1);
+      assertThat(cli.run("access", "list").out()).containsPattern("acme .* tenant-acme");
+
+      run(cli, 2);
+      assertThat(cli.with("VARVE_LOG", "tenant-birch").run("read").out()).isEqualTo(made.get(2));
+
+      Cli.Result unasked = cli.run("log", "drop", "tenant-acme");
+      assertThat(unasked.exit()).isOne();
+      assertThat(unasked.err()).contains("1 events", "--yes");
+      run(cli, 3);
+      assertThat(cli.run("head", "--log", "tenant-acme").err()).contains("there is no log named");
+      assertThat(cli.run("log", "describe", "tenant-acme").exit()).isOne();
+    }
+  }
+
+  @Test
+  void theGatewaysFileIsRead() throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("gateway.yaml"), Markdown.blocks(PAGE, "yaml").get(0));
+
+    GatewayConfig config =
+        GatewayConfigFile.load(
+            file, GatewayConfigFile.overrides(), MemoryBudget.ofGateway(1L << 30));
+
+    assertThat(config.otherLogs()).containsExactly("tenant-");
+    assertThat(config.identity().issuers().get(0).logs().templates())
+        .containsExactly("tenant-{claim:org}");
+  }
+}

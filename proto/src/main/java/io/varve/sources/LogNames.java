@@ -1,0 +1,46 @@
+package io.varve.sources;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** How logs are named, and how rights and configurations name several. */
+public final class LogNames {
+  /** The log that every cluster has. Requests name it by the empty text too. */
+  public static final String DEFAULT = "default";
+
+  /** For people. */
+  public static final String RULE = "1 to 128 characters of A-Za-z0-9._-";
+
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,128}");
+
+  private LogNames() {}
+
+  public static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  public static boolean isDefault(String name) {
+    return name.isEmpty() || name.equals(DEFAULT);
+  }
+
+  /** Whether a right that names this is for all logs that begin with it; empty = all logs. */
+  public static boolean isPrefix(String named) {
+    return named.isEmpty() || ".-_".indexOf(named.charAt(named.length() - 1)) >= 0;
+  }
+
+  /** Whether names and prefixes include a log; empty = the default one. */
+  public static boolean include(List<String> named, String log) {
+    String wanted = log.isEmpty() ? DEFAULT : log;
+    for (String one : named) {
+      if (isPrefix(one) ? wanted.startsWith(one) : wanted.equals(one)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The one answer for a log that never was, was dropped, or is not the caller's. */
+  public static String notFound(String name) {
+    return "there is no log named \"" + (isName(name) ? name : "…") + "\"";
+  }
+}

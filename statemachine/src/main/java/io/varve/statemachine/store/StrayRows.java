@@ -1,0 +1,54 @@
+package io.varve.statemachine.store;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.rocksdb.RocksIterator;
+
+/** Finds the rows of a store that lie outside the parts of all its logs. */
+final class StrayRows {
+  private static final Set<String> LISTS =
+      Set.of(BySourceColumn.NAME, LabelsColumn.NAME, ByOriginColumn.NAME);
+
+  private StrayRows() {}
+
+  /** Tells the first key of each stretch of such rows, with its column family. */
+  static void find(LogStore store, BiConsumer<String, byte[]> stray) {
+    List<Integer> logs = new ArrayList<>(List.of(0));
+    new Catalog(store).all().forEach(log -> logs.add(log.number()));
+    new TreeMap<>(store.families())
+        .forEach(
+            (name, family) -> {
+              try (RocksIterator rows =
+                  family.db().newIterator(family.handle(), store.wholeReads())) {
+                rows.seekToFirst();
+                for (KeyRange part : parts(name, logs)) {
+                  if (Column.isValid(rows)
+                      && Arrays.compareUnsigned(rows.key(), part.first()) < 0) {
+                    stray.accept(name, rows.key());
+                  }
+                  rows.seek(part.end());
+                }
+                if (Column.isValid(rows)) {
+                  stray.accept(name, rows.key());
+                }
+              }
+            });
+  }
+
+  private static List<KeyRange> parts(String family, List<Integer> logs) {
+    List<KeyRange> parts = new ArrayList<>();
+    for (int log : logs) {
+      parts.add(LISTS.contains(family) ? KeyRange.lists(log) : KeyRange.prefixed(log));
+      if (log != 0 && family.equals(NamesColumn.NAME)) {
+        parts.add(KeyRange.appendIds(log));
+      }
+    }
+    parts.sort(Comparator.comparing(KeyRange::first, Arrays::compareUnsigned));
+    return parts;
+  }
+}
