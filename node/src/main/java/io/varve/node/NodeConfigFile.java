@@ -13,6 +13,7 @@ import io.varve.node.config.Overrides;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.ops.AdminOptions;
+import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.ReadOptions;
 import io.varve.node.routing.RoutingOptions;
@@ -302,6 +303,10 @@ final class NodeConfigFile {
                 BY_MEMORY,
                 1,
                 1L << 40))
+        .withLogQuota(
+            new LogQuota(
+                overload.number("logAppendsPerSecond", 0, 0, 10_000_000),
+                overload.bytes("logBytes", 0, 0, 1L << 40)))
         .withMaxInFlight(tuning.number("entriesInFlight", defaults.maxInFlight(), 1, 16));
   }
 

@@ -1,6 +1,5 @@
 package io.varve.statemachine;
 
-
 /**
  * A log beside the default one, as the store lists it.
  *

@@ -20,6 +20,7 @@ import io.varve.node.membership.Membership;
 import io.varve.node.membership.PeerClocks;
 import io.varve.node.membership.Peers;
 import io.varve.node.membership.Replicator;
+import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.RosterLog;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.ThreadWaits;
@@ -39,9 +40,11 @@ import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
 import io.varve.statemachine.CorruptStoreException;
+import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
+import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -613,6 +616,15 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       timer.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public long bytesOf(String log) {
+    try {
+      return logs().find(log).map(logs()::bytes).orElse(0L);
+    } catch (LogClosedException | StoreException unreadable) {
+      return 0; // The append meets the same fault, and is told of it.
     }
   }
 }

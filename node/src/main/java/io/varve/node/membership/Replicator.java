@@ -31,6 +31,11 @@ public interface Replicator {
     return Optional.empty();
   }
 
+  /** About how many bytes the events of a log beside the default one take; 0 if there is none. */
+  default long bytesOf(String log) {
+    return 0;
+  }
+
   /** The id of the node this one takes for the leader, if it knows one. */
   Optional<String> leader();
 

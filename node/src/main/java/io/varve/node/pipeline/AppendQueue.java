@@ -1,6 +1,8 @@
 package io.varve.node.pipeline;
 
 import java.util.Iterator;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,6 +20,9 @@ final class AppendQueue {
   private final ConcurrentLinkedQueue<PendingAppend> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger appends = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
+
+  /** Of each log beside the default one that has appends here, their {@link #weight}. */
+  private final Map<String, Long> shares = new ConcurrentHashMap<>();
 
   AppendQueue(int maxAppends, long maxBytes) {
     this.maxAppends = maxAppends;
@@ -39,6 +44,7 @@ final class AppendQueue {
       appends.decrementAndGet();
       return false;
     }
+    count(append, weight(append));
     waiting.add(append);
     return true;
   }
@@ -90,5 +96,31 @@ final class AppendQueue {
   private void release(PendingAppend append) {
     appends.decrementAndGet();
     bytes.addAndGet(-append.bytes());
+    count(append, -weight(append));
+  }
+
+  /**
+   * Whether an append's log, if it is not the default one, holds as much as is still free. So
+   * however many logs are flooded, they leave room for a quiet one.
+   */
+  boolean hasHadItsShare(PendingAppend append) {
+    Long held = shares.get(append.log());
+    return held != null
+        && held >= Math.min(maxBytes - bytes.get(), (maxAppends - appends.get()) * placeBytes());
+  }
+
+  /** Its bytes, or what its place is worth if that is more. */
+  private long weight(PendingAppend append) {
+    return Math.max(append.bytes(), placeBytes());
+  }
+
+  private long placeBytes() {
+    return Math.max(1, maxBytes / maxAppends);
+  }
+
+  private void count(PendingAppend append, long weight) {
+    if (!append.log().isEmpty()) {
+      shares.merge(append.log(), weight, (held, more) -> held + more == 0 ? null : held + more);
+    }
   }
 }

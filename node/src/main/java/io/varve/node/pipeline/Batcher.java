@@ -50,6 +50,7 @@ final class Batcher {
   private final PipelineOptions options;
   private final Runnable whenSettled;
   private final AppendQueue queue;
+  private final LogQuotas quotas;
   private final EntryBuilder entries;
   private final PipelineMetrics metrics;
   private final ConcurrentLinkedQueue<InFlightEntry> settled = new ConcurrentLinkedQueue<>();
@@ -75,6 +76,7 @@ final class Batcher {
     this.whenSettled = whenSettled;
     this.metrics = new PipelineMetrics(metrics);
     this.queue = new AppendQueue(options.maxQueuedAppends(), options.maxQueuedBytes());
+    this.quotas = new LogQuotas(options.logQuota(), replicator::bytesOf, options.nanoTime());
     this.entries = new EntryBuilder(queue, options, this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
@@ -97,6 +99,19 @@ final class Batcher {
     Optional<String> heldBack = replicator.holdsBack();
     if (heldBack.isPresent()) {
       giveBack(append, new NotAppended(Reason.HELD_BACK, heldBack.get()));
+      return false;
+    }
+    Optional<NotAppended> overQuota = quotas.admit(append.log());
+    if (overQuota.isPresent()) {
+      giveBack(append, overQuota.get());
+      return false;
+    }
+    if (queue.hasHadItsShare(append)) {
+      giveBack(
+          append,
+          new NotAppended(
+              Reason.OVERLOADED,
+              "the log \"" + append.log() + "\" has its share of the append queue"));
       return false;
     }
     if (!queue.offer(append)) {

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
  * @param clock what recorded times are taken from
  * @param nanoTime what deadlines are measured by
  * @param saltSeeds gives 16 unpredictable bytes per entry
+ * @param logQuota what each further log may take
  */
 public record PipelineOptions(
     int maxQueuedAppends,
@@ -29,7 +30,8 @@ public record PipelineOptions(
     Duration sweepInterval,
     InstantSource clock,
     LongSupplier nanoTime,
-    Supplier<byte[]> saltSeeds) {
+    Supplier<byte[]> saltSeeds,
+    LogQuota logQuota) {
 
   public PipelineOptions {
     require(maxQueuedAppends > 0, "maxQueuedAppends");
@@ -51,7 +53,8 @@ public record PipelineOptions(
         Duration.ofMillis(25),
         InstantSource.system(),
         System::nanoTime,
-        new SaltSeeds(new SecureRandom()));
+        new SaltSeeds(new SecureRandom()),
+        LogQuota.NONE);
   }
 
   /** These, with another bound on the queue. */
@@ -65,7 +68,23 @@ public record PipelineOptions(
         sweepInterval,
         clock,
         nanoTime,
-        saltSeeds);
+        saltSeeds,
+        logQuota);
+  }
+
+  /** These, with another quota for each further log. */
+  public PipelineOptions withLogQuota(LogQuota quota) {
+    return new PipelineOptions(
+        maxQueuedAppends,
+        maxQueuedBytes,
+        maxEntryAppends,
+        maxEntryBytes,
+        maxInFlight,
+        sweepInterval,
+        clock,
+        nanoTime,
+        saltSeeds,
+        quota);
   }
 
   /** These, with another number of entries in flight. */
@@ -79,7 +98,8 @@ public record PipelineOptions(
         sweepInterval,
         clock,
         nanoTime,
-        saltSeeds);
+        saltSeeds,
+        logQuota);
   }
 
   /** These, with other outside things: clocks and salts that a test controls. */
@@ -94,7 +114,8 @@ public record PipelineOptions(
         sweepInterval,
         newClock,
         newNanoTime,
-        newSaltSeeds);
+        newSaltSeeds,
+        logQuota);
   }
 
   private static void require(boolean holds, String name) {

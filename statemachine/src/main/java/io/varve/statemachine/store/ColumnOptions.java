@@ -78,7 +78,7 @@ final class ColumnOptions {
 
   /** Lists: a number of eight bytes, then what is in that list. */
   ColumnFamilyOptions listed() {
-    return listed(new ColumnFamilyOptions());
+    return listed(named(new Properties()));
   }
 
   /**
@@ -100,7 +100,7 @@ final class ColumnOptions {
   private ColumnFamilyOptions listedWithHints(int prefixBytes) {
     Properties hint = new Properties();
     hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + prefixBytes);
-    return listed(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hint));
+    return listed(named(hint));
   }
 
   private ColumnFamilyOptions listed(ColumnFamilyOptions options) {
@@ -116,7 +116,7 @@ final class ColumnOptions {
   }
 
   private ColumnFamilyOptions options(BlockBasedTableConfig table) {
-    return options(new ColumnFamilyOptions(), table);
+    return options(named(new Properties()), table);
   }
 
   private ColumnFamilyOptions options(ColumnFamilyOptions options, BlockBasedTableConfig table) {
@@ -127,6 +127,15 @@ final class ColumnOptions {
         .setArenaBlockSize(Math.max(LEAST_ARENA_BLOCK_BYTES, writeBufferBytes / ARENA_BLOCKS))
         .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
+  }
+
+  /** With the options that RocksDB's Java classes can set by name only. */
+  private static ColumnFamilyOptions named(Properties options) {
+    // Whenever a cursor releases its snapshot, RocksDB would rewrite the lowest tables only to
+    // clear
+    // their sequence numbers: each event written once more, and copied by the next backup again.
+    options.setProperty("bottommost_file_compaction_delay", Integer.toUnsignedString(-1));
+    return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
   }
 
   private BlockBasedTableConfig table() {

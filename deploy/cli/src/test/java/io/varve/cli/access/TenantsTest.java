@@ -2,6 +2,7 @@ package io.varve.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
@@ -15,6 +16,8 @@ import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
+import io.varve.client.RetryPolicy;
+import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.VarveClient;
@@ -22,9 +25,13 @@ import io.varve.client.internal.NodeCalls;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -52,7 +59,7 @@ class TenantsTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new SecuredNodes(directory);
+    cluster = new SecuredNodes(directory, ports -> Map.of("VARVE_OVERLOAD_LOG_BYTES", "1MiB"));
     administrator = cluster.client(cluster.administrator).build();
     cluster.administer("log create " + MINE + " " + THEIRS);
     administrator.log(THEIRS).append(event("secret"));
@@ -243,6 +250,31 @@ class TenantsTest {
     assertThatThrownBy(() -> leaving.version("here")).isInstanceOf(LogNotFoundException.class);
     assertThatThrownBy(() -> administrator.logs().create("leaving"))
         .hasMessageContaining("never used again");
+  }
+
+  @Test
+  void aLogOverItsQuotaTakesNothingMoreAndCanBeDropped() throws IOException {
+    administrator.logs().create("hoarder");
+    byte[] data = new byte[100_000];
+    Random random = new Random(1);
+    try (VarveClient once =
+        cluster
+            .client(cluster.administrator)
+            .log("hoarder")
+            .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+            .build()) {
+      Eventually.value(
+          () -> {
+            random.nextBytes(data);
+            return catchThrowable(() -> once.append(NewEvent.builder("s", "T").data(data).build()));
+          },
+          failure ->
+              failure instanceof StorageFullException
+                  && failure.getMessage().contains("overload.logBytes allows 1048576"));
+      assertThat(once.head().position()).isGreaterThanOrEqualTo(5);
+    }
+    tenant.log(MINE).append(event("still"));
+    administrator.logs().drop("hoarder");
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.varve.backup.NodeStore;
 import io.varve.backup.Retention;
 import io.varve.backup.S3Options;
 import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
@@ -59,8 +60,16 @@ class BackupCommandTest {
         .asLong();
   }
 
+  /** In a store that others write to, a compaction may replace the tables between two backups. */
   @Test
-  void aBackupHoldsWhatWasAcknowledgedAndTheNextOnlyAddsWhatIsNew(Cli cli) throws Exception {
+  void aBackupHoldsWhatWasAcknowledgedAndTheNextOnlyAddsWhatIsNew() throws Exception {
+    try (CliNodes nodes = new CliNodes(root)) {
+      nodes.startAll();
+      backUpTwice(nodes.cli());
+    }
+  }
+
+  private void backUpTwice(Cli cli) throws Exception {
     String source = "backup-" + UUID.randomUUID();
     Path events = Files.writeString(root.resolve("events.jsonl"), events(source, 5_000));
     assertThat(cli.run("import", events.toString()).exit()).isZero();

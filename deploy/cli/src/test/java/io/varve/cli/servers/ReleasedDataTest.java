@@ -130,7 +130,7 @@ class ReleasedDataTest {
     String page = Files.readString(PAGE);
     nodes.get(2).stop();
     nodes.get(2).result().join();
-    String waits = "format level 1; level 3 waits for node-3";
+    String waits = "format level 1; level 4 waits for node-3";
     assertThat(page).contains("    " + waits + "\n");
     Eventually.holds(
         () -> "the description to say " + waits,
@@ -144,8 +144,8 @@ class ReleasedDataTest {
 
     nodes.set(2, start(ports, 2));
     awaitReady(nodes.get(2));
-    assertThat(cli.run(activate).out()).isEqualTo("format level 3 is active\n");
-    assertThat(cli.run("cluster", "describe").lines()).contains("format level 3");
+    assertThat(cli.run(activate).out()).isEqualTo("format level 4 is active\n");
+    assertThat(cli.run("cluster", "describe").lines()).contains("format level 4");
   }
 
   private Cli.Running start(DemoPorts ports, int node) throws IOException {

@@ -1,0 +1,91 @@
+package io.varve.node.pipeline;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import io.varve.node.pipeline.PipelineAnswer.NotAppended;
+import io.varve.node.pipeline.PipelineAnswer.Reason;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Holds the logs beside the default one to their quota. Keeps nothing of idle logs. Thread-safe.
+ */
+final class LogQuotas {
+  private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+  /** A caller that is refused comes back after about this long; it then gets what it has missed. */
+  private static final long BURST = SECOND / 4;
+
+  private static final int MOST_KEPT = 16_384;
+
+  /** Guarded by itself. */
+  private static final class Use {
+    /** Until when the appends that were let in have used the rate up. */
+    long spentUntil;
+
+    long measureAt;
+    long bytes;
+
+    Use(long now) {
+      spentUntil = now;
+      measureAt = now;
+    }
+  }
+
+  private final LogQuota quota;
+  private final ToLongFunction<String> bytesOf;
+  private final LoadingCache<String, Use> uses;
+  private final LongSupplier nanoTime;
+
+  LogQuotas(LogQuota quota, ToLongFunction<String> bytesOf, LongSupplier nanoTime) {
+    this.quota = quota;
+    this.bytesOf = bytesOf;
+    this.nanoTime = nanoTime;
+    this.uses =
+        CacheBuilder.newBuilder()
+            .maximumSize(MOST_KEPT)
+            .expireAfterAccess(Duration.ofMinutes(1))
+            .build(CacheLoader.from(() -> new Use(nanoTime.getAsLong())));
+  }
+
+  /** Counts an append, or says why it is refused. */
+  Optional<NotAppended> admit(String log) {
+    if (log.isEmpty() || quota.equals(LogQuota.NONE)) {
+      return Optional.empty();
+    }
+    Use use = uses.getUnchecked(log);
+    synchronized (use) {
+      long now = nanoTime.getAsLong();
+      if (quota.bytes() > 0 && now - use.measureAt >= 0) {
+        use.bytes = bytesOf.applyAsLong(log);
+        use.measureAt = now + SECOND;
+      }
+      if (use.bytes > quota.bytes()) {
+        return refused(
+            Reason.STORAGE_FULL,
+            log,
+            "has " + use.bytes + " bytes; overload.logBytes allows " + quota.bytes());
+      }
+      if (quota.appendsPerSecond() > 0) {
+        long ahead = Math.max(0, use.spentUntil - now);
+        if (ahead >= BURST) {
+          return refused(
+              Reason.OVERLOADED,
+              log,
+              "gets more appends than overload.logAppendsPerSecond allows: "
+                  + quota.appendsPerSecond());
+        }
+        use.spentUntil = now + ahead + SECOND / quota.appendsPerSecond();
+      }
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<NotAppended> refused(Reason reason, String log, String why) {
+    return Optional.of(new NotAppended(reason, "the log \"" + log + "\" " + why));
+  }
+}
