@@ -35,6 +35,7 @@ final class Gateways implements AutoCloseable {
   private final ExecutorService httpThreads;
   private final HttpClient http;
   private final List<URI> bases;
+  private final String log;
   private final ClientKey key;
   private final Duration timeout;
   private final AtomicInteger current = new AtomicInteger();
@@ -46,7 +47,8 @@ final class Gateways implements AutoCloseable {
    * @param timeout how long to wait for a connection, and for an answer
    * @param threads makes the HTTP client's threads: a few short tasks at a time
    */
-  Gateways(List<URI> bases, ClientKey key, Duration timeout, ThreadFactory threads) {
+  /** The log is empty for the gateways' own. */
+  Gateways(List<URI> bases, String log, ClientKey key, Duration timeout, ThreadFactory threads) {
     this.httpThreads = Executors.newCachedThreadPool(threads);
     this.http =
         HttpClient.newBuilder()
@@ -55,6 +57,7 @@ final class Gateways implements AutoCloseable {
             .followRedirects(HttpClient.Redirect.NEVER)
             .build();
     this.bases = List.copyOf(bases);
+    this.log = log;
     this.key = key;
     this.timeout = timeout;
   }
@@ -226,7 +229,11 @@ final class Gateways implements AutoCloseable {
   private HttpRequest.Builder request(URI base, String pathAndQuery) {
     String root = base.toString();
     root = root.endsWith("/") ? root.substring(0, root.length() - 1) : root;
-    return HttpRequest.newBuilder(URI.create(root + pathAndQuery))
+    String ofLog =
+        log.isEmpty() || pathAndQuery.startsWith("/v1/identity")
+            ? ""
+            : (pathAndQuery.contains("?") ? "&log=" : "?log=") + log;
+    return HttpRequest.newBuilder(URI.create(root + pathAndQuery + ofLog))
         .timeout(timeout)
         // In the clear, HTTP/2 would start with an upgrade, which servers refuse with a large body.
         .version(

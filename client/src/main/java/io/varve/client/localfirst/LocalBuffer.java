@@ -5,6 +5,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.RetryPolicy;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
+import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -80,11 +81,12 @@ public final class LocalBuffer implements AutoCloseable {
         builder
             .keyPair
             .map(ClientKey::of)
-            .orElseGet(() -> ClientKeyFile.loadOrMake(directory.resolve(builder.name + ".key")));
+            .orElseGet(
+                () -> ClientKeyFile.loadOrMake(directory.resolve(builder.fileName() + ".key")));
     BufferStore store =
-        BufferStore.open(directory.resolve(builder.name + ".mv.db"), key.clientId());
+        BufferStore.open(directory.resolve(builder.fileName() + ".mv.db"), key.clientId());
     this.ledger = Ledger.open(store, key.clientId(), builder.maxPending);
-    String threads = "varve-local-" + builder.name;
+    String threads = "varve-local-" + builder.fileName();
     ThreadFactory daemons =
         work -> {
           Thread thread = new Thread(work, threads);
@@ -96,7 +98,8 @@ public final class LocalBuffer implements AutoCloseable {
     this.status = new BufferStatus(BufferFacts.of(ledger), new Listeners<>(listenerThread));
     this.storeThread =
         new StoreThread(threads + "-store", store, this::afterCommit, this::storeFailed);
-    this.gateways = new Gateways(builder.gateways, key, builder.requestTimeout, daemons);
+    this.gateways =
+        new Gateways(builder.gateways, builder.log, key, builder.requestTimeout, daemons);
     Sync sync = new Sync(gateways, storeThread, ledger, key.clientId(), this::moved);
     Pushing pushing = new Pushing(sync, status.push(), builder.requestTimeout);
     this.pulling = new Pulling(sync, status.pull(), builder.silence);
@@ -378,6 +381,7 @@ public final class LocalBuffer implements AutoCloseable {
     private final List<URI> gateways = new ArrayList<>();
     private @Nullable Path directory;
     private String name = "default";
+    private String log = "";
     private Optional<KeyPair> keyPair = Optional.empty();
     private Optional<Executor> executor = Optional.empty();
     private Duration requestTimeout = Duration.ofSeconds(30);
@@ -433,6 +437,27 @@ public final class LocalBuffer implements AutoCloseable {
               ? name
               : "_" + HexFormat.of().formatHex(ClientKey.sha256(name));
       return this;
+    }
+
+    /**
+     * Which log, if not the gateways' own. Each log has files of its own: a hash of its name
+     * follows the buffer's.
+     *
+     * @throws IllegalArgumentException unless it is 1 to 128 characters of {@code A-Za-z0-9._-}
+     */
+    public Builder log(String log) {
+      if (!LogNames.isName(log)) {
+        throw new IllegalArgumentException("log: must be " + LogNames.RULE);
+      }
+      this.log = log;
+      return this;
+    }
+
+    /** Hashed, as some file systems take names that differ in case for one. */
+    private String fileName() {
+      return log.isEmpty()
+          ? name
+          : name + "~" + HexFormat.of().formatHex(ClientKey.sha256(log), 0, 16);
     }
 
     /** The client's key pair, on P-256, instead of one that is made and kept in the directory. */

@@ -15,6 +15,7 @@ import io.varve.client.localfirst.LocalStatus;
 import io.varve.client.localfirst.LocalStatus.State;
 import io.varve.client.localfirst.RejectedEvent;
 import io.varve.gateway.Gateway;
+import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityRecords;
@@ -338,5 +339,44 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     log.append(
             AppendRequest.of(List.of(IdentityRecords.event(type, change.apply(record))), List.of()))
         .orThrow();
+  }
+
+  @Test
+  void aBufferOfAnotherLogKeepsItsEventsUntilItMayUseThatLog() throws Exception {
+    String tenant = fresh("tenant");
+    log.logs().create(tenant);
+    URI serving = start(config -> config.withOtherLogs(List.of(tenant))).uri();
+    open(serving).source(name).append(paint(1, "of the default log"));
+    LocalBuffer.Builder builder =
+        LocalBuffer.builder().directory(directory).log(tenant).retry(FAST);
+    try (LocalBuffer refused = builder.gateway(serving).open()) {
+      refused.source(name).append(paint(1, "of the tenant"));
+      Eventually.holds(
+          () -> "a refusal: " + refused.status(),
+          () -> refused.status().toString().contains("LOG_NOT_FOUND"));
+    }
+
+    URI granting =
+        start(
+                config ->
+                    GatewayConfig.of(
+                            config.targets(),
+                            identity().withDefaultGrants(Grants.everything().in(List.of(tenant))))
+                        .withOtherLogs(List.of(tenant)))
+            .uri();
+    try (LocalBuffer buffer =
+        LocalBuffer.builder()
+            .directory(directory)
+            .log(tenant)
+            .retry(FAST)
+            .gateway(granting)
+            .open()) {
+      buffer.landed().get(60, TimeUnit.SECONDS);
+    }
+
+    assertThat(log.log(tenant).readLatest(name))
+        .extracting(event -> event.data().toUtf8())
+        .containsExactly("\"of the tenant\"");
+    assertThat(merged()).doesNotContainValue("\"of the tenant\"");
   }
 }

@@ -22,6 +22,9 @@ import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.NodeCalls;
+import io.varve.client.projections.MemoryCheckpointStore;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionRunner;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -34,6 +37,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -275,6 +279,24 @@ class TenantsTest {
     }
     tenant.log(MINE).append(event("still"));
     administrator.logs().drop("hoarder");
+  }
+
+  @Test
+  void aProjectionFollowsItsLogAlone() {
+    administrator.logs().create("projected");
+    VarveClient projected = administrator.log("projected");
+    List<String> seen = new CopyOnWriteArrayList<>();
+    var projection =
+        Projection.builder("sources", new MemoryCheckpointStore())
+            .handler((event, none) -> seen.add(event.source()))
+            .build();
+    try (var runner = ProjectionRunner.start(projected, projection)) {
+      administrator.append(event("elsewhere"));
+      projected.append(event("here"));
+
+      Eventually.holds(() -> "the event: " + runner, () -> !seen.isEmpty());
+    }
+    assertThat(seen).containsExactly("here");
   }
 
   @Test
