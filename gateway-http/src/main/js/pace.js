@@ -7,6 +7,15 @@ const LEAST_PUSH_BYTES = 2 * 1024;
 const MOST_MS_A_BYTE = 2;
 
 /**
+ * Whether a smaller request may fare better: this one was cut, or took too long for somebody.
+ *
+ * @param {{code?: string, status?: number}} error
+ */
+function mayBeTooLarge({ code, status = 0 }) {
+  return code === 'NETWORK' || [408, 502, 504].includes(status);
+}
+
+/**
  * How much is pushed at once, and how long it may take. `fetch` does not tell how far an upload has come. So pushes
  * shrink until they are answered in time, and one that cannot shrink is given longer each time.
  */
@@ -63,15 +72,6 @@ class Pace {
       this.#patienceMs = this.#timeoutMs;
     }
   }
-}
-
-/**
- * Whether a smaller request may fare better: this one was cut, or took too long for somebody.
- *
- * @param {{code?: string, status?: number}} error
- */
-function mayBeTooLarge({ code, status = 0 }) {
-  return code === 'NETWORK' || [408, 502, 504].includes(status);
 }
 
 export { Pace, mayBeTooLarge };

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * no call may fail. It drains one machine and kills another: docs/testing.md.
  */
 @Tag("kubernetes")
+@SuppressWarnings("try") // tunnels are only held open
 class KubernetesPageIT {
   private static final String PAGE = "kubernetes.md";
   private static final String KUSTOMIZE = "kustomize.md";

@@ -20,6 +20,7 @@ import java.util.UUID;
  * Somebody who types the manual's commands against the Kubernetes that a property names, in
  * namespaces of their own. What a page calls {@code shop} gets a random name.
  */
+@SuppressWarnings("try") // an interrupt while closing ends the test anyway
 final class Operator implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofMinutes(10);
 

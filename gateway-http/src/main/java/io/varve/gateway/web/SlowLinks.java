@@ -41,6 +41,7 @@ final class SlowLinks {
               }
             });
     // As a mere publisher: aggregating a peeked request peeks only when all of it has arrived.
+    @SuppressWarnings("UnnecessaryMethodReference")
     Publisher<HttpObject> parts = watched::subscribe;
     return HttpRequest.of(request.headers(), parts);
   }

@@ -18,7 +18,6 @@ import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
 import io.varve.node.security.GatewayTokens;
-import io.varve.sources.OwnSource;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -92,11 +91,6 @@ class ClusterTokenTest {
     try (EventStream landed = service.read(ReadOptions.ofSource(source))) {
       assertThat(landed.stream()).extracting(Event::type).containsExactly("Painted");
     }
-  }
-
-  @Test
-  void nodesKeepFromOthersWhatGatewaysKeepForThemselves() {
-    assertThat(OwnSource.PREFIX).isEqualTo(OwnSource.PREFIX);
   }
 
   /** Its clients are not at fault: they are not refused, and go on trying. */

@@ -294,7 +294,7 @@ class TenantsTest {
       administrator.append(event("elsewhere"));
       projected.append(event("here"));
 
-      Eventually.holds(() -> "the event: " + runner, () -> !seen.isEmpty());
+      Eventually.holds(() -> "the event; ended: " + runner.done().isDone(), () -> !seen.isEmpty());
     }
     assertThat(seen).containsExactly("here");
   }
