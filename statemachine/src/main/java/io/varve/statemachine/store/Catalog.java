@@ -31,7 +31,7 @@ public final class Catalog {
   /** See {@link Logs#count}. */
   public long count() {
     CatalogColumn.Counts counts = store.reading(store.catalog()::counts);
-    return counts.made() - counts.dropped();
+    return (long) counts.made() - counts.dropped();
   }
 
   /** See {@link Logs#bytes}. */
