@@ -100,7 +100,7 @@ public enum NodeBug {
     @Override
     void install() throws ReflectiveOperationException {
       alter(
-          "io.varve.statemachine.store.StagedLog",
+          "io.varve.statemachine.store.StagedStore",
           "io.varve.statemachine.store.StoreState",
           type -> type.method(named("formatLevel")).intercept(FixedValue.value(2)));
       alter(
