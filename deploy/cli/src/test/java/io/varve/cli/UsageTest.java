@@ -81,7 +81,7 @@ class UsageTest {
             "--client",
             "NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs"),
         mistake(
-            "--read, --append: a prefix to append covers whatever begins with it: write 'a/'",
+            "--read, --append, --log: a prefix to append covers whatever begins with it: write 'a/'",
             "token",
             "register",
             "--public-key",

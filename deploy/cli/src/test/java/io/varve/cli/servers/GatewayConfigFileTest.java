@@ -46,6 +46,8 @@ class GatewayConfigFileTest {
           Map.entry("targets", "n1:4520, n2:4520"),
           Map.entry("admin", "n1:4522, n2:4522"),
           Map.entry("log", "orders"),
+          Map.entry("otherLogs", "tenant-, shared"),
+          Map.entry("identity.logs", "shared"),
           Map.entry("allowedOrigins", "https://a.example, http://localhost:*"),
           Map.entry("deadline", "7s"),
           Map.entry("drain", "3s"),
@@ -289,6 +291,7 @@ class GatewayConfigFileTest {
     assertThat(config.targets()).containsExactly("n1:4520", "n2:4520");
     assertThat(config.admin()).containsExactly("n1:4522", "n2:4522");
     assertThat(config.log()).isEqualTo("orders");
+    assertThat(config.otherLogs()).containsExactly("tenant-", "shared");
     assertThat(config.allowedOrigins())
         .containsExactlyInAnyOrder("https://a.example", "http://localhost:*");
     assertThat(config.deadline()).isEqualTo(Duration.ofSeconds(7));
@@ -315,7 +318,10 @@ class GatewayConfigFileTest {
                 Duration.ofSeconds(30),
                 true,
                 new Grants(
-                    List.of("*"), List.of("till/{client}/", "shared/"), List.of("Sold", "web.*")),
+                    List.of("*"),
+                    List.of("till/{client}/", "shared/"),
+                    List.of("Sold", "web.*"),
+                    List.of("shared")),
                 SecureCookie.OVER_TLS_OR_FORWARDED,
                 List.of(),
                 Set.of("A".repeat(43))));

@@ -96,7 +96,7 @@ class ReleasedDataTest {
 
     JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
     if (described.get("formatLevel").asInt() < described.get("newestFormatLevel").asInt()) {
-      finishUpgrade(cli, ports);
+      finishUpgrade(cli, ports, described.get("formatLevel").asInt());
     }
   }
 
@@ -126,12 +126,13 @@ class ReleasedDataTest {
     }
   }
 
-  private void finishUpgrade(Cli cli, DemoPorts ports) throws IOException {
+  private void finishUpgrade(Cli cli, DemoPorts ports, int level) throws IOException {
     String page = Files.readString(PAGE);
     nodes.get(2).stop();
     nodes.get(2).result().join();
-    String waits = "format level 1; level 4 waits for node-3";
-    assertThat(page).contains("    " + waits + "\n");
+    String line = "format level %d; level 4 waits for node-3";
+    assertThat(page).contains("    " + line.formatted(3) + "\n");
+    String waits = line.formatted(level);
     Eventually.holds(
         () -> "the description to say " + waits,
         () -> cli.run("cluster", "describe").lines().contains(waits));
