@@ -1,27 +1,33 @@
 package io.varve.testkit;
 
 import io.varve.client.VarveClient;
+import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolutionException;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
 
 /**
  * Gives tests an {@link EmbeddedVarve}, a {@link VarveClient} and a {@link Specification} as
  * parameters: of test methods, {@code @BeforeEach}, {@code @AfterEach} and constructors, and with
  * one node per class also of {@code @BeforeAll} and {@code @AfterAll}.
  *
- * <p>A node is started when first asked for and closed after the test or the class it belongs to,
- * its client with it; the one of a test is closed while the next test runs. One belongs to a
- * top-level test class, its {@code @Nested} classes included; to one test with {@link
- * VarveTest#freshLogPerTest}, and where the test method takes a {@link Specification}. Tests that
- * run in parallel may share a node.
+ * <p>A node is started when first asked for. It belongs to a top-level test class, its
+ * {@code @Nested} classes included, and is closed after it. A test gets an empty log of its own
+ * with {@link VarveTest#freshLogPerTest}, and where its method takes a {@link Specification}: on a
+ * node that all such tests share, or, if it takes the {@link EmbeddedVarve}, on a node of its own.
+ * Tests that run in parallel may share a node.
  *
  * <p>Used through {@link VarveTest}, or registered by {@code @ExtendWith}, which means one node per
  * class. Needs JUnit Jupiter 5.12 or newer.
@@ -57,10 +63,43 @@ public final class VarveExtension implements ParameterResolver {
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return PARAMETERS.get(type).apply(node(context, type));
+    boolean fresh = needsFreshLog(context, type);
+    if (fresh && !takesNode(context)) {
+      VarveClient client =
+          context
+              .getStore(NAMESPACE)
+              .getOrComputeIfAbsent("log", key -> new FreshLog(ofAllTests(context)), FreshLog.class)
+              .client;
+      return type == Specification.class ? Specification.with(client) : client;
+    }
+    return PARAMETERS.get(type).apply(node(context, fresh));
   }
 
-  private static EmbeddedVarve node(ExtensionContext context, Class<?> type) {
+  /** Who has the node itself may restart it, or make clients of its default log. */
+  private static boolean takesNode(ExtensionContext context) {
+    List<Executable> asking = new ArrayList<>(List.of(context.getRequiredTestMethod()));
+    for (Class<?> type = context.getRequiredTestClass();
+        type != null;
+        type = type.getEnclosingClass()) {
+      asking.addAll(List.of(type.getDeclaredConstructors()));
+      for (var around : List.of(BeforeEach.class, AfterEach.class)) {
+        asking.addAll(
+            AnnotationSupport.findAnnotatedMethods(type, around, HierarchyTraversalMode.TOP_DOWN));
+      }
+    }
+    return asking.stream()
+        .anyMatch(one -> List.of(one.getParameterTypes()).contains(EmbeddedVarve.class));
+  }
+
+  private static EmbeddedVarve ofAllTests(ExtensionContext context) {
+    return context
+        .getRoot()
+        .getStore(NAMESPACE)
+        .getOrComputeIfAbsent("all", key -> new Shared(), Shared.class)
+        .varve;
+  }
+
+  private static boolean needsFreshLog(ExtensionContext context, Class<?> type) {
     boolean asked =
         context
             .getTestClass()
@@ -82,6 +121,10 @@ public final class VarveExtension implements ParameterResolver {
               + context.getRequiredTestClass().getName()
               + " with @VarveTest(freshLogPerTest = true)");
     }
+    return fresh;
+  }
+
+  private static EmbeddedVarve node(ExtensionContext context, boolean fresh) {
     // JUnit closes what lies in a context's store with the context. A store also shows what lies in
     // those of the contexts around it: hence two keys.
     return fresh
@@ -91,7 +134,7 @@ public final class VarveExtension implements ParameterResolver {
             .varve
         : topLevel(context)
             .getStore(NAMESPACE)
-            .getOrComputeIfAbsent("class", key -> new OfClass(), OfClass.class)
+            .getOrComputeIfAbsent("class", key -> new Shared(), Shared.class)
             .varve;
   }
 
@@ -109,12 +152,31 @@ public final class VarveExtension implements ParameterResolver {
     void close();
   }
 
-  private static final class OfClass implements Closed {
+  private static final class Shared implements Closed {
     private final EmbeddedVarve varve = EmbeddedVarve.start();
 
     @Override
     public void close() {
       varve.close();
+    }
+  }
+
+  /** A log that one test has to itself, and a client of it. */
+  private static final class FreshLog implements Closed {
+    private final String name = "test-" + UUID.randomUUID();
+    private final EmbeddedVarve varve;
+    private final VarveClient client;
+
+    FreshLog(EmbeddedVarve varve) {
+      this.varve = varve;
+      varve.client().logs().create(name);
+      this.client = varve.clientBuilder().log(name).build();
+    }
+
+    @Override
+    public void close() {
+      client.close();
+      varve.client().logs().drop(name);
     }
   }
 

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface VarveTest {
 
   /**
-   * Whether every test gets a node of its own, whose log is empty; that costs each some 0.2 s. By
-   * default the tests of a class share one node and its log: let each use event sources of its own.
+   * Whether every test gets an empty log of its own. One that takes the {@link EmbeddedVarve} gets
+   * a whole node, which costs it some 0.2 s. By default the tests of a class share one node and its
+   * log: let each use event sources of its own.
    */
   boolean freshLogPerTest() default false;
 }

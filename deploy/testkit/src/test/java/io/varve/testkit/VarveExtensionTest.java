@@ -3,6 +3,7 @@ package io.varve.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
+import io.varve.client.LogDescription;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.platform.testkit.engine.EngineExecutionResults;
@@ -22,6 +24,7 @@ class VarveExtensionTest {
   /** What the classes below saw. Each test here looks at a class of its own. */
   private static final List<EmbeddedVarve> SEEN = new ArrayList<>();
 
+  private static final List<List<LogDescription>> LOGS = new ArrayList<>();
   private static final List<Long> HEADS = new ArrayList<>();
 
   @BeforeEach
@@ -47,6 +50,16 @@ class VarveExtensionTest {
     assertThat(SEEN).hasSize(6);
     assertThat(SEEN.stream().distinct()).as("one for constructor and method").hasSize(3);
     assertThat(SEEN).allSatisfy(varve -> assertThat(varve.directory()).doesNotExist());
+  }
+
+  @Test
+  void testsThatDoNotTakeTheNodeGetFreshLogsOfOne() {
+    LOGS.clear();
+    run(FreshLogs.class).testEvents().assertStatistics(stats -> stats.succeeded(3));
+
+    assertThat(HEADS).containsExactly(1L, 2L, 1L, 2L, 1L, 2L);
+    assertThat(LOGS).as("default, and its own").hasSize(3).allMatch(logs -> logs.size() == 2);
+    assertThat(LOGS.stream().map(logs -> logs.get(0).identity()).distinct()).hasSize(1);
   }
 
   @Test
@@ -236,6 +249,20 @@ class VarveExtensionTest {
     @Test
     void one(StringBuilder other) {
       other.append("never called");
+    }
+  }
+
+  @VarveTest(freshLogPerTest = true)
+  static class FreshLogs {
+    @BeforeEach
+    void before(VarveClient client) {
+      append(client);
+    }
+
+    @RepeatedTest(3)
+    void one(VarveClient client) {
+      append(client);
+      LOGS.add(client.logs().list(""));
     }
   }
 }
