@@ -8,6 +8,7 @@ import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
+import io.varve.sources.LogNames;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -137,10 +138,16 @@ public final class DemoCluster implements AutoCloseable {
         IdentityOptions.keys(directory.signingKeys())
             .withCreateSigningKeys(true)
             .withSelfRegistration(true)
-            .withDefaultGrants(Grants.everything());
+            .withDefaultGrants(
+                new Grants(
+                    List.of("*"),
+                    List.of("*"),
+                    Grants.everything().appendTypes(),
+                    List.of(LogNames.DEFAULT, Tenants.PREFIX)));
     GatewayConfig config =
         GatewayConfig.of(addresses(ports::clientAddress), identity)
             .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.httpPort()))
+            .withOtherLogs(List.of(Tenants.PREFIX))
             .withAdmin(addresses(ports::adminAddress))
             .withAllowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
             .withDrain(GATEWAY_DRAIN);

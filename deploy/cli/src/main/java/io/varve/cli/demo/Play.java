@@ -181,6 +181,7 @@ public final class Play {
     loseLeader();
     readBack();
     syncOffline();
+    Tenants.play(client, stage);
     stage.close(
         "All of it held. `./varve demo` starts it all, with a canvas to paint on offline;"
             + " `./varve --help` says how.");

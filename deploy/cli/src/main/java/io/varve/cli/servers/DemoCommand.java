@@ -9,6 +9,7 @@ import io.varve.cli.demo.DemoCluster;
 import io.varve.cli.demo.DemoException;
 import io.varve.cli.demo.DemoPorts;
 import io.varve.cli.demo.Play;
+import io.varve.cli.demo.Tenants;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +81,7 @@ public final class DemoCommand implements Callable<Integer> {
         DemoCluster.start(directory, ports, DemoPorts::defaults, fresh, DRAIN)) {
       console.lifetime().onStop(cluster::close);
       cluster.awaitReady(READY_LIMIT);
+      Tenants.settle(cluster);
       cluster.startGateway();
       String http = "http://" + cluster.ports().httpAddress();
       console
