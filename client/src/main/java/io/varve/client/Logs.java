@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The logs of a cluster. Thread-safe. Every call may be repeated, and fails with a {@link
- * VarveException}. All but {@link #describeAsync} wait for their answers.
+ * VarveException}. All but {@link #describeAsync} and {@link #watch} wait for their answers.
  */
 public interface Logs {
 
@@ -42,4 +42,10 @@ public interface Logs {
    * @throws LogNotFoundException if there never was one of this name
    */
   void drop(String name);
+
+  /**
+   * Follows the logs that this client may use and whose names begin with a prefix, later ones too.
+   * The caller closes the watch.
+   */
+  LogWatch watch(String prefix);
 }

@@ -10,6 +10,7 @@ import io.varve.node.config.HostAndPort;
 import io.varve.node.config.Joining;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
+import io.varve.node.config.OwnQuota;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.ops.AdminOptions;
@@ -305,7 +306,7 @@ final class NodeConfigFile {
                 1L << 40))
         .withLogQuota(
             new LogQuota(
-                overload.number("logAppendsPerSecond", 0, 0, 10_000_000),
+                overload.number("logAppendsPerSecond", 0, 0, OwnQuota.MOST_APPENDS_PER_SECOND),
                 overload.bytes("logBytes", 0, 0, 1L << 40)))
         .withMaxInFlight(tuning.number("entriesInFlight", defaults.maxInFlight(), 1, 16));
   }

@@ -15,6 +15,7 @@ import io.varve.node.cluster.DataFiles;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.membership.NodeChannels;
 import io.varve.node.ops.HealthMonitor;
+import io.varve.node.ops.LogMetrics;
 import io.varve.node.ops.StoreMetrics;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
@@ -152,6 +153,7 @@ public final class VarveNode implements AutoCloseable {
       opened.push(reads);
       reads.measure(operations.metrics());
       StoreMetrics.register(operations.metrics(), cluster.reader(), config.dataDirectory());
+      LogMetrics.register(operations.metrics(), cluster.logs());
       cluster.onApplied(head -> reads.headMoved());
       // Not while the node catches up or is given a copy: both need the disk.
       Scrub scrub =

@@ -13,6 +13,8 @@ public enum OwnSource {
   ADMINISTRATION("administration", Writer.NODE, false, false),
   /** Services' access tokens. */
   ACCESS("access", Writer.ADMINISTRATOR, false, false),
+  /** The quotas of single logs. */
+  LIMITS("limits", Writer.ADMINISTRATOR, false, false),
   /** When the cluster was last backed up. */
   BACKUPS("backups", Writer.ADMINISTRATOR, true, false),
   /** Gateways' clients and revocations. */

@@ -1,21 +1,18 @@
 package io.varve.client.internal;
 
 import io.grpc.MethodDescriptor;
-import io.varve.client.InternalException;
 import io.varve.client.LogDescription;
+import io.varve.client.LogWatch;
 import io.varve.client.Logs;
+import io.varve.client.internal.read.WatchCall;
 import io.varve.client.internal.transport.Convert;
-import io.varve.client.internal.transport.Unary;
-import io.varve.client.internal.transport.Uuids;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
-import io.varve.proto.v1.LogInfo;
 import io.varve.proto.v1.LogServiceGrpc;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,13 +24,11 @@ final class DefaultLogs implements Logs {
   /** As many as a node takes in one call. */
   private static final int NAMES_AT_A_TIME = 1_000;
 
-  private final Unary unary;
-  private final Duration deadline;
+  private final SharedParts shared;
   private final DefaultClusterAdmin.Waiter waiter;
 
-  DefaultLogs(Unary unary, Duration deadline, DefaultClusterAdmin.Waiter waiter) {
-    this.unary = unary;
-    this.deadline = deadline;
+  DefaultLogs(SharedParts shared, DefaultClusterAdmin.Waiter waiter) {
+    this.shared = shared;
     this.waiter = waiter;
   }
 
@@ -58,7 +53,7 @@ final class DefaultLogs implements Logs {
     ListLogsRequest.Builder request = ListLogsRequest.newBuilder().setPrefix(prefix);
     while (true) {
       ListLogsResponse page = call(LogServiceGrpc.getListLogsMethod(), request.build());
-      page.getLogsList().forEach(log -> logs.add(description(log)));
+      page.getLogsList().forEach(log -> logs.add(Convert.description(log)));
       if (!page.getMore()) {
         return List.copyOf(logs);
       }
@@ -76,16 +71,26 @@ final class DefaultLogs implements Logs {
   @Override
   public CompletableFuture<Optional<LogDescription>> describeAsync(String name) {
     // Of all names with this prefix, the name itself is the first.
-    return unary.call(
+    return shared.unary.call(
         LogServiceGrpc.getListLogsMethod(),
         () -> ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build(),
         page ->
             page.getLogsList().stream()
                 .filter(log -> log.getName().equals(name))
-                .map(DefaultLogs::description)
+                .map(Convert::description)
                 .findFirst(),
         true,
-        deadline);
+        shared.settings.deadline());
+  }
+
+  @Override
+  public LogWatch watch(String prefix) {
+    return WatchCall.begin(
+        shared.nodes,
+        shared.transport.networkThread(),
+        shared.settings.retry(),
+        shared.open,
+        prefix);
   }
 
   @Override
@@ -96,19 +101,10 @@ final class DefaultLogs implements Logs {
             DropLogRequest.newBuilder().setName(name).build());
   }
 
-  private static LogDescription description(LogInfo log) {
-    return new LogDescription(
-        log.getName(),
-        Uuids.fromBytes(log.getLogIdentity())
-            .orElseThrow(
-                () -> new InternalException("the node answered without a log identity", null)),
-        log.getHead(),
-        log.getBytes(),
-        log.hasCreated() ? Optional.of(Convert.instant(log.getCreated())) : Optional.empty());
-  }
-
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     return waiter.await(
-        () -> unary.call(method, () -> request, response -> response, true, deadline));
+        () ->
+            shared.unary.call(
+                method, () -> request, response -> response, true, shared.settings.deadline()));
   }
 }

@@ -136,7 +136,7 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public Logs logs() {
-    return new DefaultLogs(shared.unary, settings.deadline(), this::await);
+    return new DefaultLogs(shared, this::await);
   }
 
   // ---- connecting ----

@@ -14,12 +14,12 @@ final class EndedProjections {
 
   private EndedProjections() {}
 
-  static synchronized void failed(VarveClient client, Projection<?> projection, Throwable why) {
-    FAILURES.computeIfAbsent(client, any -> new TreeMap<>()).put(projection.name(), why);
+  static synchronized void failed(VarveClient client, String projection, Throwable why) {
+    FAILURES.computeIfAbsent(client, any -> new TreeMap<>()).put(projection, why);
   }
 
-  static synchronized void started(VarveClient client, Projection<?> projection) {
-    FAILURES.getOrDefault(client, new TreeMap<>()).remove(projection.name());
+  static synchronized void started(VarveClient client, String projection) {
+    FAILURES.getOrDefault(client, new TreeMap<>()).remove(projection);
   }
 
   static synchronized Map<String, Throwable> of(VarveClient client) {

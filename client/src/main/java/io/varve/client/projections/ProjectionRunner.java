@@ -103,7 +103,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection);
     runner.progress.head(head.position());
     runner.metrics.show();
-    EndedProjections.started(client, projection);
+    EndedProjections.started(client, projection.name());
     runner.thread.start();
     return runner;
   }
@@ -337,7 +337,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       LOG.info("projection {} ends: a newer generation is live", projection);
     } else {
       LOG.error("projection {} cannot go on", projection, why);
-      EndedProjections.failed(client, projection, told);
+      EndedProjections.failed(client, projection.name(), told);
     }
     synchronized (this) {
       if (failure.isEmpty()) {

@@ -8,6 +8,7 @@ import io.varve.cli.backup.BackupCommand;
 import io.varve.cli.backup.BackupDeleteCommand;
 import io.varve.cli.backup.BackupListCommand;
 import io.varve.cli.backup.BackupVerifyCommand;
+import io.varve.cli.backup.LogRestoreCommand;
 import io.varve.cli.backup.RestoreCommand;
 import io.varve.cli.bench.BenchAppendCommand;
 import io.varve.cli.bench.BenchCommand;
@@ -36,6 +37,7 @@ import io.varve.cli.logs.LogCommand;
 import io.varve.cli.logs.LogCreateCommand;
 import io.varve.cli.logs.LogDescribeCommand;
 import io.varve.cli.logs.LogDropCommand;
+import io.varve.cli.logs.LogLimitCommand;
 import io.varve.cli.logs.LogListCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
@@ -132,6 +134,8 @@ final class Subcommands {
               .addSubcommand(new LogCreateCommand(globals, console))
               .addSubcommand(new LogListCommand(globals, console))
               .addSubcommand(new LogDescribeCommand(globals, console))
+              .addSubcommand(new LogLimitCommand(globals, console))
+              .addSubcommand(new LogRestoreCommand(globals, console))
               .addSubcommand(new LogDropCommand(globals, console));
       case "import" -> new ImportCommand(globals, console);
       case "export" -> new ExportCommand(globals, console);

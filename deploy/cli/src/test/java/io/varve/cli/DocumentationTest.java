@@ -133,6 +133,8 @@ class DocumentationTest {
             "log create",
             "log list",
             "log describe",
+            "log limit",
+            "log restore",
             "log drop",
             "access create",
             "access list",

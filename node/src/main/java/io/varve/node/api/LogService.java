@@ -41,6 +41,8 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import io.varve.proto.v1.WatchLogsRequest;
+import io.varve.proto.v1.WatchLogsResponse;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -150,13 +152,28 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> responses) {
-    List<String> visible =
-        AdmittedCall.current().map(caller -> caller.grant().visibleLogs()).orElse(Grant.EVERY_LOG);
+    List<String> visible = visibleLogs();
     answer(
         "",
         gate -> gate.checkRead(ByteString.EMPTY),
         deadline -> reads.logs(request, visible, deadline),
         responses);
+  }
+
+  @Override
+  public void watchLogs(WatchLogsRequest request, StreamObserver<WatchLogsResponse> responses) {
+    List<String> visible = visibleLogs();
+    stream(
+        "",
+        ByteString.EMPTY,
+        (sink, deadline) -> reads.watch(request, visible, sink, deadline),
+        responses);
+  }
+
+  private static List<String> visibleLogs() {
+    return AdmittedCall.current()
+        .map(caller -> caller.grant().visibleLogs())
+        .orElse(Grant.EVERY_LOG);
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.config.OwnQuota;
 import io.varve.node.disk.Abstention;
 import io.varve.node.disk.DiskDamage;
 import io.varve.node.disk.DiskProbe;
@@ -616,6 +617,15 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       timer.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public OwnQuota quotaOf(String log) {
+    try {
+      return OwnQuota.of(log, reader());
+    } catch (LogClosedException | StoreException unreadable) {
+      return OwnQuota.NONE;
     }
   }
 

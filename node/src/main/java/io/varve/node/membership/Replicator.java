@@ -1,5 +1,6 @@
 package io.varve.node.membership;
 
+import io.varve.node.config.OwnQuota;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.statemachine.Outcome;
 import java.util.List;
@@ -29,6 +30,11 @@ public interface Replicator {
    */
   default Optional<String> holdsBack() {
     return Optional.empty();
+  }
+
+  /** The quota that a log beside the default one has of its own. */
+  default OwnQuota quotaOf(String log) {
+    return OwnQuota.NONE;
   }
 
   /** About how many bytes the events of a log beside the default one take; 0 if there is none. */

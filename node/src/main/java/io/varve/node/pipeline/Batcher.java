@@ -76,7 +76,11 @@ final class Batcher {
     this.whenSettled = whenSettled;
     this.metrics = new PipelineMetrics(metrics);
     this.queue = new AppendQueue(options.maxQueuedAppends(), options.maxQueuedBytes());
-    this.quotas = new LogQuotas(options.logQuota(), replicator::bytesOf, options.nanoTime());
+    this.quotas =
+        new LogQuotas(
+            log -> options.logQuota().with(replicator.quotaOf(log)),
+            replicator::bytesOf,
+            options.nanoTime());
     this.entries = new EntryBuilder(queue, options, this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);

@@ -8,6 +8,7 @@ import io.varve.node.pipeline.PipelineAnswer.Reason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
@@ -29,6 +30,7 @@ final class LogQuotas {
 
     long measureAt;
     long bytes;
+    LogQuota quota = LogQuota.NONE;
 
     Use(long now) {
       spentUntil = now;
@@ -36,13 +38,14 @@ final class LogQuotas {
     }
   }
 
-  private final LogQuota quota;
+  private final Function<String, LogQuota> quotaOf;
   private final ToLongFunction<String> bytesOf;
   private final LoadingCache<String, Use> uses;
   private final LongSupplier nanoTime;
 
-  LogQuotas(LogQuota quota, ToLongFunction<String> bytesOf, LongSupplier nanoTime) {
-    this.quota = quota;
+  LogQuotas(
+      Function<String, LogQuota> quotaOf, ToLongFunction<String> bytesOf, LongSupplier nanoTime) {
+    this.quotaOf = quotaOf;
     this.bytesOf = bytesOf;
     this.nanoTime = nanoTime;
     this.uses =
@@ -54,21 +57,23 @@ final class LogQuotas {
 
   /** Counts an append, or says why it is refused. */
   Optional<NotAppended> admit(String log) {
-    if (log.isEmpty() || quota.equals(LogQuota.NONE)) {
+    if (log.isEmpty()) {
       return Optional.empty();
     }
     Use use = uses.getUnchecked(log);
     synchronized (use) {
       long now = nanoTime.getAsLong();
-      if (quota.bytes() > 0 && now - use.measureAt >= 0) {
-        use.bytes = bytesOf.applyAsLong(log);
+      if (now - use.measureAt >= 0) {
+        use.quota = quotaOf.apply(log);
+        use.bytes = use.quota.bytes() > 0 ? bytesOf.applyAsLong(log) : 0;
         use.measureAt = now + SECOND;
       }
+      LogQuota quota = use.quota;
       if (use.bytes > quota.bytes()) {
         return refused(
             Reason.STORAGE_FULL,
             log,
-            "has " + use.bytes + " bytes; overload.logBytes allows " + quota.bytes());
+            "has " + use.bytes + " bytes; its quota allows " + quota.bytes());
       }
       if (quota.appendsPerSecond() > 0) {
         long ahead = Math.max(0, use.spentUntil - now);
@@ -76,8 +81,7 @@ final class LogQuotas {
           return refused(
               Reason.OVERLOADED,
               log,
-              "gets more appends than overload.logAppendsPerSecond allows: "
-                  + quota.appendsPerSecond());
+              "gets more appends a second than its quota allows: " + quota.appendsPerSecond());
         }
         use.spentUntil = now + ahead + SECOND / quota.appendsPerSecond();
       }

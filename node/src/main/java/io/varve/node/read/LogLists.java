@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 
 /** Lists the logs that a caller may know of. */
 final class LogLists {
+  private static final LogEntry DEFAULT = new LogEntry(LogNames.DEFAULT, 0, 0, false);
+
   private final LogReader defaultLog;
   private final Logs logs;
 
@@ -55,7 +57,7 @@ final class LogLists {
       if (one.startsWith(asked) || asked.startsWith(one)) {
         String prefix = one.length() > asked.length() ? one : asked;
         Stream.concat(
-                Stream.of(new LogEntry(LogNames.DEFAULT, 0, 0, false)),
+                Stream.of(DEFAULT),
                 logs
                     .list(prefix, request.getAfterLog(), LogNames.isPrefix(one) ? most + 1 : 1)
                     .stream())
@@ -71,6 +73,16 @@ final class LogLists {
         .addAllLogs(found.values().stream().flatMap(log -> info(log).stream()).limit(most).toList())
         .setMore(found.size() > most)
         .build();
+  }
+
+  /** The log of a name; empty if there is none, or none any more. */
+  Optional<LogInfo> info(String name) {
+    return LogNames.isDefault(name) ? info(DEFAULT) : logs.find(name).flatMap(this::info);
+  }
+
+  /** Whether a log was there, and is dropped. */
+  boolean isDropped(String name) {
+    return logs.find(name).filter(LogEntry::dropped).isPresent();
   }
 
   /** Empty if it was dropped just now. */

@@ -31,6 +31,8 @@ import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
+import io.varve.proto.v1.WatchLogsRequest;
+import io.varve.proto.v1.WatchLogsResponse;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
@@ -112,6 +114,7 @@ public final class LogReads implements AutoCloseable {
     this.batches = new BatchReads(this::served, selections, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
     every(IDLE, () -> restIdleStreams(IDLE.toNanos()));
+    every(IDLE, this::reassureWatches);
     // Clients take a node for cut off that is silent for two seconds though the log has moved on.
     every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
   }
@@ -370,6 +373,32 @@ public final class LogReads implements AutoCloseable {
     }
   }
 
+  /**
+   * Tells how logs move.
+   *
+   * @param visible as for {@link #logs}
+   */
+  public void watch(
+      WatchLogsRequest request,
+      List<String> visible,
+      MessageSink<WatchLogsResponse> sink,
+      long deadlineNanos) {
+    StreamEnd end = new StreamEnd();
+    ListLogsRequest listing = ListLogsRequest.newBuilder().setPrefix(request.getPrefix()).build();
+    LogWatch watch = new LogWatch(workers, defaultLog.reader(), sink, end, lists, listing, visible);
+    if (admit(watch, sink, end)) {
+      end.follows(tail.followAll(watch::changed));
+      startWhen(
+          () -> {
+            LogLists.check(listing);
+            return defaultLog.freshness().linearizable(deadlineNanos);
+          },
+          watch::start,
+          watch,
+          end);
+    }
+  }
+
   /** Ends every stream: another node may serve it. Later calls are refused. */
   @Override
   public void close() {
@@ -390,6 +419,16 @@ public final class LogReads implements AutoCloseable {
   /** Closes the cursors of streams whose callers have taken nothing for so long. */
   void restIdleStreams(long idleNanos) {
     streams.forEach(stream -> stream.restIfIdle(idleNanos));
+  }
+
+  /** A node that is cut off would look like one whose logs stand still. */
+  private void reassureWatches() {
+    for (EventStream<?> stream : streams) {
+      if (stream instanceof LogWatch watch) {
+        watch.reassure(
+            checked(() -> defaultLog.freshness().linearizable(System.nanoTime() + IDLE.toNanos())));
+      }
+    }
   }
 
   private void remindSubscriptions() {

@@ -3,11 +3,13 @@ package io.varve.node.read;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** Tells those who wait for a log's head to move, and no others. Thread-safe. */
 final class Tail {
@@ -20,6 +22,7 @@ final class Tail {
    */
   private final Map<String, Set<Runnable>> listeners = new ConcurrentHashMap<>();
 
+  private final Set<Consumer<Optional<Set<String>>>> watchers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger waiting = new AtomicInteger();
 
   /** The Raft index up to which listeners were told. The notifier's own. */
@@ -39,7 +42,7 @@ final class Tail {
 
   /** An entry was applied. Called on the apply thread: does nothing itself, and only if needed. */
   void moved() {
-    if (!listeners.isEmpty()) {
+    if (!listeners.isEmpty() || !watchers.isEmpty()) {
       notifier.schedule();
     }
   }
@@ -99,12 +102,22 @@ final class Tail {
             });
   }
 
+  /**
+   * Tells which logs beside the default one have changed, after every entry; empty = any may have.
+   * Returns what ends that.
+   */
+  Runnable followAll(Consumer<Optional<Set<String>>> watcher) {
+    watchers.add(watcher);
+    return () -> watchers.remove(watcher);
+  }
+
   private void tell() {
     long applied = defaultLog.appliedIndex();
-    Set<String> changed = logs.changedAfter(told).orElse(listeners.keySet());
+    Optional<Set<String>> changed = logs.changedAfter(told);
     told = applied;
     tell("");
-    changed.forEach(this::tell);
+    changed.orElse(listeners.keySet()).forEach(this::tell);
+    watchers.forEach(watcher -> watcher.accept(changed));
   }
 
   private void tell(String log) {

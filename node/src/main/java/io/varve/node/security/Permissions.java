@@ -28,6 +28,7 @@ import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.proto.v1.WatchLogsRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class Permissions {
           GetHeadRequest.class,
           DescribeRequest.class,
           ListLogsRequest.class,
+          WatchLogsRequest.class,
           ServerReflectionRequest.class);
 
   private Permissions() {}

@@ -18,7 +18,9 @@ class LogQuotasTest {
 
   private LogQuotas quotas(int appendsPerSecond, long bytes) {
     return new LogQuotas(
-        new LogQuota(appendsPerSecond, bytes), log -> log.equals("large") ? stored : 0, () -> now);
+        log -> new LogQuota(appendsPerSecond, bytes),
+        log -> log.equals("large") ? stored : 0,
+        () -> now);
   }
 
   @Test
@@ -48,8 +50,7 @@ class LogQuotasTest {
     assertThat(quotas.admit("large"))
         .contains(
             new NotAppended(
-                Reason.STORAGE_FULL,
-                "the log \"large\" has 1001 bytes; overload.logBytes allows 1000"));
+                Reason.STORAGE_FULL, "the log \"large\" has 1001 bytes; its quota allows 1000"));
     assertThat(quotas.admit("small")).isEmpty();
   }
 

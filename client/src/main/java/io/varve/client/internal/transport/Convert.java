@@ -12,6 +12,8 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.ExpectedVersion.Exactly;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
+import io.varve.client.InternalException;
+import io.varve.client.LogDescription;
 import io.varve.client.NewEvent;
 import io.varve.client.NodeReport;
 import io.varve.client.Origin;
@@ -22,6 +24,7 @@ import io.varve.proto.v1.Conflict;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.FailedCondition;
+import io.varve.proto.v1.LogInfo;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberRole;
 import io.varve.proto.v1.RecordedEvent;
@@ -265,6 +268,17 @@ public final class Convert {
         members,
         from.getRemovedMembersList(),
         Math.max(1, from.getFormatLevel()));
+  }
+
+  public static LogDescription description(LogInfo log) {
+    return new LogDescription(
+        log.getName(),
+        Uuids.fromBytes(log.getLogIdentity())
+            .orElseThrow(
+                () -> new InternalException("the node answered without a log identity", null)),
+        log.getHead(),
+        log.getBytes(),
+        log.hasCreated() ? Optional.of(instant(log.getCreated())) : Optional.empty());
   }
 
   public static NodeReport nodeReport(DescribeResponse from) {

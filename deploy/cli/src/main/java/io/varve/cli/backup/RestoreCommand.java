@@ -113,7 +113,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static void refuseToChoose(List<Backup> newest) {
+  static void refuseToChoose(List<Backup> newest) {
     throw CommandException.invalid(
         "the target holds unrelated logs; name a backup with --backup. The newest of each: "
             + BackupText.withLogs(newest),

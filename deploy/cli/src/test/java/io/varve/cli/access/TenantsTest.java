@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.varve.client.Event;
 import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
+import io.varve.client.LogWatch;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.RetryPolicy;
@@ -39,6 +40,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -112,7 +114,7 @@ class TenantsTest {
               "reads {events {log: '"
                   + MINE
                   + "' source: 'none' limit: 1}} reads {events {log: 'LOG' limit: 1}}";
-          case "ListLogs" -> "prefix: 'LOG'";
+          case "ListLogs", "WatchLogs" -> "prefix: 'LOG'";
           case "CreateLogs" -> "names: 'LOG'";
           case "DropLog" -> "name: 'LOG'";
           default -> {
@@ -274,11 +276,49 @@ class TenantsTest {
           },
           failure ->
               failure instanceof StorageFullException
-                  && failure.getMessage().contains("overload.logBytes allows 1048576"));
+                  && failure.getMessage().contains("its quota allows 1048576"));
       assertThat(once.head().position()).isGreaterThanOrEqualTo(5);
     }
     tenant.log(MINE).append(event("still"));
     administrator.logs().drop("hoarder");
+  }
+
+  @Test
+  void aLogsOwnQuotaHoldsForItAlone() throws IOException {
+    administrator.logs().create(List.of("small", "small-too"));
+    cluster.administer("log limit small --bytes 1");
+    try (VarveClient once =
+        cluster
+            .client(cluster.administrator)
+            .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+            .build()) {
+      Supplier<Throwable> append = () -> catchThrowable(() -> once.log("small").append(event("s")));
+      Eventually.value(append, failure -> failure instanceof StorageFullException);
+      administrator.log("small-too").append(event("s"));
+      cluster.administer("log limit small --reset");
+      Eventually.holds(() -> "the quota to be lifted", () -> append.get() == null);
+    }
+  }
+
+  @Test
+  void aWatchTellsOfTheCallersLogsAlone() throws Exception {
+    administrator.logs().create(List.of("seen-1", "unseen"));
+    try (VarveClient watcher = holder("watcher --rights read --log seen-");
+        LogWatch watch = watcher.logs().watch("")) {
+      assertThat(watch.next().moved()).extracting(LogDescription::name).containsExactly("seen-1");
+      administrator.log("unseen").append(event("s"));
+      administrator.append(event("elsewhere"));
+      administrator.log("seen-1").append(event("s"));
+      assertThat(watch.next().moved())
+          .singleElement()
+          .extracting(LogDescription::name, LogDescription::head)
+          .containsExactly("seen-1", 1L);
+      administrator.logs().create("seen-2");
+      assertThat(watch.next().moved()).extracting(LogDescription::name).containsExactly("seen-2");
+      administrator.logs().drop("unseen");
+      administrator.logs().drop("seen-1");
+      assertThat(watch.next()).isEqualTo(new LogWatch.Changes(List.of(), List.of("seen-1")));
+    }
   }
 
   @Test

@@ -32,6 +32,7 @@ class LogsPageTest {
           cli.run(
               line.substring("varve ".length())
                   .replace("acme.jsonl", directory.resolve("acme.jsonl").toString())
+                  .replace("/mnt/backups/varve", directory.resolve("backups").toString())
                   .split(" "));
       assertThat(result.exit()).as("%s: %s", line, result).isZero();
       printed.add(result.out());
@@ -57,15 +58,33 @@ class LogsPageTest {
       run(cli, 1);
       assertThat(cli.run("access", "list").out()).containsPattern("acme .* tenant-acme");
 
-      run(cli, 2);
+      assertThat(run(cli, 2))
+          .containsExactly("tenant-acme: appends a second up to 500, size up to 10.0 GiB\n");
+      assertThat(cli.run("log", "limit", "tenant-acme", "--bytes", "0").out())
+          .contains("up to 500, size without limit");
+      assertThat(cli.run("log", "limit", "tenant-birch").out()).contains("second as configured");
+
+      run(cli, 3);
       assertThat(cli.with("VARVE_LOG", "tenant-birch").run("read").out()).isEqualTo(made.get(2));
 
       Cli.Result unasked = cli.run("log", "drop", "tenant-acme");
       assertThat(unasked.exit()).isOne();
       assertThat(unasked.err()).contains("1 events", "--yes");
-      run(cli, 3);
+      assertThat(cli.run("backup", directory.resolve("backups").toString()).exit()).isZero();
+      run(cli, 5);
       assertThat(cli.run("head", "--log", "tenant-acme").err()).contains("there is no log named");
       assertThat(cli.run("log", "describe", "tenant-acme").exit()).isOne();
+
+      run(cli, 4);
+      assertThat(run(cli, 4).get(0)).as("again").contains("imported nothing");
+      assertThat(cli.run("read", "--log", "tenant-acme-2").out()).isEqualTo(made.get(2));
+      String backups = directory.resolve("backups").toString();
+      assertThat(
+              cli.run("log", "restore", backups, "--from", "tenant-acme", "--as", "tenant-birch")
+                  .err())
+          .contains("events of its own");
+      assertThat(cli.run("log", "restore", backups, "--from", "nobody", "--as", "other").err())
+          .contains("has no log named nobody");
     }
   }
 

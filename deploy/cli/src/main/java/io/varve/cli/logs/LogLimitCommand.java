@@ -1,0 +1,120 @@
+package io.varve.cli.logs;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Sizes;
+import io.varve.client.Event;
+import io.varve.client.LatestOptions;
+import io.varve.client.NewEvent;
+import io.varve.client.Paged;
+import io.varve.client.VarveClient;
+import io.varve.node.config.ByteSize;
+import io.varve.node.config.OwnQuota;
+import io.varve.sources.LogNames;
+import io.varve.sources.OwnSource;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve log limit}: the quota of one log. */
+@Command(
+    name = "limit",
+    sortOptions = false,
+    description = {
+      "Give a log a quota of its own, in place of the nodes' overload.logAppendsPerSecond and overload.logBytes.",
+      "It holds within a second. Without a flag, shows it."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve log limit tenant-acme --appends-per-second 500 --bytes 10GiB"
+    })
+public final class LogLimitCommand extends ClientCommand {
+  @Parameters(paramLabel = "NAME", description = "The log.")
+  private String name = "";
+
+  @Option(names = "--appends-per-second", paramLabel = "N", description = "0 = any number.")
+  private @Nullable Long appends;
+
+  @Option(names = "--bytes", paramLabel = "SIZE", description = "As in 512MiB; 0 = any size.")
+  private @Nullable String bytes;
+
+  @Option(names = "--reset", description = "Go back to the nodes' settings.")
+  private boolean reset;
+
+  public LogLimitCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    if (LogNames.isDefault(name)) {
+      throw new UsageException("NAME: the log default has no quota");
+    }
+    if (appends != null && (appends < 0 || appends > OwnQuota.MOST_APPENDS_PER_SECOND)) {
+      throw new UsageException(
+          "--appends-per-second must be 0 to " + OwnQuota.MOST_APPENDS_PER_SECOND + ": " + appends);
+    }
+    if (bytes != null && ByteSize.parse(bytes).isEmpty()) {
+      throw new UsageException("--bytes is no size such as 512MiB: " + bytes);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    LogText.require(client, name);
+    OwnQuota before = reset ? OwnQuota.NONE : current(client);
+    OwnQuota quota =
+        new OwnQuota(
+            appends == null ? before.appendsPerSecond() : OptionalLong.of(appends),
+            bytes == null ? before.bytes() : ByteSize.parse(bytes));
+    if (reset || !quota.equals(before)) {
+      client
+          .append(
+              NewEvent.builder(OwnSource.LIMITS.source(), OwnQuota.TYPE)
+                  .key(name)
+                  .data(quota.json())
+                  .build())
+          .orThrow();
+    }
+    output.result(
+        out -> {
+          out.writeStringField("log", name);
+          out.writeFieldName("quota");
+          out.writeRawValue(quota.json());
+        },
+        name
+            + ": appends a second "
+            + text(quota.appendsPerSecond(), Long::toString)
+            + ", size "
+            + text(quota.bytes(), Sizes::text));
+    return ExitCode.DONE;
+  }
+
+  private OwnQuota current(VarveClient client) {
+    try (Paged<Event> records =
+        client.readLatest(
+            LatestOptions.builder(OwnSource.LIMITS.source()).keyPrefix(name).build())) {
+      for (Event event : records) {
+        if (event.key().equals(name)) {
+          return OwnQuota.parse(event.data().toUtf8());
+        }
+      }
+      return OwnQuota.NONE;
+    }
+  }
+
+  private static String text(OptionalLong limit, LongFunction<String> number) {
+    if (limit.isEmpty()) {
+      return "as configured";
+    }
+    return limit.getAsLong() == 0 ? "without limit" : "up to " + number.apply(limit.getAsLong());
+  }
+}

@@ -1,0 +1,156 @@
+package io.varve.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Event;
+import io.varve.client.LogWatch;
+import io.varve.client.NewEvent;
+import io.varve.client.RetryPolicy;
+import io.varve.client.VarveClient;
+import io.varve.client.projections.LogsRunner;
+import io.varve.client.projections.MemoryCheckpointStore;
+import io.varve.client.projections.NoTransaction;
+import io.varve.client.projections.ParkedAction;
+import io.varve.client.projections.Projection;
+import io.varve.client.projections.ProjectionException;
+import io.varve.client.projections.ProjectionRunner;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Projections over many logs of one node. */
+@VarveTest
+@Timeout(120)
+class TenantsProjectionTest {
+  private static final Duration LONG = Duration.ofSeconds(60);
+
+  private final MemoryCheckpointStore store = new MemoryCheckpointStore();
+  private final Map<String, List<Long>> applied = new ConcurrentHashMap<>();
+  private volatile boolean mended;
+
+  private Projection<NoTransaction> projection(String log) {
+    return Projection.builder("positions." + log, store)
+        .retry(new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(1), 1, 1))
+        .handler(
+            (event, none) -> {
+              if (event.source().equals("poison") && !mended) {
+                throw new IllegalStateException("not yet");
+              }
+              apply(log, event);
+            })
+        .build();
+  }
+
+  private void apply(String log, Event event) {
+    applied.computeIfAbsent(log, any -> new CopyOnWriteArrayList<>()).add(event.position());
+  }
+
+  private static long append(VarveClient client, String log, String source) {
+    client.logs().create(log);
+    return client
+        .log(log)
+        .append(NewEvent.builder(source, "Happened").build())
+        .orThrow()
+        .lastPosition();
+  }
+
+  @Test
+  void everyLogOfAPrefixIsAppliedOnceThroughRestartsLaterOnesToo(
+      EmbeddedVarve varve, VarveClient client) throws Exception {
+    List<String> logs = IntStream.range(0, 30).mapToObj(n -> "many-" + n).toList();
+    logs.subList(0, 20).forEach(log -> append(client, log, "s"));
+    append(client, "other", "s");
+    try (var runner = LogsRunner.start(client, "many-", this::projection, 3)) {
+      runner.await("many-0", 1, LONG);
+      varve.restart();
+      logs.subList(20, 30).forEach(log -> append(client, log, "s"));
+      for (String log : logs) {
+        runner.await(log, append(client, log, "s"), LONG);
+      }
+    }
+    try (var runner = LogsRunner.start(client, "many-", this::projection, 3)) {
+      for (String log : logs) {
+        runner.await(log, append(client, log, "s"), LONG);
+      }
+    }
+    assertThat(applied)
+        .containsOnlyKeys(logs)
+        .allSatisfy((log, positions) -> assertThat(positions).containsExactly(1L, 2L, 3L));
+  }
+
+  @Test
+  void oneTenantsTroubleStopsNoOther(VarveClient client) throws Exception {
+    Function<String, Projection<NoTransaction>> projections =
+        log ->
+            log.equals("few-broken")
+                ? projection(log).toBuilder().partitions(2).build()
+                : projection(log);
+    try (var runner = LogsRunner.start(client, "few-", projections, 1)) {
+      runner.await("few-leaving", append(client, "few-leaving", "s"), LONG);
+      client.logs().drop("few-leaving");
+      runner.await("few-parked", append(client, "few-parked", "poison"), LONG);
+      assertThatThrownBy(() -> runner.await("few-broken", append(client, "few-broken", "s"), LONG))
+          .isInstanceOf(ProjectionException.class)
+          .rootCause()
+          .hasMessageContaining("has partitions");
+      runner.await("few-well", append(client, "few-well", "s"), LONG);
+      assertThat(ProjectionRunner.failures(client)).containsOnlyKeys("positions.few-broken");
+
+      assertThat(runner.parked("few-parked")).hasSize(1);
+      mended = true;
+      assertThat(runner.request("few-parked", "poison", ParkedAction.RESUME)).isTrue();
+      Eventually.holds(() -> "the parked event", () -> applied.containsKey("few-parked"));
+    }
+  }
+
+  @Test
+  void aWatchFindsWhatWasDroppedWhileItsNodeWasAway(EmbeddedVarve varve, VarveClient client)
+      throws Exception {
+    List<String> logs = IntStream.range(0, 1_200).mapToObj(n -> "watched-" + n).toList();
+    client.logs().create(logs);
+    try (VarveClient slow =
+            varve
+                .clientBuilder()
+                .retry(new RetryPolicy(Duration.ofSeconds(2), Duration.ofSeconds(2), 1, 100))
+                .build();
+        LogWatch watch = slow.logs().watch("watched-")) {
+      for (int told = 0; told < logs.size(); ) {
+        told += watch.next().moved().size();
+      }
+      varve.restart();
+      client.logs().drop("watched-7");
+      assertThat(watch.next()).isEqualTo(new LogWatch.Changes(List.of(), List.of("watched-7")));
+    }
+  }
+
+  @Test
+  void theManualsRunnerAppliesATenantsEvent(VarveClient client) throws Exception {
+    // snippet: tenants
+    var runner =
+        LogsRunner.start(
+            client,
+            "tenant-",
+            log ->
+                Projection.builder("invoices." + log, store)
+                    .handler((event, transaction) -> apply(log, event))
+                    .build());
+    // end
+    try (runner) {
+      runner.await("tenant-acme", append(client, "tenant-acme", "s"), LONG);
+    }
+    assertThat(applied).containsOnlyKeys("tenant-acme");
+    SnippetPage.assertShows(
+        Checkout.file("docs/logs.md"),
+        Checkout.file("deploy/testkit/src/test/java/io/varve/testkit/TenantsProjectionTest.java"));
+  }
+}

@@ -1,0 +1,79 @@
+package io.varve.node.ops;
+
+import io.varve.node.metrics.MetricType;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.metrics.Samples;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.Logs;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * How many logs there are, and the figures of the largest. However many there are, a scrape shows
+ * few and looks at a bounded number: it takes the next of them in turn.
+ */
+public final class LogMetrics {
+  static final int SHOWN = 20;
+  private static final int LOOKED_AT = 1_000;
+
+  private record Sized(LogEntry log, long bytes) {}
+
+  private final Logs logs;
+
+  // Guarded by this.
+  private List<Sized> largest = List.of();
+  private String after = "";
+
+  private LogMetrics(Logs logs) {
+    this.logs = logs;
+  }
+
+  /** Adds them. */
+  public static void register(Metrics metrics, Logs logs) {
+    LogMetrics of = new LogMetrics(logs);
+    metrics.gauge("varve_logs", "The logs beside the default one.", logs::count);
+    // Families are read in the order of their names, so heads are of the logs that this has chosen.
+    metrics.samples(
+        "varve_largest_logs_bytes",
+        MetricType.GAUGE,
+        "About how large each of the largest further logs is.",
+        of::sizes);
+    metrics.samples(
+        "varve_largest_logs_head_position",
+        MetricType.GAUGE,
+        "The head of each of the largest further logs.",
+        of::heads);
+  }
+
+  private synchronized Samples sizes() {
+    List<LogEntry> next = logs.list("", after, LOOKED_AT);
+    after = next.size() < LOOKED_AT ? "" : next.get(LOOKED_AT - 1).name();
+    largest =
+        Stream.concat(
+                largest.stream().flatMap(one -> logs.find(one.log().name()).stream()),
+                next.stream())
+            .filter(log -> !log.dropped())
+            .distinct()
+            .map(log -> new Sized(log, logs.bytes(log)))
+            .sorted(Comparator.comparingLong(Sized::bytes).reversed())
+            .limit(SHOWN)
+            .toList();
+    Samples samples = new Samples();
+    largest.forEach(one -> samples.add(one.bytes(), "log", one.log().name()));
+    return samples;
+  }
+
+  private synchronized Samples heads() {
+    Samples samples = new Samples();
+    for (Sized one : largest) {
+      try {
+        samples.add(logs.reader(one.log()).head(), "log", one.log().name());
+      } catch (LogDroppedException e) {
+        // Since its size was taken.
+      }
+    }
+    return samples;
+  }
+}
