@@ -4,6 +4,7 @@ import io.varve.backup.Backup;
 import io.varve.backup.Backups;
 import io.varve.backup.BrokenBackupException;
 import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Output;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -45,5 +46,18 @@ final class ChosenBackup {
     } catch (NoSuchFileException e) {
       throw CommandException.invalid("there is no backup named " + name, "--backup");
     }
+  }
+
+  /** The same for a restore, which must not choose between unrelated logs. */
+  Backup findSole(Backups backups, Output output) throws IOException {
+    return find(
+        backups,
+        broken -> output.remark("varve: " + broken.getMessage()),
+        newest -> {
+          throw CommandException.invalid(
+              "the target holds unrelated logs; name a backup with --backup. The newest of each: "
+                  + BackupText.withLogs(newest),
+              "--backup");
+        });
   }
 }

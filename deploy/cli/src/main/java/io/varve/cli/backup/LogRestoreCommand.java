@@ -85,11 +85,7 @@ public final class LogRestoreCommand extends ClientCommand {
   protected ExitCode run(VarveClient client, Output output) {
     try (BackupTarget target = at.open(output.console())) {
       Backups backups = new Backups(target);
-      Backup backup =
-          chosen.find(
-              backups,
-              broken -> output.remark("varve: " + broken.getMessage()),
-              RestoreCommand::refuseToChoose);
+      Backup backup = chosen.findSole(backups, output);
       Path directory = Files.createTempDirectory(work, "varve-restore-");
       try {
         Progress progress = new Progress(output, "MiB");

@@ -96,11 +96,7 @@ public final class RestoreCommand implements Callable<Integer> {
     ClusterConfig config = node.load(console.environment()).cluster();
     try (BackupTarget target = at.open(console)) {
       Backups backups = new Backups(target);
-      Backup backup =
-          chosen.find(
-              backups,
-              broken -> output.remark("varve: " + broken.getMessage()),
-              RestoreCommand::refuseToChoose);
+      Backup backup = chosen.findSole(backups, output);
       requireTime(backup, until);
       Progress progress = new Progress(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup.logIdentity());
@@ -111,13 +107,6 @@ public final class RestoreCommand implements Callable<Integer> {
     } catch (IOException e) {
       throw at.failed(e);
     }
-  }
-
-  static void refuseToChoose(List<Backup> newest) {
-    throw CommandException.invalid(
-        "the target holds unrelated logs; name a backup with --backup. The newest of each: "
-            + BackupText.withLogs(newest),
-        "--backup");
   }
 
   private RestorePoint until() {
