@@ -285,6 +285,7 @@ class FieldLimitsTest {
     RULES.put("ListSourcesRequest.after_source", name());
     RULES.put("ListSourcesRequest.limit", limitOfPage());
     RULES.put("ListLogsRequest.prefix", refuses(bad("a b", "128"), bad(LONG, "128")));
+    RULES.put("WatchLogsRequest.prefix", RULES.get("ListLogsRequest.prefix"));
     RULES.put("ListLogsRequest.after_log", refuses(bad("a b", "128")));
     RULES.put("ListLogsRequest.limit", limitOfPage());
     RULES.put(
