@@ -5,6 +5,7 @@ import io.varve.node.api.Admission;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.BackupService;
+import io.varve.node.api.Changes;
 import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.LogChanges;
 import io.varve.node.api.LogGates;
@@ -19,7 +20,13 @@ import io.varve.node.ops.LogMetrics;
 import io.varve.node.ops.StoreMetrics;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
+import io.varve.node.purge.Purge;
+import io.varve.node.purge.PurgeStatus;
 import io.varve.node.read.LogReads;
+import io.varve.node.removal.Erasure;
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.RuleChanges;
+import io.varve.node.removal.RuleKeeper;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.scrub.Scrub;
@@ -51,8 +58,10 @@ public final class VarveNode implements AutoCloseable {
   private final AppendPipeline pipeline;
   private final AppendRouter router;
   private final LogReads reads;
-  private final Scrub scrub;
-  private final StoreCopies copies;
+
+  /** What works on the store beside the calls. */
+  private final List<AutoCloseable> background;
+
   private final HealthMonitor health;
   private final ApiServer api;
   private final Operations operations;
@@ -64,8 +73,7 @@ public final class VarveNode implements AutoCloseable {
       AppendPipeline pipeline,
       AppendRouter router,
       LogReads reads,
-      Scrub scrub,
-      StoreCopies copies,
+      List<AutoCloseable> background,
       HealthMonitor health,
       ApiServer api,
       Operations operations) {
@@ -74,8 +82,7 @@ public final class VarveNode implements AutoCloseable {
     this.pipeline = pipeline;
     this.router = router;
     this.reads = reads;
-    this.scrub = scrub;
-    this.copies = copies;
+    this.background = background;
     this.health = health;
     this.api = api;
     this.operations = operations;
@@ -167,6 +174,11 @@ public final class VarveNode implements AutoCloseable {
       StoreCopies copies = new StoreCopies(cluster, config.nodeId(), config.dataDirectory());
       opened.push(copies);
       BackupLog.measure(operations.metrics(), cluster.reader());
+      Leading leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
+      RuleKeeper rules = RuleKeeper.start(leader, cluster::agreedTime, operations.metrics());
+      opened.push(rules);
+      Purge purge = Purge.start(cluster, config.cluster(), leader, operations.metrics());
+      opened.push(purge);
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
       opened.push(health);
       Optional<Admission> admission = admission(config, cluster, router);
@@ -175,7 +187,11 @@ public final class VarveNode implements AutoCloseable {
           ApiServer.start(
               new InetSocketAddress(config.listen().host(), config.listen().port()),
               gates,
-              new LogChanges(cluster, cluster.reader(), cluster.logs(), cluster.clock()),
+              new Changes(
+                  new LogChanges(leader),
+                  new Erasure(leader),
+                  new PurgeStatus(cluster, config.nodeId(), leader, purge)::get,
+                  new RuleChanges(leader)),
               router,
               reads,
               cluster,
@@ -201,7 +217,15 @@ public final class VarveNode implements AutoCloseable {
               cluster::configuredDifferently);
       operations.status().follow(cluster::standing, cluster::absentMembers);
       return new VarveNode(
-          config, cluster, pipeline, router, reads, scrub, copies, health, api, operations);
+          config,
+          cluster,
+          pipeline,
+          router,
+          reads,
+          List.of(rules, purge, scrub, copies),
+          health,
+          api,
+          operations);
     } catch (RuntimeException | Error e) {
       opened.forEach(VarveNode::closeQuietly);
       throw e;
@@ -283,8 +307,7 @@ public final class VarveNode implements AutoCloseable {
     router.stop();
     api.close();
     router.close();
-    scrub.close();
-    copies.close();
+    background.forEach(VarveNode::closeQuietly);
     cluster.close();
     operations.close();
     LOG.info("Node {} has stopped", config.nodeId());
@@ -304,7 +327,7 @@ public final class VarveNode implements AutoCloseable {
     try {
       opened.close();
     } catch (Exception e) {
-      LOG.warn("Cannot close after a failed start", e);
+      LOG.warn("A part of the node cannot be closed", e);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
+import io.varve.node.api.Changes;
 import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.LogChanges;
 import io.varve.node.api.LogGates;
@@ -17,10 +18,14 @@ import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.LogReads;
 import io.varve.node.read.ReadOptions;
+import io.varve.node.removal.Erasure;
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.proto.v1.DescribeResponse;
+import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.FormatLevel;
@@ -106,11 +111,16 @@ public final class LocalNode implements AutoCloseable {
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
+    Leading leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             gate,
-            new LogChanges(raft, raft.reader(), raft.logs(), InstantSource.system()),
+            new Changes(
+                new LogChanges(leader),
+                new Erasure(leader),
+                request -> GetErasureStatusResponse.getDefaultInstance(),
+                new RuleChanges(leader)),
             router,
             reads,
             new Alone(),

@@ -9,6 +9,12 @@ public enum OwnSource {
   MEMBERS("members", Writer.CLUSTER, false, false),
   /** From which backups the log was restored. */
   RESTORES("restores", Writer.CLUSTER, false, false),
+  /** What was erased, and which logs were dropped. */
+  ERASURES("erasures", Writer.CLUSTER, false, false),
+  /** When the nodes were asked to rid their files of that. */
+  PURGES("purges", Writer.CLUSTER, false, false),
+  /** The rules by which events expire, of all logs. */
+  RULES("rules", Writer.CLUSTER, false, false),
   /** What administrators did. */
   ADMINISTRATION("administration", Writer.NODE, false, false),
   /** Services' access tokens. */
@@ -56,6 +62,11 @@ public enum OwnSource {
   /** Whether its events may be removed for their age without changing what anybody is allowed. */
   public boolean mayExpire() {
     return mayExpire;
+  }
+
+  /** Whether rules may reach a source. */
+  public static boolean mayExpire(String source) {
+    return !isReserved(source) || named(source).map(own -> own.mayExpire).orElse(false);
   }
 
   /** Whether a source is one of these, or reserved for one. */

@@ -19,6 +19,9 @@ public sealed interface Applied {
   /** Logs were made or dropped; none if all was so already. */
   record LogsChanged(List<String> names) implements Applied {}
 
+  /** Events were erased or removed, or none was to be. */
+  record LetGo() implements Applied {}
+
   /** The store had the entry already. */
   record Skipped() implements Applied {}
 }

@@ -1,13 +1,15 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Reads what this node has applied. Only committed events are ever visible.
+ * Reads what this node has applied. Only committed events are ever visible. Cursors give {@link
+ * StandIns} where events have expired.
  *
  * <p>Thread-safe. Every method answers from one consistent state; two calls may see different ones,
  * the later never the older. Cursors keep working while a snapshot is installed beneath them, and
@@ -45,7 +47,11 @@ public interface LogReader {
   /** The event at a position, or why there is none. */
   Lookup event(long position);
 
-  /** The position of a source's event with the given version, or empty if it has none. */
+  /**
+   * The position of a source's event with the given version, or empty if it has none. Among
+   * adjacent versions that have expired only the last has its own; the others get that of the
+   * first.
+   */
   Optional<Long> position(String source, long version);
 
   /**
@@ -85,7 +91,7 @@ public interface LogReader {
 
   /**
    * The newest position recorded at or before a time, microseconds since the epoch; 0 = there is
-   * none.
+   * none. A time within an expired stretch gives the position before that.
    */
   long positionAt(long recordedMicros);
 
@@ -97,9 +103,39 @@ public interface LogReader {
 
   /**
    * The chain hash at a position, 32 bytes; at 0 the one before the first event. Empty beyond the
-   * head. Reads up to 1,023 events: hashes are kept only every so often.
+   * head, and before the end of an expired stretch. Reads up to 1,023 events: hashes are kept only
+   * every so often.
    */
   Optional<ByteString> chainHash(long position);
+
+  /** What the log has let go of, by now or a moment later. */
+  Gone gone();
+
+  /**
+   * The highest expired position of sources whose names have a prefix, or a higher one; 0 = none.
+   */
+  long newestExpired(String sourcePrefix);
+
+  /**
+   * The version of a source at which a walk begins that starts at a position; outside its versions
+   * if that meets none. Adjacent expired versions count as one.
+   */
+  long versionAt(String source, long position, Direction direction);
+
+  /** Versions and positions of a source's events that have not expired, from a version on. */
+  List<SourcePage.ListedSource> kept(String source, long fromVersion, int most);
+
+  /** The position of the newest event with a key; 0 if there is none, or it is gone. */
+  long newestOfKey(String source, String key);
+
+  /**
+   * The chain around positions, for a command that lets go of them. Those that have expired are
+   * left out.
+   *
+   * @param positions rising, 1 to the head
+   * @param mostBytes no further position once so much was read
+   */
+  List<Stretch> stretches(List<Long> positions, long mostBytes);
 
   /** What the store takes and is busy with. */
   StoreStatistics statistics();

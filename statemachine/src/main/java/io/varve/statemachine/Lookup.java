@@ -1,12 +1,14 @@
 package io.varve.statemachine;
 
-/** What a log has at a position. */
+/** What a log has at a position. An erased event is a {@link StoredEvent} still. */
 public sealed interface Lookup permits StoredEvent, Lookup.Missing {
 
   /** Why there is no event. */
   enum Missing implements Lookup {
     /** The position is 0, or after the head. */
-    OUTSIDE_THE_LOG
+    OUTSIDE_THE_LOG,
+    /** It has expired. */
+    EXPIRED
   }
 
   /**

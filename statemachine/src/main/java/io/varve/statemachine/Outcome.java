@@ -20,6 +20,7 @@ public sealed interface Outcome {
    *     all numbers of the origin run had landed before
    * @param originPositions for an origin run, the position of each of its numbers, in order; 0 for
    *     a void. Else empty
+   * @param uncompared whether something of it had landed before, and is erased or expired
    */
   record Appended(
       long firstPosition,
@@ -27,11 +28,23 @@ public sealed interface Outcome {
       List<SourceVersion> versions,
       long recordedMicros,
       boolean replayed,
-      List<Long> originPositions)
+      List<Long> originPositions,
+      boolean uncompared)
       implements Outcome {
     public Appended {
       versions = List.copyOf(versions);
       originPositions = List.copyOf(originPositions);
+    }
+
+    /** One of which nothing is gone. */
+    public Appended(
+        long firstPosition,
+        long lastPosition,
+        List<SourceVersion> versions,
+        long recordedMicros,
+        boolean replayed,
+        List<Long> originPositions) {
+      this(firstPosition, lastPosition, versions, recordedMicros, replayed, originPositions, false);
     }
 
     /** An append without an origin. */

@@ -25,8 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredEvent implements Lookup {
 
-  /** The first byte of every record. */
+  /** The first byte of a record from before format level 4. */
   public static final int FORMAT = 1;
+
+  /** That of a record with the same layout, whose hash can be checked after it was erased. */
+  public static final int ERASABLE_FORMAT = 2;
+
+  /** That of an erased event's record: a proof stands in place of salt and payload. */
+  static final int STUB_FORMAT = 3;
+
+  /** That of what a cursor gives for expired events. Never stored. */
+  static final int MISSING_FORMAT = 4;
 
   /** How long the salt is that stands between header and payload. */
   public static final int SALT_BYTES = 16;
@@ -71,6 +80,7 @@ public final class StoredEvent implements Lookup {
   private static final int MESSAGE_OVERHEAD = 64;
 
   private final byte[] record;
+  private final int format;
   private final long position;
   private final long version;
   private final long recordedMicros;
@@ -80,6 +90,7 @@ public final class StoredEvent implements Lookup {
 
   // Where the part is that the caller handed in, and where the salt begins.
   private final int handedInStart;
+  private final int sourceStart;
   private final int handedInEnd;
   private final int headerLength;
 
@@ -93,9 +104,10 @@ public final class StoredEvent implements Lookup {
   private StoredEvent(byte[] record) throws IOException {
     this.record = record;
     CodedInputStream in = CodedInputStream.newInstance(record);
-    int format = Byte.toUnsignedInt(in.readRawByte());
-    if (format != FORMAT) {
-      throw new StoreException("an event record has format " + format + ", not " + FORMAT);
+    format = Byte.toUnsignedInt(in.readRawByte());
+    if (format < FORMAT || format > MISSING_FORMAT) {
+      throw new StoreException(
+          "an event record has format " + format + ", not " + FORMAT + " to " + STUB_FORMAT);
     }
     position = in.readRawVarint64();
     version = in.readRawVarint64();
@@ -110,6 +122,7 @@ public final class StoredEvent implements Lookup {
                     .setSeconds(in.readSInt64())
                     .setNanos((int) in.readSInt64())
                     .build());
+    sourceStart = in.getTotalBytesRead();
     int[] found = new int[2 * FIRST_TAG];
     skip(in, found, SOURCE, KEY);
     int tags = in.readRawVarint32();
@@ -158,6 +171,37 @@ public final class StoredEvent implements Lookup {
           "the event at position " + position + " says it stands at " + event.position);
     }
     return event;
+  }
+
+  /** Whether this is what is left of an erased event. */
+  public boolean isErased() {
+    return format == STUB_FORMAT;
+  }
+
+  /** Whether this is no event, but stands for expired ones: see {@link StandIns}. */
+  public boolean isMissing() {
+    return format == MISSING_FORMAT;
+  }
+
+  /** Whether it is from before format level 4, and not erased. */
+  public boolean hasFirstFormat() {
+    return format == FORMAT;
+  }
+
+  /** Position, version, recorded time and source as the record has them: what erasing keeps. */
+  public ByteString kept() {
+    int sourceEnd = spans[2 * SOURCE] + spans[2 * SOURCE + 1];
+    return bytes(1, handedInStart - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
+  }
+
+  /** The record from its flags on, which has the salt: what erasing replaces by its digest. */
+  public ByteString erasable() {
+    return bytes(handedInStart, record.length - handedInStart);
+  }
+
+  /** What an erased event's record has behind its header. */
+  ByteString proof() {
+    return bytes(headerLength, record.length - headerLength);
   }
 
   /** Its place in the log, from 1. */
@@ -328,7 +372,7 @@ public final class StoredEvent implements Lookup {
   }
 
   private int dataStart() {
-    return headerLength + SALT_BYTES;
+    return isErased() ? record.length : headerLength + SALT_BYTES;
   }
 
   private ByteString bytes(int offset, int length) {

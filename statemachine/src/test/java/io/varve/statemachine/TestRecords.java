@@ -15,10 +15,15 @@ public final class TestRecords {
 
   /** The stored form of an event, with a salt of zeros. */
   public static StoredEvent of(RecordedEvent event) {
+    return StoredEvent.of(bytes(event, 1, ByteString.copyFrom(new byte[16])).toByteArray());
+  }
+
+  /** A record of any format. */
+  public static ByteString bytes(RecordedEvent event, int format, ByteString salt) {
     ByteString.Output bytes = ByteString.newOutput();
     CodedOutputStream out = CodedOutputStream.newInstance(bytes, 256);
     try {
-      out.write((byte) 1);
+      out.write((byte) format);
       out.writeUInt64NoTag(event.getPosition());
       out.writeUInt64NoTag(event.getVersion());
       out.writeUInt64NoTag(
@@ -46,13 +51,13 @@ public final class TestRecords {
           event.getClientSequence() == 0
               ? List.of()
               : List.of(event.getClientId(), event.getBufferId()));
-      out.writeRawBytes(new byte[16]);
+      out.writeRawBytes(salt);
       out.writeRawBytes(event.getData());
       out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return StoredEvent.of(bytes.toByteString().toByteArray());
+    return bytes.toByteString();
   }
 
   private static void write(CodedOutputStream out, List<String> texts) throws IOException {

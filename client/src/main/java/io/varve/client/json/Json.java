@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -245,5 +246,12 @@ public final class Json {
   public interface Writing {
     /** Writes it. */
     void to(JsonGenerator out) throws IOException;
+  }
+
+  /** Writes a field whose value is an array of strings. */
+  public static void writeTexts(JsonGenerator out, String name, List<String> texts)
+      throws IOException {
+    out.writeFieldName(name);
+    out.writeArray(texts.toArray(String[]::new), 0, texts.size());
   }
 }

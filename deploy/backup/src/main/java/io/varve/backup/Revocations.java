@@ -22,7 +22,7 @@ import java.util.function.LongFunction;
 
 /**
  * The revocations of the logs in a target, kept beside their backups: a restore of an earlier state
- * must not let in again who was shut out since.
+ * must not let in again who was shut out since. Erasures and drops count as revocations here.
  *
  * <p>The file {@code revocations/LOG-SHA256} has all of a log's revoking events, as
  * length-delimited {@code RecordedEvent}s. The list only grows, so the longest file is the newest.
@@ -42,6 +42,7 @@ public final class Revocations {
               FilterItem.newBuilder()
                   .setSource(OwnSource.ACCESS.source())
                   .addTypes(AccessToken.REVOKED))
+          .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.ERASURES.source()))
           .build();
 
   private final BackupTarget target;

@@ -20,6 +20,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
+import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
 import io.varve.sources.OwnSource;
 import java.util.Set;
@@ -51,7 +52,8 @@ final class AdministrativeActs implements AppendSession.Sink {
   }
 
   static boolean changesCluster(Object request) {
-    return CHANGES.contains(request.getClass());
+    return CHANGES.contains(request.getClass())
+        || (request instanceof SetRuleRequest rule && !rule.getDryRun());
   }
 
   /** The same append, with its author on the events that make and revoke tokens. */

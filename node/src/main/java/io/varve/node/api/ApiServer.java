@@ -60,7 +60,7 @@ public final class ApiServer implements AutoCloseable {
   public static ApiServer start(
       InetSocketAddress listen,
       LogGates gates,
-      LogChanges logChanges,
+      Changes changes,
       AppendRouter router,
       LogReads reads,
       Administration cluster,
@@ -105,7 +105,7 @@ public final class ApiServer implements AutoCloseable {
             ServerInterceptors.intercept(
                 WellFormed.of(
                     new ClusterService(
-                            cluster, logChanges, addresses, self, new ToLeader(router, cluster))
+                            cluster, changes, addresses, self, new ToLeader(router, cluster))
                         .bindService()),
                 offload,
                 headers,

@@ -6,6 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.membership.Administration;
+import io.varve.node.removal.Erasure;
+import io.varve.node.removal.RuleChanges;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ActivateRequest;
@@ -19,15 +21,25 @@ import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.GetErasureStatusRequest;
+import io.varve.proto.v1.GetErasureStatusResponse;
+import io.varve.proto.v1.ListRulesRequest;
+import io.varve.proto.v1.ListRulesResponse;
 import io.varve.proto.v1.NodeReport;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.PromoteMemberResponse;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.RemoveMemberResponse;
+import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.SetRuleResponse;
 import io.varve.proto.v1.TransferLeadershipRequest;
 import io.varve.proto.v1.TransferLeadershipResponse;
+import io.varve.proto.v1.TrimRequest;
+import io.varve.proto.v1.TrimResponse;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -35,7 +47,7 @@ import java.util.function.Supplier;
 final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
 
   private final Administration cluster;
-  private final LogChanges logs;
+  private final Changes changes;
   private final ClientAddresses addresses;
   private final Supplier<NodeReport> self;
   private final ToLeader leader;
@@ -47,11 +59,11 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
    */
   ClusterService(
       Administration cluster,
-      LogChanges logs,
+      Changes changes,
       ClientAddresses addresses,
       Supplier<NodeReport> self,
       ToLeader leader) {
-    this.logs = logs;
+    this.changes = changes;
     this.addresses = addresses;
     this.cluster = cluster;
     this.self = self;
@@ -185,7 +197,8 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
         () -> {
           requireRight();
           LogChanges.check(request);
-          return leader.change(here -> logs.create(request), there -> there.createLogs(request));
+          return leader.change(
+              here -> changes.logs().create(request), there -> there.createLogs(request));
         });
   }
 
@@ -196,7 +209,75 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
         () -> {
           requireRight();
           LogChanges.check(request);
-          return leader.change(here -> logs.drop(request), there -> there.dropLog(request));
+          return leader.change(
+              here -> changes.logs().drop(request), there -> there.dropLog(request));
+        });
+  }
+
+  @Override
+  public void erase(EraseRequest request, StreamObserver<EraseResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          Erasure.check(request);
+          // Only the node that was asked knows the token.
+          EraseRequest named =
+              AdmittedCall.current()
+                  .flatMap(AdmittedCall::tokenName)
+                  .map(
+                      token ->
+                          request.toBuilder()
+                              .setBy(
+                                  request.getBy().isEmpty()
+                                      ? token
+                                      : token + " for " + request.getBy())
+                              .build())
+                  .orElse(request);
+          return leader.change(here -> changes.erasure().erase(named), there -> there.erase(named));
+        });
+  }
+
+  @Override
+  public void getErasureStatus(
+      GetErasureStatusRequest request, StreamObserver<GetErasureStatusResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          return leader.change(
+              here -> changes.status().apply(request), there -> there.getErasureStatus(request));
+        });
+  }
+
+  @Override
+  public void setRule(SetRuleRequest request, StreamObserver<SetRuleResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          RuleChanges.check(request);
+          return request.getDryRun()
+              ? changes.rules().count(request)
+              : leader.change(
+                  here -> changes.rules().set(request), there -> there.setRule(request));
+        });
+  }
+
+  @Override
+  public void listRules(ListRulesRequest request, StreamObserver<ListRulesResponse> responses) {
+    answer(responses, () -> changes.rules().list(request));
+  }
+
+  @Override
+  public void trim(TrimRequest request, StreamObserver<TrimResponse> responses) {
+    answer(
+        responses,
+        () -> {
+          requireRight();
+          return request.getDryRun()
+              ? changes.rules().trim(request)
+              : leader.change(here -> changes.rules().trim(request), there -> there.trim(request));
         });
   }
 

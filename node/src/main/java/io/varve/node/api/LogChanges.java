@@ -1,50 +1,31 @@
 package io.varve.node.api;
 
-import com.google.protobuf.ByteString;
-import io.grpc.Status;
-import io.varve.node.membership.Replicator;
+import io.varve.node.removal.ErasureRecord;
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.Stamps;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
-import io.varve.proto.replicated.v1.Command;
-import io.varve.proto.replicated.v1.CreateLogs;
-import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
-import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
-import java.security.SecureRandom;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Makes and drops logs, on the leader. Thread-safe; blocks its caller. */
 public final class LogChanges {
   private static final int MOST_AT_A_TIME = 1_000;
-  private static final long PATIENCE_SECONDS = 5;
 
-  private final Replicator raft;
-  private final LogReader defaultLog;
+  private final Leading leader;
   private final Logs logs;
-  private final InstantSource clock;
-  private final SecureRandom random = new SecureRandom();
 
-  public LogChanges(Replicator raft, LogReader defaultLog, Logs logs, InstantSource clock) {
-    this.raft = raft;
-    this.defaultLog = defaultLog;
-    this.logs = logs;
-    this.clock = clock;
+  public LogChanges(Leading leader) {
+    this.leader = leader;
+    this.logs = leader.logs();
   }
 
   /** Refuses names that no log can be given. */
@@ -78,12 +59,8 @@ public final class LogChanges {
   }
 
   CreateLogsResponse create(CreateLogsRequest request) {
-    requireLead();
-    if (!FormatLevel.LOGS.isIn(defaultLog.formatLevel())) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          FormatLevel.LOGS.lackedAt(defaultLog.formatLevel()));
-    }
+    leader.requireLead();
+    leader.requireLevel();
     List<String> names =
         request.getNamesList().stream()
             .distinct()
@@ -91,20 +68,8 @@ public final class LogChanges {
             .toList();
     List<String> missing = names.stream().filter(name -> alive(name).isEmpty()).toList();
     if (!missing.isEmpty()) {
-      raft.full()
-          .ifPresent(
-              why -> {
-                throw new ErrorException(ErrorCode.ERROR_CODE_STORAGE_FULL, why);
-              });
-      byte[] seed = new byte[16];
-      random.nextBytes(seed);
-      replicate(
-          Command.newBuilder()
-              .setCreateLogs(
-                  CreateLogs.newBuilder()
-                      .setCreatedMicros(ChronoUnit.MICROS.between(Instant.EPOCH, clock.instant()))
-                      .setIdentitySeed(ByteString.copyFrom(seed))
-                      .addAllNames(missing)));
+      leader.requireRoom();
+      leader.replicate(Stamps.create(missing, leader.now()));
     }
     if (missing.stream().anyMatch(name -> alive(name).isEmpty())) {
       throw new ErrorException(
@@ -128,39 +93,13 @@ public final class LogChanges {
   }
 
   DropLogResponse drop(DropLogRequest request) {
-    requireLead();
+    leader.requireLead();
     LogEntry log =
         logs.find(request.getName())
             .orElseThrow(() -> new ErrorException(Errors.noLog(request.getName())));
     if (!log.dropped()) {
-      replicate(Command.newBuilder().setDropLog(DropLog.newBuilder().setName(log.name())));
+      leader.replicate(Stamps.drop(log.name(), ErasureRecord.ofDrop(log.name()), leader.now()));
     }
     return DropLogResponse.getDefaultInstance();
-  }
-
-  /** What is read afterwards is as new as anything that was acknowledged. */
-  private void requireLead() {
-    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of("this node does not lead");
-    if (why.isPresent()) {
-      throw Status.UNAVAILABLE.withDescription(why.get()).asRuntimeException();
-    }
-    await(raft.readBarrier());
-  }
-
-  private void replicate(Command.Builder command) {
-    await(raft.replicate(command.setFormat(FormatLevel.LOGS.number()).build()));
-  }
-
-  private static void await(CompletableFuture<?> step) {
-    try {
-      step.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw Status.UNAVAILABLE
-          .withDescription("the change may or may not be made; repeat it: " + e)
-          .asRuntimeException();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Status.UNAVAILABLE.withDescription("this node stops").asRuntimeException();
-    }
   }
 }

@@ -9,6 +9,7 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
@@ -120,6 +121,12 @@ final class LogGate {
   private static Optional<Error> checkOwnSources(String log, Append append) {
     for (int i = 0; i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
+      String type = append.getEvents(i).getType();
+      if (OwnType.isOwn(type)) {
+        String field = "append.events[" + i + "].type";
+        return Optional.of(
+            Errors.invalid(field, field + " is " + type + ", which only Varve itself writes"));
+      }
       if (!log.isEmpty() && OwnSource.isReserved(source)) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
@@ -140,8 +147,10 @@ final class LogGate {
                 field
                     + " is "
                     + source
-                    + ", which only the cluster itself writes; to change its members, use varve"
-                    + " cluster add and remove"));
+                    + ", which only the cluster itself writes"
+                    + (source.equals(OwnSource.MEMBERS.source())
+                        ? "; to change its members, use varve cluster add and remove"
+                        : "")));
       }
     }
     return Optional.empty();

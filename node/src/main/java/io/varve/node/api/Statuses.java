@@ -29,7 +29,9 @@ final class Statuses {
   static StatusRuntimeException of(Error error) {
     return StatusProto.toStatusRuntimeException(
         com.google.rpc.Status.newBuilder()
-            .setCode(code(error.getCode()).getNumber())
+            .setCode(
+                code(error.getPreciseCodeValue() == 0 ? error.getCode() : error.getPreciseCode())
+                    .getNumber())
             .setMessage(error.getMessage())
             .addDetails(Any.pack(error))
             .build());
@@ -46,7 +48,7 @@ final class Statuses {
           ERROR_CODE_SEQUENCE_GAP,
           ERROR_CODE_FAILED_PRECONDITION ->
           Code.FAILED_PRECONDITION;
-      case ERROR_CODE_OUT_OF_RANGE -> Code.OUT_OF_RANGE;
+      case ERROR_CODE_OUT_OF_RANGE, ERROR_CODE_EVENTS_MISSING -> Code.OUT_OF_RANGE;
       case ERROR_CODE_OVERLOADED, ERROR_CODE_STORAGE_FULL -> Code.RESOURCE_EXHAUSTED;
       case ERROR_CODE_UNAVAILABLE -> Code.UNAVAILABLE;
       case ERROR_CODE_OUTCOME_UNKNOWN -> Code.UNKNOWN;

@@ -53,6 +53,18 @@ public final class BackupLog {
         () -> lastSeconds(reader));
   }
 
+  /** The head of the default log in the backup that was completed last; 0 = there is none. */
+  public static long lastHead(LogReader reader) {
+    try {
+      List<StoredEvent> last = reader.latest(SOURCE, LAST, "", 1, Long.MAX_VALUE).events();
+      return last.isEmpty()
+          ? 0
+          : JSON.readTree(last.get(0).data().newInput()).path("head").asLong();
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+
   private static long lastSeconds(LogReader reader) {
     if (reader.version(SOURCE) == 0) {
       return 0;

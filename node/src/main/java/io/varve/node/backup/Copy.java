@@ -1,5 +1,6 @@
 package io.varve.node.backup;
 
+import io.varve.node.config.DataLayout;
 import io.varve.node.raft.Salvage;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.StoreCopy;
@@ -31,7 +32,7 @@ public record Copy(Path directory, StoreCopy description) implements AutoCloseab
     Salvage salvage = new Salvage(dataDirectory);
     Path files =
         scratch
-            .orElse(dataDirectory.resolve(StoreCopies.COPIES))
+            .orElse(new DataLayout(dataDirectory).copiesDirectory())
             .resolve("varve-" + UUID.randomUUID());
     try {
       salvage.copyStoppedStore(files);

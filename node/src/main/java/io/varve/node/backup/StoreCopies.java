@@ -1,6 +1,7 @@
 package io.varve.node.backup;
 
 import io.varve.node.cluster.ClusterNode;
+import io.varve.node.config.DataLayout;
 import io.varve.node.raft.Salvage;
 import io.varve.node.read.MessageSink;
 import io.varve.node.wire.ErrorException;
@@ -25,9 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * takes no room until the store has no more use for it. Thread-safe.
  */
 public final class StoreCopies implements AutoCloseable {
-
-  /** Where in a data directory copies lie: on the store's file system. */
-  static final String COPIES = "copies";
 
   /** How many there are at a time. */
   static final int MOST = 2;
@@ -68,7 +66,7 @@ public final class StoreCopies implements AutoCloseable {
     this.cluster = cluster;
     this.nodeId = nodeId;
     this.dataDirectory = dataDirectory;
-    this.directory = dataDirectory.resolve(COPIES);
+    this.directory = new DataLayout(dataDirectory).copiesDirectory();
     FileTrees.delete(directory);
   }
 

@@ -72,6 +72,16 @@ public final class ClusterClock implements InstantSource {
     return last;
   }
 
+  /**
+   * A time that this node's clock and those of a majority have reached; empty = too few have told.
+   */
+  Optional<Instant> agreed() {
+    Instant own = instant();
+    return otherVoters.get().isEmpty()
+        ? Optional.of(own)
+        : majorityTime(own).map(time -> time.isBefore(own) ? time : own);
+  }
+
   /** Why this node does not follow its own clock, for people; empty = it does. */
   synchronized Optional<String> distrust() {
     var unused = instant();

@@ -35,6 +35,7 @@ import io.varve.node.raft.ReadIndexes;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreWait;
 import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
@@ -106,6 +107,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final RestoreWait restore;
   private final DiskDamage damage;
   private final DiskRoom room;
+  private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private boolean closed;
 
   private ClusterNode(
@@ -128,7 +130,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             config,
             () -> store.reader().version(RosterLog.SOURCE),
             () -> RosterLog.read(store.reader()));
-    this.peerClocks = new PeerClocks(metrics);
+    this.peerClocks = new PeerClocks(metrics, wall);
     this.peers = new Peers(config, members, peerClocks);
     this.clock =
         new ClusterClock(
@@ -342,6 +344,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   public BindableService peerService() {
     return new PeerEndpoint(
         formation.requests(),
+        () ->
+            ProbeResponse.newBuilder()
+                .setPurge(purge)
+                .setClockMillis(peerClocks.ownMillis())
+                .build(),
         peerWorker,
         // A peer that starts asks before it votes, so a leader has heard the clocks of its
         // majority.
@@ -354,6 +361,31 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /** The clock to stamp entries by: this node's own, unless that is evidently ahead. */
   public InstantSource clock() {
     return clock;
+  }
+
+  /** A time that the clocks of a majority have reached; empty = too few have told. */
+  public Optional<Instant> agreedTime() {
+    return clock.agreed();
+  }
+
+  /** The store, for who rewrites its files. */
+  public LiveStore store() {
+    return store;
+  }
+
+  /** What this node tells its peers of its purge from now on. */
+  public void tell(PurgeProgress progress) {
+    purge = progress;
+  }
+
+  /** What the other members said when they were asked last, twice a second; by id. */
+  public Map<String, ProbeResponse> lastAnswers() {
+    return watch.answers();
+  }
+
+  /** Who belongs to the cluster, and who did. */
+  public Members members() {
+    return members;
   }
 
   /** What is wrong with this node's clock or with the log's recorded time, for people. */
@@ -555,7 +587,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /** The running Raft server, if there is one. */
-  Optional<RaftMember> raft() {
+  public Optional<RaftMember> raft() {
     return formation.member().map(RaftMember.class::cast);
   }
 

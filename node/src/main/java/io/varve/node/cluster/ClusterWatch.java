@@ -97,6 +97,10 @@ final class ClusterWatch implements AutoCloseable {
     return full;
   }
 
+  Map<String, ProbeResponse> answers() {
+    return answers;
+  }
+
   private void look() {
     try {
       answers = peers.probe(PROBE_DEADLINE);
@@ -148,10 +152,6 @@ final class ClusterWatch implements AutoCloseable {
                 .formatted(withRoom, members.voters(), own.text()))
         : Optional.empty();
   }
-
-  /**
-   * Whether the member takes part: one without a whole copy, or standing aside, cannot stand in.
-   */
 
   /** A majority goes on without this node's disk. */
   private void makeWay(RaftMember member, DiskRoom.State own) {

@@ -28,4 +28,17 @@ public record DataLayout(Path directory) {
   public Path storeDirectory() {
     return directory.resolve("store");
   }
+
+  /** Where copies for backups lie: on the store's file system. */
+  public Path copiesDirectory() {
+    return directory.resolve("copies");
+  }
+
+  /**
+   * In the directory of a store's generation: up to which position of the default log its files are
+   * purged.
+   */
+  public static Path purgedFile(Path generation) {
+    return generation.resolve("varve-purged");
+  }
 }

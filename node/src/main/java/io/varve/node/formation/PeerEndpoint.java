@@ -26,19 +26,25 @@ import java.util.function.Supplier;
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 
   private final PeerRequests requests;
+  private final Supplier<ProbeResponse> added;
   private final Consumer<ProbeRequest> onProbe;
   private final Executor worker;
 
-  public PeerEndpoint(PeerRequests requests, Executor worker, Consumer<ProbeRequest> onProbe) {
+  public PeerEndpoint(
+      PeerRequests requests,
+      Supplier<ProbeResponse> added,
+      Executor worker,
+      Consumer<ProbeRequest> onProbe) {
     this.onProbe = onProbe;
     this.requests = requests;
+    this.added = added;
     this.worker = worker;
   }
 
   @Override
   public void probe(ProbeRequest request, StreamObserver<ProbeResponse> observer) {
     onProbe.accept(request);
-    answer(observer, requests::probe);
+    answer(observer, () -> requests.probe().toBuilder().mergeFrom(added.get()).build());
   }
 
   @Override

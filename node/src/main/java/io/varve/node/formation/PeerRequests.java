@@ -62,7 +62,6 @@ public final class PeerRequests {
         ProbeResponse.newBuilder()
             .setNodeId(config.nodeId())
             .setClientAddress(config.self().clientAddress())
-            .setClockMillis(System.currentTimeMillis())
             .setEmpty(identity.isEmpty())
             .setDiskFull(diskFull.getAsBoolean())
             .setRole(MemberRole.MEMBER_ROLE_WAITING)

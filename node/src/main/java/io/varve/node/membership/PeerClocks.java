@@ -48,8 +48,8 @@ public final class PeerClocks {
    */
   private record Offset(long millis, long measuredNanos, boolean far) {}
 
-  public PeerClocks(Metrics metrics) {
-    this(metrics, InstantSource.system(), System::nanoTime);
+  public PeerClocks(Metrics metrics, InstantSource clock) {
+    this(metrics, clock, System::nanoTime);
   }
 
   PeerClocks(Metrics metrics, InstantSource clock, LongSupplier nanoTime) {
@@ -60,6 +60,11 @@ public final class PeerClocks {
         MetricType.GAUGE,
         "How far a peer's clock is ahead of this node's; negative = behind.",
         this::samples);
+  }
+
+  /** What this node tells its peers of its clock. */
+  public long ownMillis() {
+    return clock.millis();
   }
 
   /** Measures by the answer to a probe that has just been sent. */

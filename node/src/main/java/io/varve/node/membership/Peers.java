@@ -136,7 +136,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     ProbeRequest request =
         ProbeRequest.newBuilder()
             .setFrom(config.nodeId())
-            .setClockMillis(System.currentTimeMillis())
+            .setClockMillis(clocks.ownMillis())
             .build();
     List<Asked> asked = new ArrayList<>();
     Set<String> addresses = new HashSet<>();

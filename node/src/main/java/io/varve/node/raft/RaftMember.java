@@ -18,8 +18,10 @@ import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.SnapshotPolicy;
 import io.varve.statemachine.ratis.VarveStateMachine;
+import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -232,6 +234,24 @@ public final class RaftMember implements GroupMember {
   /** The newest entry that is on this node's disk for good. */
   public long syncedIndex() {
     return division.getRaftLog().getFlushIndex();
+  }
+
+  /** Begins a new file of the Raft log; returns the newest index that is not in it. */
+  public long closeLogFile() {
+    return LogRoll.roll(division.getRaftLog());
+  }
+
+  /**
+   * Deletes the closed files of the Raft log up to an index that a snapshot has.
+   *
+   * @return the files that are left of them: deleting takes a moment
+   */
+  public List<Path> deleteLogUpTo(long index) {
+    var unused = division.getRaftLog().purge(index);
+    return FileTrees.children(division.getRaftStorage().getStorageDir().getCurrentDir().toPath())
+        .stream()
+        .filter(file -> LogRoll.beginsBy(file, index))
+        .toList();
   }
 
   /**

@@ -92,7 +92,8 @@ final class BatchReads {
 
   /** Sets the answer if one message holds it. Returns how many bytes were read. */
   private int read(FiniteRead.Range range, ServedLog log, SmallAnswer.Builder answer) {
-    EventStream.Batch events = new EventStream.Batch(options.batchEvents(), options.batchBytes());
+    EventStream.Batch events =
+        new EventStream.Batch(options.batchEvents(), options.batchBytes(), range.tellsMissing());
     try (EventCursor cursor = range.first().get()) {
       while (range.limit() == 0 || events.events().size() < range.limit()) {
         Optional<StoredEvent> next = cursor.next();

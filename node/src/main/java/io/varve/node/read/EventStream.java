@@ -3,6 +3,7 @@ package io.varve.node.read;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
@@ -11,6 +12,7 @@ import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +25,11 @@ abstract class EventStream<T> extends Serial {
 
   /** How many messages are sent before it is another stream's turn. */
   private static final int MESSAGES_PER_TURN = 8;
+
+  /**
+   * A cursor keeps files that the store could free, also those of what was erased in another log.
+   */
+  private static final long CURSOR_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LogReader reader;
   private final MessageSink<T> sink;
@@ -40,6 +47,8 @@ abstract class EventStream<T> extends Serial {
 
   // Confined to the worker at it.
   private @Nullable EventCursor cursor;
+  private long cursorOpenedNanos;
+  private long erased;
   private boolean over;
 
   /**
@@ -111,6 +120,7 @@ abstract class EventStream<T> extends Serial {
   /** Takes a cursor over; it is closed with the stream. */
   final EventCursor hold(EventCursor opened) {
     cursor = opened;
+    cursorOpenedNanos = System.nanoTime();
     holdsCursor = true;
     return opened;
   }
@@ -151,6 +161,7 @@ abstract class EventStream<T> extends Serial {
           return;
         }
         requireLog();
+        closeStaleCursor();
         if (!step()) {
           return;
         }
@@ -167,6 +178,15 @@ abstract class EventStream<T> extends Serial {
   /** Throws if the log was dropped, which a cursor would not notice. */
   private void requireLog() {
     long unused = reader.head();
+  }
+
+  /** A cursor would go on showing what was erased since it was opened. */
+  private void closeStaleCursor() {
+    long erasedNow = reader.gone().erased();
+    if (erasedNow != erased || System.nanoTime() - cursorOpenedNanos > CURSOR_LIFE_NANOS) {
+      closeCursor();
+    }
+    erased = erasedNow;
   }
 
   /** Rows that are missing under a cursor are no damage if their log was dropped. */
@@ -200,15 +220,25 @@ abstract class EventStream<T> extends Serial {
   static final class Batch {
     private final int maxEvents;
     private final int maxBytes;
+    private final boolean takesMissing;
     private final List<StoredEvent> events = new ArrayList<>();
     private int bytes;
 
-    Batch(int maxEvents, int maxBytes) {
+    Batch(int maxEvents, int maxBytes, boolean takesMissing) {
+      this.takesMissing = takesMissing;
       this.maxEvents = maxEvents;
       this.maxBytes = maxBytes;
     }
 
+    /** Throws for expired events that the caller would not notice. */
     void add(StoredEvent event) {
+      if (event.isMissing() && !takesMissing) {
+        throw new ErrorException(
+            ErrorCode.ERROR_CODE_EVENTS_MISSING,
+            "OUT_OF_RANGE: events that this asks for have expired, "
+                + event.data().toStringUtf8()
+                + ". Start behind them, or ask to be told of what is missing");
+      }
       events.add(event);
       bytes += event.message().size();
     }

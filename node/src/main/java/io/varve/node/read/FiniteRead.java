@@ -9,6 +9,7 @@ import io.varve.proto.v1.ReadResponse;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -23,10 +24,15 @@ final class FiniteRead extends EventStream<ReadResponse> {
    * @param limit at most this many events; 0 = all
    * @param first opens the cursor at the start
    */
-  record Range(Selection selection, Direction direction, long limit, Supplier<EventCursor> first) {
+  record Range(
+      Selection selection,
+      Direction direction,
+      long limit,
+      boolean tellsMissing,
+      Supplier<EventCursor> first) {
     /** What a request asks for; throws an {@link ErrorException} if it is malformed. */
     static Range of(ReadRequest request, Selections selections, LogReader reader) {
-      Selection selection = selections.of(request);
+      Selection selection = selections.of(request, reader);
       Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
       long limit = Positions.checked(request.getLimit(), "limit");
       Supplier<EventCursor> first =
@@ -48,7 +54,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
               yield () -> selection.open(reader, start, direction);
             }
           };
-      return new Range(selection, direction, limit, first);
+      return new Range(selection, direction, limit, request.getTellMissing(), first);
     }
   }
 
@@ -95,7 +101,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
       long next = lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1);
       cursor = hold(range.selection().open(reader, next, range.direction()));
     }
-    Batch batch = new Batch(options.batchEvents(), options.batchBytes());
+    Batch batch = new Batch(options.batchEvents(), options.batchBytes(), range.tellsMissing());
     boolean exhausted = false;
     boolean searching = false;
     int leftOut = 0;
@@ -105,7 +111,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
         lookedAt = cursor.lookedAt();
         break;
       }
-      Optional<StoredEvent> event = cursor.next().filter(found -> found.position() <= head);
+      Optional<StoredEvent> event = cursor.next().flatMap(this::upToHead);
       exhausted = event.isEmpty();
       if (event.isPresent()) {
         if (range.selection().leavesOut(event.get())) {
@@ -133,5 +139,15 @@ final class FiniteRead extends EventStream<ReadResponse> {
       complete();
     }
     return !exhausted;
+  }
+
+  /** A cursor that was opened again reaches beyond the head, and so may what it says is missing. */
+  private Optional<StoredEvent> upToHead(StoredEvent found) {
+    if (found.position() <= head) {
+      return Optional.of(found);
+    }
+    return found.isMissing() && lookedAt < head && StandIns.firstPosition(found) <= head
+        ? Optional.of(StandIns.movedTo(head, found))
+        : Optional.empty();
   }
 }

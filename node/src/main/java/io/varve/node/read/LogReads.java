@@ -352,7 +352,7 @@ public final class LogReads implements AutoCloseable {
     Start start;
     try {
       log = served(request.getLog());
-      selection = selections.of(request);
+      selection = selections.of(request, log.reader());
       start = start(request, selection, log.reader());
     } catch (RuntimeException e) {
       sink.failed(Errors.of(e));
@@ -361,7 +361,15 @@ public final class LogReads implements AutoCloseable {
     StreamEnd end = new StreamEnd();
     Subscription subscription =
         new Subscription(
-            workers, sink, end, selection, log.reader(), log.recent(), log.identity(), options);
+            workers,
+            sink,
+            end,
+            selection,
+            request.getTellMissing(),
+            log.reader(),
+            log.recent(),
+            log.identity(),
+            options);
     if (admit(subscription, sink, end)) {
       end.follows(tail.follow(log.name(), subscription::schedule));
       startWhen(

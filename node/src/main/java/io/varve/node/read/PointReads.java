@@ -15,9 +15,11 @@ import io.varve.proto.v1.GetOriginResponse;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -45,9 +47,9 @@ final class PointReads {
         GetHeadResponse.newBuilder().setLogIdentity(logIdentity.get()).setHead(head);
     if (head > 0) {
       long recorded = reader.recordedMicros();
-      if (reader.head() != head) {
+      if (reader.head() != head && reader.event(head) instanceof StoredEvent newest) {
         // The time belongs to a newer head: take it from the event itself.
-        recorded = reader.event(head).orThrow().recordedMicros();
+        recorded = newest.recordedMicros();
       }
       response.setRecorded(Timestamps.ofMicros(recorded));
     }
@@ -119,10 +121,24 @@ final class PointReads {
   /** The chain hash at a position that is applied here; 0 = at the head. */
   GetChainHashResponse chainHash(long position, String nodeId) {
     long at = position == 0 ? reader.head() : position;
+    ByteString hash =
+        reader
+            .chainHash(at)
+            .orElseThrow(
+                () ->
+                    new ErrorException(
+                        Errors.of(
+                            ErrorCode.ERROR_CODE_OUT_OF_RANGE,
+                            "position",
+                            "position " + at + " has expired, and its chain hash with it")));
+    Gone gone = reader.gone();
     return GetChainHashResponse.newBuilder()
         .setLogIdentity(logIdentity.get())
         .setPosition(at)
-        .setChainHash(reader.chainHash(at).orElseThrow())
+        .setChainHash(hash)
+        .setUnbrokenFrom(gone.unbrokenFrom() == 1 ? 0 : gone.unbrokenFrom())
+        .setExpired(gone.expired())
+        .setErased(gone.erased())
         .setNodeId(nodeId)
         .build();
   }

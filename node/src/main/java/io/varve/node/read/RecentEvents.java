@@ -24,11 +24,15 @@ interface RecentEvents {
       if (behind > max) {
         return Optional.empty();
       }
-      EventStream.Batch batch = new EventStream.Batch(max, maxBytes);
+      EventStream.Batch batch = new EventStream.Batch(max, maxBytes, false);
       if (behind > 0) {
         try (EventCursor cursor = reader.log(position + 1, LogReader.Direction.FORWARD)) {
           for (long left = behind; left > 0 && !batch.isFull(); left--) {
-            batch.add(cursor.next().orElseThrow());
+            StoredEvent event = cursor.next().orElseThrow();
+            if (event.isMissing()) {
+              return Optional.empty();
+            }
+            batch.add(event);
           }
         }
       }

@@ -4,10 +4,12 @@ import io.varve.proto.v1.Filter;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterMatcher;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /** Which events a stream is about. */
 sealed interface Selection {
@@ -39,17 +41,12 @@ sealed interface Selection {
     }
   }
 
-  /** Those of one source. */
-  record OneSource(String source) implements Selection {
+  /** Those of one source, from a version on. */
+  record OneSource(String source, long leastVersion) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
-      // Versions rise with positions.
-      if (direction == Direction.FORWARD) {
-        long before = VersionSearch.versionsBefore(reader, source, fromPosition);
-        return reader.source(source, before + 1, direction);
-      }
-      return reader.source(
-          source, VersionSearch.versionsUpTo(reader, source, fromPosition), direction);
+      long version = reader.versionAt(source, fromPosition, direction);
+      return reader.source(source, Math.max(leastVersion, version), direction);
     }
 
     @Override
@@ -92,12 +89,13 @@ sealed interface Selection {
 
     @Override
     public boolean leavesOut(StoredEvent event) {
-      return types.contains(event.type());
+      return types.contains(event.type()) && !event.isMissing();
     }
   }
 
   /** Those of another selection whose source begins with one of some prefixes. */
-  record Under(Selection of, List<String> prefixes) implements Selection {
+  record Under(Selection of, List<String> prefixes, LongSupplier newestExpired)
+      implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
       return of.open(reader, fromPosition, direction);
@@ -110,6 +108,9 @@ sealed interface Selection {
 
     @Override
     public boolean leavesOut(StoredEvent event) {
+      if (event.isMissing()) {
+        return newestExpired.getAsLong() < StandIns.firstPosition(event);
+      }
       return of.leavesOut(event) || prefixes.stream().noneMatch(event.source()::startsWith);
     }
   }

@@ -4,10 +4,15 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.validation.AppendValidator;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -20,18 +25,19 @@ final class Selections {
     this.validator = validator;
   }
 
-  Selection of(ReadRequest request) {
+  Selection of(ReadRequest request, LogReader reader) {
     return switch (request.getSelectorCase()) {
-      case SOURCE -> new Selection.OneSource(source(request.getSource()));
-      case FILTER -> matching(request.getFilter());
+      case SOURCE -> new Selection.OneSource(source(request.getSource()), 0);
+      case FILTER -> matching(request.getFilter(), request.getTellErasures(), reader);
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
 
-  Selection of(SubscribeRequest request) {
+  Selection of(SubscribeRequest request, LogReader reader) {
     return switch (request.getSelectorCase()) {
-      case SOURCE -> new Selection.OneSource(source(request.getSource()));
-      case FILTER -> matching(request.getFilter());
+      case SOURCE ->
+          new Selection.OneSource(source(request.getSource()), request.getAfterVersion() + 1);
+      case FILTER -> matching(request.getFilter(), request.getTellErasures(), reader);
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
@@ -48,21 +54,45 @@ final class Selections {
     return name;
   }
 
-  private Selection matching(Filter filter) {
+  private Selection matching(Filter filter, boolean notices, LogReader reader) {
     throwIfPresent(validator.check(filter, "filter"));
     if (filter.hasPrefixed()) {
+      List<String> prefixes = filter.getPrefixed().getSourcePrefixesList();
       return new Selection.Under(
-          broad(filter.getPrefixed().getOf()), filter.getPrefixed().getSourcePrefixesList());
+          broad(filter.getPrefixed().getOf(), notices),
+          prefixes,
+          new NewestExpired(reader, prefixes));
     }
-    return filter.hasBroad() ? broad(filter.getBroad()) : new Selection.Matching(filter);
+    return filter.hasBroad()
+        ? broad(filter.getBroad(), notices)
+        : anyOf(filter.getAnyOfList(), notices);
   }
 
-  private static Selection broad(BroadFilter broad) {
+  private static Selection broad(BroadFilter broad, boolean notices) {
+    Set<String> except = new HashSet<>(broad.getExceptTypesList());
+    if (notices) {
+      except.remove(OwnType.NOTICE.type());
+    }
     return new Selection.AllBut(
         broad.getAnyOfCount() == 0
             ? new Selection.WholeLog()
-            : new Selection.Matching(Filter.newBuilder().addAllAnyOf(broad.getAnyOfList()).build()),
-        Set.copyOf(broad.getExceptTypesList()));
+            : anyOf(broad.getAnyOfList(), notices),
+        except);
+  }
+
+  /**
+   * Notices come from the sources that the items name, which are those that the caller may read.
+   */
+  private static Selection anyOf(List<FilterItem> items, boolean notices) {
+    Filter.Builder filter = Filter.newBuilder().addAllAnyOf(items);
+    if (notices) {
+      items.stream()
+          .map(FilterItem::getSource)
+          .distinct()
+          .forEach(
+              source -> filter.addAnyOfBuilder().setSource(source).addTypes(OwnType.NOTICE.type()));
+    }
+    return new Selection.Matching(filter.build());
   }
 
   private static void throwIfPresent(Optional<Outcome.Refused> refused) {

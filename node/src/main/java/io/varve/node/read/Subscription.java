@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 final class Subscription extends EventStream<SubscribeResponse> {
 
   private final Selection selection;
+  private final boolean tellsMissing;
   private final LogReader reader;
   private final RecentEvents window;
   private final Supplier<ByteString> logIdentity;
@@ -50,12 +51,14 @@ final class Subscription extends EventStream<SubscribeResponse> {
       MessageSink<SubscribeResponse> sink,
       Runnable whenOver,
       Selection selection,
+      boolean tellsMissing,
       LogReader reader,
       RecentEvents window,
       Supplier<ByteString> logIdentity,
       ReadOptions options) {
     super(workers, reader, sink, whenOver);
     this.selection = selection;
+    this.tellsMissing = tellsMissing;
     this.reader = reader;
     this.window = window;
     this.logIdentity = logIdentity;
@@ -198,6 +201,6 @@ final class Subscription extends EventStream<SubscribeResponse> {
   }
 
   private Batch batch() {
-    return new Batch(options.batchEvents(), options.batchBytes());
+    return new Batch(options.batchEvents(), options.batchBytes(), tellsMissing);
   }
 }

@@ -46,6 +46,7 @@ final class TailWindow implements RecentEvents {
   @Override
   public synchronized Optional<List<StoredEvent>> after(long position, int max) {
     extend();
+    forgetUpTo(reader.gone().newest());
     if (position < last - count) {
       return Optional.empty();
     }
@@ -66,18 +67,30 @@ final class TailWindow implements RecentEvents {
     long head = reader.head();
     if (head - last > maxEvents) {
       // Nobody followed for a while, or a burst came: those behind it catch up from the store.
-      while (count > 0) {
-        removeOldest();
-      }
-      last = head;
+      skipTo(head);
     }
     if (head <= last) {
       return;
     }
     try (EventCursor cursor = reader.log(last + 1, Direction.FORWARD)) {
       for (Optional<StoredEvent> next = cursor.next(); next.isPresent(); next = cursor.next()) {
-        add(next.get());
+        if (next.get().isMissing()) {
+          skipTo(next.get().position());
+        } else {
+          add(next.get());
+        }
       }
+    }
+  }
+
+  private void skipTo(long position) {
+    forgetUpTo(last);
+    last = position;
+  }
+
+  private void forgetUpTo(long position) {
+    while (count > 0 && last - count < position) {
+      removeOldest();
     }
   }
 

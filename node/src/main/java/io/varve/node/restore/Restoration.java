@@ -1,12 +1,14 @@
 package io.varve.node.restore;
 
 import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterLog;
 import io.varve.node.raft.RaftStorageFiles;
+import io.varve.node.removal.Repetition;
 import io.varve.node.restore.RestoreLog.Restored;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
@@ -17,10 +19,10 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
 import io.varve.statemachine.store.LogStore;
@@ -28,6 +30,7 @@ import io.varve.statemachine.store.RestoreException;
 import io.varve.statemachine.store.RestorePoint;
 import io.varve.statemachine.store.RestoredStore;
 import io.varve.statemachine.store.RestoredStore.TakenOver;
+import io.varve.statemachine.store.Rewriting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -39,6 +42,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Founds a new cluster on a copy of another one's store: everything is there, under a new log
@@ -49,19 +53,19 @@ import java.util.function.LongFunction;
  */
 public final class Restoration {
 
-  /** Where the new group's Raft log begins. */
+  /** In which the new group's Raft log begins. */
   private static final long TERM = 1;
-
-  private static final long INDEX = 0;
 
   /** File systems put it into the root of each volume. */
   private static final Set<String> NOT_OURS = Set.of("lost+found");
 
   private final ClusterConfig config;
+  private final Set<String> spared;
   private final UUID clusterId = UUID.randomUUID();
   private final UUID logIdentity = UUID.randomUUID();
 
-  private Restoration(ClusterConfig config) {
+  private Restoration(ClusterConfig config, Set<String> spared) {
+    this.spared = spared;
     this.config = config;
   }
 
@@ -87,6 +91,10 @@ public final class Restoration {
    * @param head the newest position now: the restore itself stands in the log
    * @param revokedAgain how many revocations from after the restored state were repeated
    * @param members ids of the nodes that belong to the cluster
+   * @param erasedAgain how many events were erased that the restored state had
+   * @param droppedAgain the logs that were dropped that it had
+   * @param lackingKeys sources of which a key's value of that time may have expired, behind their
+   *     log's name and a blank
    */
   public record Result(
       UUID clusterId,
@@ -95,15 +103,19 @@ public final class Restoration {
       long appendIdsAfter,
       long head,
       int revokedAgain,
-      List<String> members) {}
+      List<String> members,
+      long erasedAgain,
+      List<String> droppedAgain,
+      List<String> lackingKeys) {}
 
   /**
    * Restores into this node's empty data directory. After a refusal nothing of it stays. After a
    * kill, or a failure to read or write, what was copied stays for the next run.
    *
    * @param config the node's, which must not run
-   * @param revocations given the newest position that is restored, the revoking events that the
-   *     restored state lacks; they are appended to it
+   * @param revocations given the newest position that is restored, the revocations, erasures and
+   *     drops that the restored state lacks; they are repeated in it
+   * @param spared the logs whose drops are not repeated
    * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
    *     for
    */
@@ -111,14 +123,15 @@ public final class Restoration {
       ClusterConfig config,
       Copy copy,
       RestorePoint until,
-      LongFunction<List<RecordedEvent>> revocations) {
+      LongFunction<List<RecordedEvent>> revocations,
+      Set<String> spared) {
     if (!config.founds()) {
       throw new RestoreException(
           config.nodeId()
               + " is not among the configured members, which belong to the restored cluster");
     }
     requireEmpty(config);
-    Restoration restoration = new Restoration(config);
+    Restoration restoration = new Restoration(config, spared);
     try {
       return restoration.run(copy, until, revocations);
     } catch (IOException e) {
@@ -173,14 +186,24 @@ public final class Restoration {
     FileTrees.syncDirectory(config.dataDirectory());
     Files.createDirectories(store);
     copy.into(store);
+    FileTrees.delete(DataLayout.purgedFile(store));
     Map<String, TakenOver> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
     TakenOver taken = logs.get(LogNames.DEFAULT);
-    RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
-    files.formatFor(config.self(), TERM, INDEX);
-    List<NewEvent> later =
-        revocations.apply(taken.position()).stream().map(Restoration::repeated).toList();
-    long head = note(store, logs, later, files.snapshots());
+    Map<Boolean, List<NewEvent>> later =
+        revocations.apply(taken.position()).stream()
+            .map(Restoration::repeated)
+            .collect(
+                Collectors.partitioningBy(
+                    event -> event.getSource().equals(OwnSource.ERASURES.source())));
+    Repetition repetition;
+    long head;
+    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
+      note(core, logs, later.get(false));
+      repetition = letGoAgain(core, logs, later.get(true));
+      head = core.reader().head();
+      beginRaftLog(core);
+    }
     FileTrees.sync(config.storeDirectory());
     FileTrees.syncDirectory(config.dataDirectory());
     new NodeIdentity(
@@ -193,11 +216,52 @@ public final class Restoration {
         taken,
         restored(taken).appendIdsAfter(),
         head,
-        later.size(),
-        config.memberIds());
+        later.get(false).size(),
+        config.memberIds(),
+        repetition.erased(),
+        repetition.dropped(),
+        logs.entrySet().stream()
+            .flatMap(
+                log ->
+                    log.getValue().lackingKeys().stream()
+                        .map(source -> log.getKey() + " " + source))
+            .toList());
   }
 
-  private static NewEvent repeated(RecordedEvent event) {
+  private Repetition letGoAgain(
+      StoreCore core, Map<String, TakenOver> logs, List<NewEvent> records) {
+    for (String name : spared) {
+      if (LogNames.isDefault(name) || !logs.containsKey(name)) {
+        throw new RestoreException(
+            "it has no log named " + name + " to spare; an earlier backup may");
+      }
+    }
+    Repetition repetition = new Repetition(core);
+    logs.forEach((name, log) -> repetition.notice(name, log.unnoticed()));
+    records.forEach(record -> repetition.repeat(record, spared::contains));
+    // Also without those: the backup's node may not have purged its files yet.
+    if (core.reader().version(OwnSource.ERASURES.source()) > 0) {
+      try (Rewriting files = core.rewriting()) {
+        files.everything();
+        files.manifest();
+      }
+    }
+    return repetition;
+  }
+
+  private void beginRaftLog(StoreCore core) throws IOException {
+    long index = core.appliedIndex();
+    RaftStorageFiles files = new RaftStorageFiles(config.raftDirectory(), clusterId);
+    files.formatFor(config.self(), TERM, index);
+    SnapshotDirectory snapshots = files.snapshots();
+    Path snapshot = snapshots.prepare(TERM, index);
+    core.checkpoint(snapshot);
+    snapshots.complete(TERM, index, LogStore.tables(snapshot));
+    snapshots.publish(TERM, index);
+  }
+
+  /** An event from beside the backups, as a restored log gets it. */
+  public static NewEvent repeated(RecordedEvent event) {
     return NewEvent.newBuilder()
         .setSource(event.getSource())
         .setType(event.getType())
@@ -217,46 +281,29 @@ public final class Restoration {
         Math.min(log.position(), log.idsForgottenUpTo()));
   }
 
-  /**
-   * The new cluster's first entry, which notes the restore in each log. Returns the default log's
-   * head.
-   */
-  private long note(
-      Path store,
-      Map<String, TakenOver> logs,
-      List<NewEvent> revocations,
-      SnapshotDirectory snapshots) {
-    Path snapshot = snapshots.prepare(TERM, INDEX);
-    long head;
-    try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      Append.Builder append =
-          Append.newBuilder()
-              .addEvents(RestoreLog.event(restored(logs.get(LogNames.DEFAULT))))
-              .addAllEvents(revocations);
-      membership(RosterLog.read(core.reader()), append);
-      Command.Builder command = RosterLog.command(append, Instant.now()).toBuilder();
-      if (logs.size() > 1) {
-        AppendBatch.Builder batch =
-            command
-                .setFormat(FormatLevel.LOGS.number())
-                .getAppendBatchBuilder()
-                .addAllLogs(logs.keySet());
-        logs.values().stream()
-            .skip(1)
-            .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreLog.event(restored(log))));
-      }
-      for (Outcome outcome : core.apply(TERM, INDEX, command.build().toByteString()).outcomes()) {
-        if (!(outcome instanceof Outcome.Appended)) {
-          throw new IllegalStateException("the restore cannot be noted: " + outcome);
-        }
-      }
-      head = core.reader().head();
-      core.checkpoint(snapshot);
+  /** The new cluster's first entry, which notes the restore in each log. */
+  private void note(StoreCore core, Map<String, TakenOver> logs, List<NewEvent> revocations) {
+    Append.Builder append =
+        Append.newBuilder()
+            .addEvents(RestoreLog.event(restored(logs.get(LogNames.DEFAULT))))
+            .addAllEvents(revocations);
+    membership(RosterLog.read(core.reader()), append);
+    Command.Builder command = RosterLog.command(append, Instant.now()).toBuilder();
+    if (logs.size() > 1) {
+      AppendBatch.Builder batch =
+          command
+              .setFormat(FormatLevel.LOGS.number())
+              .getAppendBatchBuilder()
+              .addAllLogs(logs.keySet());
+      logs.values().stream()
+          .skip(1)
+          .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreLog.event(restored(log))));
     }
-    List<WholeFile> written = LogStore.tables(snapshot);
-    snapshots.complete(TERM, INDEX, written);
-    snapshots.publish(TERM, INDEX);
-    return head;
+    for (Outcome outcome : core.apply(TERM, 0, command.build().toByteString()).outcomes()) {
+      if (!(outcome instanceof Outcome.Appended)) {
+        throw new IllegalStateException("the restore cannot be noted: " + outcome);
+      }
+    }
   }
 
   /** Where the log says who belongs to the cluster, it says so of the new one. */

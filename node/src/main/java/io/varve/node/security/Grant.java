@@ -61,6 +61,10 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     if (!prefixes.isEmpty() && rights.stream().anyMatch(right -> right.includes(Right.GATEWAY))) {
       throw new IllegalArgumentException("the rights gateway and administer take no prefixes");
     }
+    if (!prefixes.isEmpty() && (rights.contains(Right.ERASE) || rights.contains(Right.RULES))) {
+      throw new IllegalArgumentException(
+          "the rights erase and rules are for whole logs, and take no prefixes");
+    }
     if (!prefixes.isEmpty() && rights.contains(Right.BACKUP)) {
       throw new IllegalArgumentException(
           "the right backup takes no prefixes: a backup has all sources");

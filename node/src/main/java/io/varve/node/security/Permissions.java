@@ -12,22 +12,27 @@ import io.varve.proto.v1.CopyStoreRequest;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DescribeRequest;
 import io.varve.proto.v1.DropLogRequest;
+import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetChainHashRequest;
+import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListRulesRequest;
 import io.varve.proto.v1.ListSourcesRequest;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.ReadBatchRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
+import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.WatchLogsRequest;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
@@ -87,6 +92,14 @@ public final class Permissions {
                       .flatMap(name -> denied(grant, "names", "is for the logs " + grant.logs())));
     } else if (request instanceof DropLogRequest drop) {
       return right(grant, Right.DROP_LOGS, "").or(() -> log(grant, drop.getName()));
+    } else if (request instanceof EraseRequest || request instanceof GetErasureStatusRequest) {
+      return right(grant, Right.ERASE, "");
+    } else if (request instanceof SetRuleRequest || request instanceof TrimRequest) {
+      return right(grant, Right.RULES, "");
+    } else if (request instanceof ListRulesRequest) {
+      return grant.has(Right.READ) && grant.covers("")
+          ? Optional.empty()
+          : right(grant, Right.RULES, "");
     } else if (request instanceof AppendRequest single) {
       return append(grant, single.getAppend());
     } else if (request instanceof GetAppendRequest) {

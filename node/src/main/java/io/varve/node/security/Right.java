@@ -17,6 +17,10 @@ public enum Right {
   CREATE_LOGS,
   /** To drop the logs that the token names. */
   DROP_LOGS,
+  /** To erase events of the logs that the token names, and to have that leave the disks. */
+  ERASE,
+  /** To set the rules by which events of those logs expire, and to trim their sources. */
+  RULES,
   /** Everything: also tokens, members and backups. */
   ADMINISTER;
 
@@ -39,7 +43,7 @@ public enum Right {
                 new IllegalArgumentException(
                     "'"
                         + word
-                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, administer"));
+                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, administer"));
   }
 
   boolean includes(Right other) {

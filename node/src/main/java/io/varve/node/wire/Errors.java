@@ -47,6 +47,9 @@ public final class Errors {
               .setCode(ErrorCode.ERROR_CODE_OVERLOADED)
               .setPreciseCode(code)
               .setRetryAfter(RETRY_WITH_ROOM_AFTER);
+      case ERROR_CODE_EVENTS_MISSING ->
+          // They take OUT_OF_RANGE for a node that lags, and would try again for ever.
+          error.setCode(ErrorCode.ERROR_CODE_INVALID_ARGUMENT).setPreciseCode(code);
       default -> {}
     }
     return error.build();

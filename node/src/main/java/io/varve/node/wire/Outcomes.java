@@ -20,6 +20,7 @@ public final class Outcomes {
             .setLastPosition(appended.lastPosition())
             .setRecorded(Timestamps.ofMicros(appended.recordedMicros()))
             .setReplayed(appended.replayed())
+            .setUncompared(appended.uncompared())
             .addAllOriginPositions(appended.originPositions());
     for (Outcome.SourceVersion version : appended.versions()) {
       message.addVersions(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor;
@@ -21,6 +22,7 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.DropLogRequest;
+import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Existence;
@@ -39,8 +41,10 @@ import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
+import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
+import io.varve.proto.v1.TrimRequest;
 import io.varve.statemachine.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -309,6 +313,34 @@ class FieldLimitsTest {
     RULES.put("GetOriginRequest.buffer_id", requiredName());
     RULES.put("GetChainHashRequest.position", number());
 
+    RULES.put(
+        "EraseRequest.positions",
+        refuses(
+            bad(Collections.nCopies(4_097, 1L), "4096", "4097"),
+            bad(List.of(99L), "99").at("[0]").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
+    RULES.put("EraseRequest.reason", refuses(bad(""), bad("x".repeat(1_001), "1000", "1001")));
+    RULES.put("EraseRequest.by", refuses(bad("x".repeat(1_001), "1000", "1001")));
+    RULES.put("EraseRequest.whole_sources", refuses(bad(names(4_097), "4096", "4097")));
+    for (String flag :
+        List.of(
+            "*.dry_run",
+            "*.tell_missing",
+            "*.tell_erasures",
+            "GetErasureStatusRequest.force",
+            "SetRuleRequest.remove",
+            "Rule.newest_per_key")) {
+      RULES.put(flag, free());
+    }
+    RULES.put("SetRuleRequest.rule", refuses(bad(UNSET, "required")));
+    RULES.put("Rule.prefix", refuses(bad(LONG, "512", "513"), bad("_varve/identity", "must stay")));
+    RULES.put(
+        "Rule.max_age",
+        refuses(bad(Duration.newBuilder().setSeconds(59).build(), "59", "a minute")));
+    RULES.put("Rule.max_count", refuses(bad(-1L, "9223372036854775807")));
+    RULES.put("TrimRequest.source", refuses(bad(""), bad("_varve/identity", "must stay")));
+    RULES.put(
+        "TrimRequest.up_to_version", refuses(bad(99L, "99").as(ErrorCode.ERROR_CODE_OUT_OF_RANGE)));
+
     Bad noId = bad("a b", "1 to 64", "'a b'");
     RULES.put("*.id", refuses(noId, bad("", "1 to 64")));
     RULES.put("*.expected_members", refuses(bad(List.of("a", ""), "1 to 64").at("[1]")));
@@ -376,6 +408,17 @@ class FieldLimitsTest {
     }
     if (empty instanceof DropLogRequest) {
       return DropLogRequest.newBuilder().setName("leaving").build();
+    }
+    if (empty instanceof EraseRequest) {
+      return EraseRequest.newBuilder().setReason("asked").build();
+    }
+    if (empty instanceof SetRuleRequest) {
+      SetRuleRequest.Builder set = SetRuleRequest.newBuilder();
+      set.getRuleBuilder().setPrefix("p");
+      return set.build();
+    }
+    if (empty instanceof TrimRequest) {
+      return TrimRequest.newBuilder().setSource("s").setUpToVersion(1).setDryRun(true).build();
     }
     if (empty instanceof GetSourceRequest) {
       return GetSourceRequest.newBuilder().setSource("s").build();

@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -58,7 +59,11 @@ class RestorationTest extends WithOwnCluster {
 
     Result result =
         Restoration.run(
-            cluster.config("n2"), copyOf(backup), RestorePoint.at(15), position -> List.of());
+            cluster.config("n2"),
+            copyOf(backup),
+            RestorePoint.at(15),
+            position -> List.of(),
+            Set.of());
 
     assertThat(result.head()).isEqualTo(16);
     ClusterNode first = cluster.start("n2");
@@ -99,7 +104,7 @@ class RestorationTest extends WithOwnCluster {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
     Restoration.run(
-        cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, position -> List.of());
+        cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
 
@@ -119,7 +124,8 @@ class RestorationTest extends WithOwnCluster {
 
     assertThatThrownBy(
             () ->
-                Restoration.run(config, copyOf(backup), RestorePoint.at(4), position -> List.of()))
+                Restoration.run(
+                    config, copyOf(backup), RestorePoint.at(4), position -> List.of(), Set.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
@@ -127,7 +133,8 @@ class RestorationTest extends WithOwnCluster {
     Files.createFile(config.dataDirectory().resolve("notes"));
     assertThatThrownBy(
             () ->
-                Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of()))
+                Restoration.run(
+                    config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -138,7 +145,7 @@ class RestorationTest extends WithOwnCluster {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of());
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
     // As if it had been killed just before it said whose this is.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
@@ -147,7 +154,7 @@ class RestorationTest extends WithOwnCluster {
         .hasMessage(
             config.dataDirectory()
                 + " has a restore that was not finished: run it again, or empty the directory");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of());
+    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
@@ -165,11 +172,13 @@ class RestorationTest extends WithOwnCluster {
           throw new IOException("the store is away");
         };
     assertThatThrownBy(
-            () -> Restoration.run(config, cut, RestorePoint.NEWEST, position -> List.of()))
+            () ->
+                Restoration.run(config, cut, RestorePoint.NEWEST, position -> List.of(), Set.of()))
         .hasRootCauseMessage("the store is away");
     assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("was not finished");
 
-    Restoration.run(config, fetchesNothing -> {}, RestorePoint.NEWEST, position -> List.of());
+    Restoration.run(
+        config, fetchesNothing -> {}, RestorePoint.NEWEST, position -> List.of(), Set.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);

@@ -25,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,7 +143,7 @@ class VanishedPeerTest {
             known.founding(),
             known.tuning());
     Members members = new Members(config, () -> 0, Roster::getDefaultInstance);
-    return new Peers(config, members, new PeerClocks(new Metrics()));
+    return new Peers(config, members, new PeerClocks(new Metrics(), InstantSource.system()));
   }
 
   @Test

@@ -1,18 +1,19 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.store.StoreContents.EventRow;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/**
- * The chain hash, computed as specified: h(0) = 32 zero bytes, h(n) = SHA-256(h(n−1) ‖ header(n) ‖
- * SHA-256(salt(n) ‖ payload(n))).
- */
+/** The chain hash, computed as {@code docs/storage-format.md} specifies. */
 final class Chain {
 
+  private static final ByteString ERASABLE =
+      ByteString.copyFrom(new byte[] {StoredEvent.ERASABLE_FORMAT});
+
   private final MessageDigest sha256;
-  private byte[] hash = new byte[32];
+  private ByteString hash = ByteString.copyFrom(new byte[32]);
 
   Chain() {
     try {
@@ -22,16 +23,30 @@ final class Chain {
     }
   }
 
-  void append(EventRow row) {
-    sha256.update(row.event().salt().asReadOnlyByteBuffer());
-    sha256.update(row.event().data().asReadOnlyByteBuffer());
-    byte[] content = sha256.digest();
-    sha256.update(hash);
-    sha256.update(row.event().header().asReadOnlyByteBuffer());
-    hash = sha256.digest(content);
+  void append(StoredEvent event) {
+    if (event.hasFirstFormat()) {
+      append(event.header(), digest(event.salt().concat(event.data())));
+    } else {
+      append(
+          ERASABLE.concat(event.kept()),
+          event.isErased() ? Stub.of(event).proof() : digest(event.erasable()));
+    }
+  }
+
+  private void append(ByteString kept, ByteString content) {
+    hash = digest(hash.concat(kept).concat(content));
+  }
+
+  private ByteString digest(ByteString bytes) {
+    return ByteString.copyFrom(sha256.digest(bytes.toByteArray()));
+  }
+
+  /** Goes on behind what cannot be computed, from the hash that was noted for it. */
+  void jumpTo(ByteString noted) {
+    hash = noted;
   }
 
   ByteString hash() {
-    return ByteString.copyFrom(hash);
+    return hash;
   }
 }

@@ -1,9 +1,12 @@
 package io.varve.statemachine.audit;
 
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
 import io.varve.statemachine.audit.Numbering.Origin;
 import io.varve.statemachine.store.AppendRow;
 import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.Gap;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import io.varve.statemachine.store.StoreContents.LatestRow;
@@ -24,8 +27,10 @@ final class IndexAudit {
   private final Numbering numbering;
   private final Problems problems;
   private final long head;
+  private final Gone gone;
 
-  IndexAudit(StoreContents contents, Numbering numbering, Problems problems, long head) {
+  IndexAudit(StoreContents contents, Numbering numbering, Problems problems, long head, Gone gone) {
+    this.gone = gone;
     this.contents = contents;
     this.numbering = numbering;
     this.problems = problems;
@@ -34,9 +39,20 @@ final class IndexAudit {
 
   /** Each key names an event that has its source and version; versions have no gaps. */
   Lists versions() {
-    Lists lists = new Lists("by_source");
-    contents.forEachVersion(row -> audit(row, lists));
+    Lists lists = new Lists("by_source", false);
+    contents.forEachVersion(row -> audit(row, lists), (source, gap) -> audit(source, gap, lists));
     return lists;
+  }
+
+  private void audit(long source, Gap gap, Lists lists) {
+    long expected = lists.next(source, gap.firstPosition());
+    if (gap.firstVersion() != expected
+        || gap.lastVersion() < expected
+        || gap.firstPosition() > gone.newestExpired()
+        || contents.event(gap.firstPosition()).isPresent()) {
+      problems.add("by_source " + source + ", " + expected + ": no such " + gap + " has expired");
+    }
+    lists.skipTo(gap.lastVersion());
   }
 
   private void audit(VersionRow row, Lists lists) {
@@ -57,7 +73,7 @@ final class IndexAudit {
 
   /** Each key names an event that has its label. */
   Lists postings() {
-    Lists lists = new Lists("labels");
+    Lists lists = new Lists("labels", gone.newest() > 0);
     contents.forEachPosting(row -> audit(row, lists));
     return lists;
   }
@@ -85,7 +101,11 @@ final class IndexAudit {
     Numbers numbers = new Numbers("names");
     contents.forEachLabel(
         row -> numbers.next(row.kind() + " \"" + row.value() + "\"", row.number()));
-    numbers.end(lists.count(), next);
+    if (lists.sparse) {
+      numbers.endSparse(lists.count(), next);
+    } else {
+      numbers.end(lists.count(), next);
+    }
   }
 
   /** Each key names an event that has it; that none newer has it was seen from the records. */
@@ -107,14 +127,14 @@ final class IndexAudit {
     }
   }
 
-  /** Each number that is no void names an event that has it; numbers have no gaps. */
+  /** Each number that is no void names an event that has it; numbers have no gaps but by expiry. */
   long sequences() {
     long[] origin = {0};
     long[] last = {0};
     contents.forEachSequence(
         row -> {
           if (row.origin() != origin[0]) {
-            if (row.origin() != origin[0] + 1) {
+            if (row.origin() != origin[0] + 1 && gone.expired() == 0) {
               problems.add("by_origin " + (origin[0] + 1) + ": no key of this number");
             }
             origin[0] = row.origin();
@@ -123,20 +143,23 @@ final class IndexAudit {
           audit(row, last[0] + 1);
           last[0] = row.sequence();
         });
-    return origin[0];
+    return gone.expired() == 0 ? origin[0] : Math.max(origin[0], contents.originCount());
   }
 
   private void audit(SequenceRow row, long expected) {
     String at = "by_origin " + row.origin() + ", ";
-    if (row.sequence() != expected) {
+    if (row.sequence() != expected && gone.expired() == 0) {
       problems.add(at + expected + ": missing, the next number is " + row.sequence());
     }
     if (row.position() != 0
         && !holds(
             row.position(),
             event ->
-                event.clientSequence() == row.sequence()
-                    && numbering.of(Origin.of(event)) == row.origin())) {
+                event.isErased()
+                    ? Stub.of(event).sequence() == row.sequence()
+                        && Stub.of(event).origin() == row.origin()
+                    : event.clientSequence() == row.sequence()
+                        && numbering.of(Origin.of(event)) == row.origin())) {
       problems.add(
           at + row.sequence() + ": no event at " + row.position() + " has this origin and number");
     }
@@ -153,7 +176,7 @@ final class IndexAudit {
         row -> {
           String named = "\"" + row.client() + "\", \"" + row.buffer() + "\"";
           numbers.next(named, row.number());
-          if (contents.sequence(row.number(), row.last()).isEmpty()
+          if ((gone.expired() == 0 && contents.sequence(row.number(), row.last()).isEmpty())
               || contents.sequence(row.number(), row.last() + 1).isPresent()) {
             problems.add(
                 "origins " + named + ": " + row.last() + " is not the last number that landed");
@@ -193,6 +216,10 @@ final class IndexAudit {
     for (long position = row.firstPosition(); position <= row.lastPosition(); position++) {
       contents.event(position).map(EventRow::event).ifPresent(events::add);
     }
+    if (row.isUncompared()
+        && (events.size() < row.count() || events.stream().anyMatch(StoredEvent::isErased))) {
+      return;
+    }
     if (events.size() != row.count()) {
       problems.add(at + "of its " + row.count() + " events " + events.size() + " are there");
       return;
@@ -219,25 +246,32 @@ final class IndexAudit {
     private final String name;
     private long number;
     private long firstPosition;
+    private long count;
+
+    /** Whether lists may have lost their first events, or all. */
+    private final boolean sparse;
+
     private long lastPosition;
     private long keys;
 
-    private Lists(String name) {
+    private Lists(String name, boolean sparse) {
+      this.sparse = sparse;
       this.name = name;
     }
 
     /** How many there are. */
     long count() {
-      return number;
+      return sparse ? count : number;
     }
 
     /** Takes the next key; returns how many of its list there were up to it. */
     private long next(long listNumber, long position) {
       if (listNumber != number) {
-        if (listNumber != number + 1) {
+        count++;
+        if (listNumber != number + 1 && !sparse) {
           problems.add(name + " " + (number + 1) + ": no key of this number");
         }
-        if (position < firstPosition) {
+        if (position < firstPosition && !sparse) {
           problems.add(name + " " + listNumber + ": begins before the number before");
         }
         number = listNumber;
@@ -274,6 +308,23 @@ final class IndexAudit {
         problems.add(name + " " + named + ": number " + number + " is another's too");
       } else {
         given.set((int) number);
+      }
+    }
+
+    /** The same where numbers may have gone with their events. */
+    void endSparse(long inUse, long next) {
+      if (names != inUse || given.length() > next) {
+        problems.add(
+            name
+                + ": "
+                + names
+                + " names with numbers below "
+                + given.length()
+                + ", but "
+                + inUse
+                + " numbers below "
+                + next
+                + " have events");
       }
     }
 

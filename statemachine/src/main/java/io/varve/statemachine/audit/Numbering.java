@@ -57,7 +57,7 @@ final class Numbering {
     labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
     labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
     event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
-    labels.removeIf(label -> label.value().isEmpty());
+    labels.removeIf(label -> label.value().isEmpty() || event.isErased());
     return labels;
   }
 

@@ -1,13 +1,18 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.Gone;
+import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
 import io.varve.statemachine.audit.Numbering.Label;
 import io.varve.statemachine.audit.Numbering.Origin;
+import io.varve.statemachine.store.Hole;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,6 +31,15 @@ final class RecordAudit {
   private long recordedMicros;
   private ByteString hashAtPosition = chain.hash();
   private long hashedPosition;
+  private Optional<Hole> nextHole = Optional.empty();
+  private Gone found = Gone.NOTHING;
+
+  /** Whether a key may lack its row, because its newest event is gone. */
+  private boolean keysMayBeGone;
+
+  // The notice that was read last, and what it names.
+  private long notice;
+  private Set<Long> noticed = Set.of();
 
   /**
    * @param chainPosition up to where the hash is to be told; the head if that is lower
@@ -38,11 +52,75 @@ final class RecordAudit {
   }
 
   void run(LongConsumer onPosition) {
+    Gone noted = contents.gone();
+    keysMayBeGone = noted.newest() > 0;
+    nextHole = contents.holeAfter(0);
     contents.forEachEvent(
         row -> {
           audit(row);
           onPosition.accept(head);
         });
+    passHole();
+    nextHole.ifPresent(
+        hole -> problems.add("meta: the hole from " + hole.first() + " does not follow an event"));
+    if (found.expired() != noted.expired()
+        || found.newestExpired() != noted.newestExpired()
+        || found.newestErased() > noted.newestErased()) {
+      problems.add("meta: " + noted + " is noted, " + found + " was found");
+    }
+  }
+
+  /** What was found to be gone. */
+  Gone gone() {
+    return found;
+  }
+
+  private void passHole() {
+    if (nextHole.isPresent() && nextHole.get().first() == head + 1) {
+      Hole hole = nextHole.get();
+      jump(hole.hashBefore(), hole.hashAfter());
+      head = hole.last();
+      recordedMicros = Math.max(recordedMicros, hole.recordedMicros());
+      found = found.and(new Gone(hole.last() - hole.first() + 1, head, 0, 0, 0));
+      noteHash(head);
+      nextHole = contents.holeAfter(hole.first());
+    }
+  }
+
+  private void jump(ByteString before, ByteString after) {
+    if (!before.equals(chain.hash())) {
+      problems.add(
+          "events " + (head + 1) + ": the chain hash noted before it is not that of the events");
+    }
+    chain.jumpTo(after);
+  }
+
+  private void auditStub(StoredEvent event) {
+    Stub stub = Stub.of(event);
+    if (stub.proves()) {
+      chain.append(event);
+    } else {
+      jump(stub.hashBefore(), stub.hashAfter());
+    }
+    found = found.and(new Gone(0, 0, 1, event.position(), stub.proves() ? 0 : event.position()));
+    if (stub.notice() != notice) {
+      notice = stub.notice();
+      noticed =
+          contents
+              .event(notice)
+              .map(row -> Set.copyOf(Notice.positions(row.event())))
+              .orElse(Set.of());
+    }
+    if (!noticed.contains(event.position())) {
+      problems.add("events " + event.position() + ": erased, and no notice names it");
+    }
+  }
+
+  private void noteHash(long position) {
+    if (position <= chainPosition) {
+      hashAtPosition = chain.hash();
+      hashedPosition = position;
+    }
   }
 
   /** The newest position; 0 = there is no event. */
@@ -72,20 +150,22 @@ final class RecordAudit {
 
   private void audit(EventRow row) {
     long position = row.position();
+    passHole();
     if (position != head + 1) {
       problems.add("events " + (head + 1) + ": missing, the next is " + position);
     }
+    if (row.event().isErased()) {
+      auditStub(row.event());
+    } else {
+      chain.append(row.event());
+    }
     head = position;
-    chain.append(row);
     auditChain(position);
     audit(position, row.event());
   }
 
   private void auditChain(long position) {
-    if (position <= chainPosition) {
-      hashAtPosition = chain.hash();
-      hashedPosition = position;
-    }
+    noteHash(position);
     if (position % StoreContents.CHAIN_INTERVAL == 0) {
       Optional<ByteString> kept = contents.chainHash(position);
       if (kept.isEmpty()) {
@@ -159,7 +239,7 @@ final class RecordAudit {
     }
     if (!event.key().isEmpty()) {
       long latest = contents.latest(source, event.key());
-      if (latest < position) {
+      if (latest < position && !(latest == 0 && keysMayBeGone)) {
         problems.add(
             String.format(
                 Locale.ROOT,

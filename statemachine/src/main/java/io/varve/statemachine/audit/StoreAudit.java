@@ -2,6 +2,7 @@ package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
 import io.varve.statemachine.EmptyStoreException;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoreException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,6 +35,7 @@ public final class StoreAudit {
    * @param problems what does not fit together, each naming column family and key; at most {@value
    *     #MOST_PROBLEMS}
    * @param problemCount how many problems there are, listed or not
+   * @param gone the stubs and holes that were found in the default log
    */
   public record Report(
       long head,
@@ -43,7 +45,8 @@ public final class StoreAudit {
       long appliedIndex,
       ByteString logIdentity,
       List<String> problems,
-      long problemCount) {
+      long problemCount,
+      Gone gone) {
     public Report {
       problems = List.copyOf(problems);
     }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.LogSettings;
@@ -57,7 +58,13 @@ public final class StoreAuditor {
     Optional<LogSettings> settings = reading("meta", Optional.empty(), contents::settings);
     RecordAudit records = new RecordAudit(contents, numbering, problems, chainPosition);
     reading("events", () -> records.run(position -> listener.checked(position, state.head())));
-    IndexAudit indexes = new IndexAudit(contents, numbering, problems, records.head());
+    IndexAudit indexes =
+        new IndexAudit(
+            contents,
+            numbering,
+            problems,
+            records.head(),
+            reading("meta", Gone.NOTHING, contents::gone));
     reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
     reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));
     reading("latest", indexes::latest);
@@ -73,7 +80,8 @@ public final class StoreAuditor {
         state.appliedIndex(),
         settings.map(LogSettings::logIdentity).orElse(ByteString.EMPTY),
         problems.listed(),
-        problems.count());
+        problems.count(),
+        records.gone());
   }
 
   private void audit(StoreState state, Optional<LogSettings> settings, RecordAudit records) {

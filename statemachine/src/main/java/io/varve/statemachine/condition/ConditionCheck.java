@@ -84,9 +84,7 @@ public final class ConditionCheck {
       return Optional.empty();
     }
     Optional<ConflictingEvent> newest =
-        found == 0
-            ? Optional.empty()
-            : Optional.of(log.describe(log.newestPosition(expected.getSource())));
+        found == 0 ? Optional.empty() : Optional.of(log.describeNewest(expected.getSource()));
     return Optional.of(new FailedCondition(index, condition, found, newest));
   }
 

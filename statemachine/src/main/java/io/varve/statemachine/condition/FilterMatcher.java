@@ -35,7 +35,8 @@ public final class FilterMatcher {
         && isUnsetOr(item.getSourceType(), event.sourceType())
         && isUnsetOr(item.getStreamType(), event.streamType())
         && isUnsetOr(item.getStreamId(), event.streamId())
-        && (item.getTypesCount() == 0 || item.getTypesList().contains(event.type()))
+        && (item.getTypesCount() == 0
+            || (!event.isErased() && item.getTypesList().contains(event.type())))
         && (item.getTagsCount() == 0 || event.tags().containsAll(item.getTagsList()));
   }
 

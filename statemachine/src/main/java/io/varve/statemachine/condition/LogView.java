@@ -14,10 +14,12 @@ public interface LogView {
   /** How many events a source has; 0 = it does not exist. */
   long version(String source);
 
-  /** The position of the newest event of a source that exists. */
-  long newestPosition(String source);
+  /**
+   * What a conflict says about the newest event of a source that exists, which may have expired.
+   */
+  ConflictingEvent describeNewest(String source);
 
-  /** What a conflict says about the event at a position, 1 to the head. */
+  /** What a conflict says about the event at a position that a walk has stopped at. */
   ConflictingEvent describe(long position);
 
   /** Finds events walking backward from the head. */

@@ -21,7 +21,9 @@ public final class VersionWalk implements Walk {
 
   /**
    * @param versions the source's version: how many events it has
-   * @param positionOfVersion the position of each version from 1 to {@code versions}
+   * @param positionOfVersion the position of each version from 1 to {@code versions}; of an expired
+   *     one, that of the next event on the way, or else 0 backward and {@link Long#MAX_VALUE}
+   *     forward
    */
   public VersionWalk(Direction direction, long versions, LongUnaryOperator positionOfVersion) {
     this.direction = direction;
@@ -59,8 +61,8 @@ public final class VersionWalk implements Walk {
       }
     }
     stop = high;
-    stopPosition = answer;
-    return answer;
+    stopPosition = answer == Long.MAX_VALUE ? NONE : answer;
+    return stopPosition;
   }
 
   /** The number of binary digits of the version: what a bisection of all of them would take. */

@@ -53,14 +53,22 @@ final class AwakeLogs {
 
   /** Decides an append to a log. */
   Outcome decide(String name, Append append, long recordedMicros) {
+    LogCore log = use(name);
+    return log == null
+        ? new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name))
+        : log.decide(append, recordedMicros);
+  }
+
+  /** A log, for the entry that is being applied; null if there is none of this name. */
+  @Nullable LogCore use(String name) {
     Awake log = awake.computeIfAbsent(name, this::wake);
     if (log == null) {
-      return new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name));
+      return null;
     }
     if (used.put(name, log) == null) {
       staged.use(log.core.staged());
     }
-    return log.core.decide(append, recordedMicros);
+    return log.core;
   }
 
   private @Nullable Awake wake(String name) {

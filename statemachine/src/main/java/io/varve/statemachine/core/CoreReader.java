@@ -1,9 +1,11 @@
 package io.varve.statemachine.core;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Lookup;
@@ -93,7 +95,7 @@ final class CoreReader implements LogReader {
       return Optional.empty();
     }
     Optional<AppendRow> row = log.remembered(first);
-    return row.map(r -> OriginalAnswer.to(r, log::event));
+    return row.map(r -> OriginalAnswer.to(r, log::landing));
   }
 
   @Override
@@ -132,7 +134,37 @@ final class CoreReader implements LogReader {
     if (position < 0 || position > now.head()) {
       return Optional.empty();
     }
-    return Optional.of(position == now.head() ? now.state().chainHash() : log.chainHash(position));
+    return position == now.head() ? Optional.of(now.state().chainHash()) : log.chainHash(position);
+  }
+
+  @Override
+  public Gone gone() {
+    return log.gone();
+  }
+
+  @Override
+  public long newestExpired(String sourcePrefix) {
+    return log.newestExpired(sourcePrefix);
+  }
+
+  @Override
+  public long versionAt(String source, long position, Direction direction) {
+    return log.versionAt(source, position, direction, head());
+  }
+
+  @Override
+  public List<SourcePage.ListedSource> kept(String source, long fromVersion, int most) {
+    return log.kept(source, fromVersion, most, head());
+  }
+
+  @Override
+  public long newestOfKey(String source, String key) {
+    return log.newestOfKey(source, key);
+  }
+
+  @Override
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return log.stretches(positions, mostBytes);
   }
 
   @Override

@@ -5,7 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
+import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stamped;
 import io.varve.sources.LogNames;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.Applied;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.FormatLevel;
@@ -21,13 +25,19 @@ import io.varve.statemachine.dedup.IdsInMemory;
 import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.CommittedLog;
 import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.Erasing;
+import io.varve.statemachine.store.Expiring;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.Rewriting;
+import io.varve.statemachine.store.StagedLog;
 import io.varve.statemachine.store.StagedStore;
 import io.varve.statemachine.store.StoreState;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The store of one node: applies commands in the order of the Raft log, each in one batch.
@@ -45,12 +55,14 @@ public final class StoreCore implements AutoCloseable {
   private final StagedStore staged;
   private final LogCore log;
   private final AwakeLogs others;
+  private final EncodedEvents encoded = new EncodedEvents();
   private final LogReader reader;
   private final CoreLogs logs;
 
   /** The highest format level that is known here. */
   private final int knownLevel;
 
+  private final AtomicLong expiredBytes = new AtomicLong();
   private volatile Published published;
 
   /** Whether the applied index in memory is ahead of the store's. */
@@ -64,7 +76,6 @@ public final class StoreCore implements AutoCloseable {
     this.staged = new StagedStore(store, options);
     CommittedLog committed = new CommittedLog(store.defaultLog());
     IdsInMemory ids = new IdsInMemory(staged.defaultLog(), committed);
-    EncodedEvents encoded = new EncodedEvents();
     this.log = new LogCore(staged.defaultLog(), ids, encoded);
     this.others = new AwakeLogs(staged, new Catalog(store), encoded, options);
     this.published =
@@ -143,8 +154,15 @@ public final class StoreCore implements AutoCloseable {
         requireActive(FormatLevel.LOGS.number());
         String name = command.getDropLog().getName();
         others.dropped(name);
-        yield new Applied.LogsChanged(staged.drop(name) ? List.of(name) : List.of());
+        boolean dropped = staged.drop(name);
+        if (dropped) {
+          staged.seedSalts(command.getDropLog().getStamped().getSaltSeed());
+          record(command.getDropLog().getStamped());
+        }
+        yield new Applied.LogsChanged(dropped ? List.of(name) : List.of());
       }
+      case ERASE -> erase(command.getErase());
+      case EXPIRE -> expire(command.getExpire());
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
       case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");
@@ -162,6 +180,35 @@ public final class StoreCore implements AutoCloseable {
               : others.decide(name, batch.getAppends(i), batch.getRecordedMicros()));
     }
     return new Applied.Appends(outcomes);
+  }
+
+  private Applied erase(Erase erase) {
+    requireActive(FormatLevel.LOGS.number());
+    staged.seedSalts(erase.getStamped().getSaltSeed());
+    Runnable record = () -> record(erase.getStamped());
+    named(erase.getLog()).ifPresentOrElse(of -> Erasing.apply(of, erase, encoded, record), record);
+    return new Applied.LetGo();
+  }
+
+  private Applied expire(Expire expire) {
+    requireActive(FormatLevel.LOGS.number());
+    if (!expire.hasRulesVersion()
+        || expire.getRulesVersion() == log.staged().version(OwnSource.RULES.source())) {
+      named(expire.getLog())
+          .ifPresent(of -> expiredBytes.addAndGet(Expiring.apply(of, expire.getStretchesList())));
+    }
+    return new Applied.LetGo();
+  }
+
+  private Optional<StagedLog> named(String name) {
+    return Optional.ofNullable(LogNames.isDefault(name) ? log : others.use(name))
+        .map(LogCore::staged);
+  }
+
+  private void record(Stamped stamped) {
+    if (stamped.hasRecord()) {
+      log.staged().appendOwn(stamped.getRecord(), encoded, stamped.getRecordedMicros());
+    }
   }
 
   private Applied activate(int level) {
@@ -232,6 +279,21 @@ public final class StoreCore implements AutoCloseable {
    */
   public void flush() {
     store.flushBesideWrites();
+  }
+
+  /** How many bytes of events have expired since the store was opened. From any thread. */
+  public long expiredBytes() {
+    return expiredBytes.get();
+  }
+
+  /** What the tables of events take, of all logs. From any thread. */
+  public long eventBytes() {
+    return store.eventBytes();
+  }
+
+  /** What rewrites the store's files beside apply. The caller closes it. */
+  public Rewriting rewriting() {
+    return new Rewriting(store);
   }
 
   /**

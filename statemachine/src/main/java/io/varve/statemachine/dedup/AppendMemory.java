@@ -78,13 +78,14 @@ public final class AppendMemory {
   }
 
   private Outcome answer(AppendRow row, EncodedEvents events) {
-    if (row.digestHigh() != events.digestHigh() || row.digestLow() != events.digestLow()) {
+    if (!row.isUncompared()
+        && (row.digestHigh() != events.digestHigh() || row.digestLow() != events.digestLow())) {
       return new Refused(
           Refusal.APPEND_ID_REUSED,
           "append.append_id.id",
           "this append id was used at position " + row.firstPosition() + " for other events");
     }
-    return OriginalAnswer.to(row, log::event);
+    return OriginalAnswer.to(row, log::landing);
   }
 
   private static long high(ByteString id) {

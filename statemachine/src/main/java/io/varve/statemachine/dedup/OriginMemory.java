@@ -6,13 +6,13 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.RecordedTime;
 import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.StagedLog;
 import io.varve.statemachine.store.StagedOrigin;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Decides the runs of origins: what of a run has landed is compared and skipped, the rest lands; a
@@ -43,22 +43,43 @@ public final class OriginMemory {
     }
     OriginRun run = new OriginRun(origin, append.getEventsCount());
     List<Long> positions = new ArrayList<>(run.length());
+    boolean uncompared = false;
+    long recordedBefore = recorded.micros();
     boolean more = run.next();
     for (; more && run.number() <= last; more = run.next()) {
       long position = known.position(run.number());
-      Optional<Outcome> diverged = compare(run, position, encoded);
-      if (diverged.isPresent()) {
-        return diverged.get();
+      StoredEvent landed = position > 0 ? log.event(position) : null;
+      boolean gone = position == StagedOrigin.EXPIRED || (landed != null && landed.isErased());
+      boolean same =
+          run.isVoid()
+              ? position == 0
+              : gone || (landed != null && encoded.isIn(landed, run.event()));
+      if (!same) {
+        return diverged(run, position);
       }
+      uncompared |= gone;
+      recordedBefore = landed == null ? recordedBefore : landed.recordedMicros();
       positions.add(position);
     }
+    if (uncompared) {
+      boundExpired(positions);
+    }
     if (!more) {
-      return replayed(positions, recorded.micros());
+      // Recorded is when the newest of its events was, if it has one left.
+      return new Appended(0, 0, List.of(), recordedBefore, true, positions, uncompared);
     }
     if (recorded.refused().isPresent()) {
       return recorded.refused().get();
     }
-    return land(append, encoded, recorded.micros(), known, run, positions);
+    Appended appended = land(append, encoded, recorded.micros(), known, run, positions);
+    return new Appended(
+        appended.firstPosition(),
+        appended.lastPosition(),
+        appended.versions(),
+        appended.recordedMicros(),
+        false,
+        positions,
+        uncompared);
   }
 
   private static Refused gap(Origin origin, long expected) {
@@ -73,33 +94,33 @@ public final class OriginMemory {
         expected);
   }
 
-  private Optional<Outcome> compare(OriginRun run, long position, EncodedEvents encoded) {
-    boolean same =
-        run.isVoid() ? position == 0 : position != 0 && log.holds(position, encoded, run.event());
-    if (same) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new Refused(
-            Refusal.ORIGIN_DIVERGED,
-            run.field(),
-            "number "
-                + run.number()
-                + " of this origin landed as "
-                + (position == 0 ? "a void" : "another event, at position " + position)));
+  private static Refused diverged(OriginRun run, long position) {
+    String landed =
+        position == 0
+            ? "a void"
+            : position == StagedOrigin.EXPIRED
+                ? "an event that has expired"
+                : "another event, at position " + position;
+    return new Refused(
+        Refusal.ORIGIN_DIVERGED,
+        run.field(),
+        "number " + run.number() + " of this origin landed as " + landed);
   }
 
-  /** Nothing was new. Recorded is when the newest of its events was, if it has one. */
-  private Appended replayed(List<Long> positions, long recordedMicros) {
-    long newest = 0;
-    for (long position : positions) {
-      newest = Math.max(newest, position);
+  /** Gives expired numbers the highest positions that they can have had, so that all still rise. */
+  private void boundExpired(List<Long> positions) {
+    long bound = log.newestExpired();
+    for (int i = positions.size() - 1; i >= 0; i--) {
+      if (positions.get(i) == StagedOrigin.EXPIRED) {
+        positions.set(i, Math.max(1, bound));
+      }
+      if (positions.get(i) > 0) {
+        bound = Math.min(bound, positions.get(i) - 1);
+      }
     }
-    long recorded = newest == 0 ? recordedMicros : log.event(newest).recordedMicros();
-    return new Appended(0, 0, List.of(), recorded, true, positions);
   }
 
-  /** The number that the run stands at lands, and all behind it. */
+  /** The number that the run stands at lands, and all behind it; their positions are added. */
   private Appended land(
       Append append,
       EncodedEvents encoded,
@@ -123,12 +144,6 @@ public final class OriginMemory {
     Appended appended =
         log.append(append.getEventsList(), firstEvent, encoded, recordedMicros, known, sequences);
     log.take(known, landing);
-    return new Appended(
-        appended.firstPosition(),
-        appended.lastPosition(),
-        appended.versions(),
-        appended.recordedMicros(),
-        false,
-        positions);
+    return appended;
   }
 }

@@ -2,12 +2,13 @@ package io.varve.statemachine.dedup;
 
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.SourceVersion;
-import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.AppendRow;
+import io.varve.statemachine.store.Landing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongFunction;
 
 /** Rebuilds the answer an append got from the events it left, so that it need not be kept. */
@@ -18,19 +19,27 @@ public final class OriginalAnswer {
   /**
    * The original answer to a remembered append, marked replayed.
    *
-   * @param event the event at a position
+   * @param landing what is known of a position
    */
-  public static Appended to(AppendRow append, LongFunction<StoredEvent> event) {
+  public static Appended to(AppendRow append, LongFunction<Optional<Landing>> landing) {
     Map<String, Long> versions = new LinkedHashMap<>();
     long recordedMicros = 0;
     for (long i = append.firstPosition(); i <= append.lastPosition(); i++) {
-      StoredEvent appended = event.apply(i);
-      versions.put(appended.source(), appended.version());
-      recordedMicros = appended.recordedMicros();
+      Optional<Landing> appended = landing.apply(i);
+      if (appended.isPresent()) {
+        versions.put(appended.get().source(), appended.get().version());
+        recordedMicros = appended.get().recordedMicros();
+      }
     }
     List<SourceVersion> inOrder = new ArrayList<>(versions.size());
     versions.forEach((source, version) -> inOrder.add(new SourceVersion(source, version)));
     return new Appended(
-        append.firstPosition(), append.lastPosition(), inOrder, recordedMicros, true);
+        append.firstPosition(),
+        append.lastPosition(),
+        inOrder,
+        recordedMicros,
+        true,
+        List.of(),
+        append.isUncompared());
   }
 }

@@ -406,6 +406,23 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
             });
   }
 
+  /**
+   * Deletes all snapshots but the newest; returns false while another is being sent. Any thread.
+   */
+  public boolean keepOnlyNewest() {
+    synchronized (publishing) {
+      long newestIndex = newest().map(Snapshot::index).orElse(RaftLog.INVALID_LOG_INDEX);
+      if (paused
+          || closed
+          || sentAt.keySet().stream()
+              .anyMatch(index -> index < newestIndex && isBeingSent(index))) {
+        return false;
+      }
+      directory().deleteOld(1, old -> false);
+      return true;
+    }
+  }
+
   /** Whether a snapshot may be sent to a follower. */
   public boolean isSound(SnapshotInfo snapshot) {
     return !damaged.contains(snapshot.getIndex());

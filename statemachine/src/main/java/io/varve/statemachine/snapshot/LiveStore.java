@@ -43,7 +43,7 @@ public final class LiveStore implements AutoCloseable {
   private final DamageListener damage;
   private final Generations generations;
   private final LogReader reader;
-  private long generation;
+  private volatile long generation;
   private volatile StoreCore core;
 
   /**
@@ -107,6 +107,11 @@ public final class LiveStore implements AutoCloseable {
         .filter(name -> GENERATION.matcher(name).matches())
         .map(Long::valueOf)
         .max(Long::compare);
+  }
+
+  /** Where the live core's files are. From any thread. */
+  public Path liveDirectory() {
+    return directory.resolve(Long.toString(generation));
   }
 
   /** The live core. */

@@ -1,9 +1,11 @@
 package io.varve.statemachine.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -114,6 +116,36 @@ final class SwitchingReader implements LogReader {
   @Override
   public Optional<ByteString> chainHash(long position) {
     return read(reader -> reader.chainHash(position));
+  }
+
+  @Override
+  public Gone gone() {
+    return read(LogReader::gone);
+  }
+
+  @Override
+  public long newestExpired(String sourcePrefix) {
+    return read(reader -> reader.newestExpired(sourcePrefix));
+  }
+
+  @Override
+  public long versionAt(String source, long position, Direction direction) {
+    return read(reader -> reader.versionAt(source, position, direction));
+  }
+
+  @Override
+  public List<SourcePage.ListedSource> kept(String source, long fromVersion, int most) {
+    return read(reader -> reader.kept(source, fromVersion, most));
+  }
+
+  @Override
+  public long newestOfKey(String source, String key) {
+    return read(reader -> reader.newestOfKey(source, key));
+  }
+
+  @Override
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return read(reader -> reader.stretches(positions, mostBytes));
   }
 
   @Override

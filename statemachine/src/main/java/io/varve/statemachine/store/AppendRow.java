@@ -23,6 +23,15 @@ public record AppendRow(
     return firstPosition + count - 1;
   }
 
+  /** Whether one of its events is gone, and with it the digest. */
+  public boolean isUncompared() {
+    return digestHigh == 0 && digestLow == 0;
+  }
+
+  AppendRow withoutDigest() {
+    return new AppendRow(firstPosition, idHigh, idLow, count, 0, 0);
+  }
+
   /** The one with this first position, among appends in the log's order. */
   static Optional<AppendRow> startingAt(long firstPosition, List<AppendRow> appends) {
     int found =

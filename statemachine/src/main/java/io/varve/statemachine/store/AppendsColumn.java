@@ -76,6 +76,34 @@ final class AppendsColumn extends Column {
     }
   }
 
+  /** Takes the digests out of the appends that have one of some rising positions. */
+  void forgetDigests(Batch batch, LongList positions, ReadOptions options) {
+    try (Rows rows = rows(options)) {
+      int next = 0;
+      while (next < positions.size()) {
+        rows.seekForPrev(Keys.of(positions.get(next)));
+        if (rows.isValid()) {
+          List<AppendRow> before = decode(rows.key(), rows.value());
+          List<AppendRow> after =
+              before.stream()
+                  .map(
+                      one ->
+                          positions.hasAny(one.firstPosition(), one.lastPosition())
+                              ? one.withoutDigest()
+                              : one)
+                  .toList();
+          if (!after.equals(before)) {
+            putRow(batch, after);
+          }
+          rows.next();
+        } else {
+          rows.seek(Keys.of(positions.get(next)));
+        }
+        next = rows.isValid() ? positions.countBelow(Keys.first(rows.key())) : positions.size();
+      }
+    }
+  }
+
   Optional<AppendRow> find(long firstPosition, ReadOptions options) {
     return AppendRow.startingAt(firstPosition, lastRowUpTo(firstPosition, options));
   }

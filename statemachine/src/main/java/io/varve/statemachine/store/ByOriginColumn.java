@@ -1,8 +1,8 @@
 package io.varve.statemachine.store;
 
 /**
- * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. Its numbers
- * have no gaps, and are never forgotten.
+ * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. The row of
+ * an event that has expired is deleted.
  */
 final class ByOriginColumn extends Column {
 
@@ -23,9 +23,13 @@ final class ByOriginColumn extends Column {
     batch.value(Long.BYTES).writeLong(position);
   }
 
-  /** Where a number stands that landed; 0 if it is a void. */
+  /**
+   * Where a number stands that landed; 0 if it is a void, {@link StagedOrigin#EXPIRED} if it has
+   * expired.
+   */
   long position(long origin, long number) {
-    return getLong(key(origin, number));
+    byte[] value = get(key(origin, number));
+    return value == null ? StagedOrigin.EXPIRED : new ByteReader(value).readLong();
   }
 
   /** Whether a number has landed. */

@@ -1,6 +1,9 @@
 package io.varve.statemachine.store;
 
-/** {@code by_source}: source number, version → the positions of that version and the next ones. */
+/**
+ * {@code by_source}: source number, version → the positions of that version and the next ones; or
+ * the {@link Gap} that ends with that version.
+ */
 final class BySourceColumn extends ListColumn {
   static final String NAME = "by_source";
 
@@ -21,5 +24,39 @@ final class BySourceColumn extends ListColumn {
   @Override
   long readFirst(long start, ByteReader row) {
     return row.readLong();
+  }
+
+  void put(Batch batch, long list, Gap gap) {
+    put(batch, 2 * Long.BYTES).write(Keys.of(list, gap.lastVersion()));
+    ByteWriter value = batch.value(3 * Long.BYTES);
+    // No position is negative.
+    value.writeLong(-gap.firstVersion());
+    value.writeLong(gap.firstPosition());
+    value.writeLong(gap.lastPosition());
+  }
+
+  @Override
+  ListBlock decode(byte[] key, byte[] row) {
+    if (row.length == 0 || row[0] >= 0) {
+      return super.decode(key, row);
+    }
+    ByteReader in = new ByteReader(row);
+    return ListBlock.of(new Gap(-in.readLong(), Keys.second(key), in.readLong(), in.readLong()));
+  }
+
+  /**
+   * Which versions of a gap were above the bound is not known, so one that begins below it stays.
+   */
+  @Override
+  void cut(Batch batch, byte[] key, byte[] row, long bound) {
+    Gap gap = decode(key, row).gap();
+    if (gap == null || gap.firstPosition() > bound) {
+      super.cut(batch, key, row, bound);
+    } else if (gap.lastPosition() > bound) {
+      put(
+          batch,
+          Keys.first(key),
+          new Gap(gap.firstVersion(), gap.lastVersion(), gap.firstPosition(), bound));
+    }
   }
 }

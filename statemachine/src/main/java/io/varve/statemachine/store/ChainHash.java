@@ -1,16 +1,19 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
 
 /**
- * The chain hash: h(0) = 32 zero bytes, h(n) = SHA-256(h(n−1) ‖ header(n) ‖ SHA-256(salt(n) ‖
- * payload(n))). It proves that history was not altered, and survives the erasure of a payload with
- * its salt. Not thread-safe.
+ * The chain hash of {@code docs/storage-format.md}. It proves that history was not altered. Not
+ * thread-safe.
  */
 final class ChainHash {
 
   /** How long a hash is. */
   static final int BYTES = 32;
+
+  private static final byte[] ERASABLE = {StoredEvent.ERASABLE_FORMAT};
 
   private final Sha256 sha256 = new Sha256();
   private final byte[] content = new byte[BYTES];
@@ -35,7 +38,8 @@ final class ChainHash {
   }
 
   /**
-   * Goes on by an event whose record stands in an array: the header, then salt and payload.
+   * Goes on by an event of format 1 whose record stands in an array: the header, then salt and
+   * payload.
    *
    * @param headerLength how long the header is; the salt and the payload are the rest
    */
@@ -46,5 +50,49 @@ final class ChainHash {
     sha256.update(bytes, offset, headerLength);
     sha256.update(content, 0, BYTES);
     sha256.digest(current);
+  }
+
+  /**
+   * The same for a new event of the erasable format.
+   *
+   * @param beforeFlags see {@link EventCodec#lengthBeforeFlags}
+   */
+  void appendErasable(
+      byte[] bytes,
+      int offset,
+      int beforeFlags,
+      int recordLength,
+      EncodedEvents events,
+      int index) {
+    sha256.update(bytes, offset + beforeFlags, recordLength - beforeFlags);
+    sha256.digest(content);
+    sha256.update(current, 0, BYTES);
+    sha256.update(bytes, offset, beforeFlags);
+    events.hashSource(index, sha256);
+    sha256.update(content, 0, BYTES);
+    sha256.digest(current);
+  }
+
+  /** Goes on by a stored record of any format. */
+  void append(StoredEvent event, byte[] record) {
+    if (event.hasFirstFormat()) {
+      append(record, 0, event.header().size(), record.length);
+    } else if (event.isErased() && !Stub.of(event).proves()) {
+      Stub.of(event).hashAfter().copyTo(current, 0);
+    } else {
+      ByteString digest = event.isErased() ? Stub.of(event).proof() : digest(event);
+      sha256.update(current, 0, BYTES);
+      sha256.update(ERASABLE, 0, 1);
+      sha256.update(event.kept());
+      sha256.update(digest);
+      sha256.digest(current);
+    }
+  }
+
+  /** The digest of an event's erasable part. */
+  ByteString digest(StoredEvent event) {
+    sha256.update(event.erasable());
+    sha256.digest(content);
+    return ByteString.copyFrom(content);
   }
 }

@@ -15,11 +15,13 @@ import java.util.List;
 final class CommittedIndex implements LogIndex, AutoCloseable {
 
   private final LogColumns log;
+  private final StoreView view;
   private final long head;
   private final Direction direction;
   private final List<ListReads> opened = new ArrayList<>();
 
-  CommittedIndex(LogColumns log, long head, Direction direction) {
+  CommittedIndex(LogColumns log, StoreView view, long head, Direction direction) {
+    this.view = view;
     this.log = log;
     this.head = head;
     this.direction = direction;
@@ -27,11 +29,11 @@ final class CommittedIndex implements LogIndex, AutoCloseable {
 
   @Override
   public Walk label(LabelKind kind, String value) {
-    long label = log.names().number(new Label(kind, value));
+    long label = log.names().number(new Label(kind, value), view.reads());
     if (label == 0) {
       return Walk.empty();
     }
-    LabelReads reads = new LabelReads(log);
+    LabelReads reads = new LabelReads(log, view);
     opened.add(reads);
     if (direction == Direction.BACKWARD) {
       return position -> reads.floor(label, Math.min(head, position));
@@ -44,11 +46,12 @@ final class CommittedIndex implements LogIndex, AutoCloseable {
 
   @Override
   public Walk source(String source) {
-    VersionReads reads = new VersionReads(log);
+    VersionReads reads = new VersionReads(log, view);
     opened.add(reads);
     long number = log.sources().number(source);
+    long newest = reads.version(number, head);
     return new VersionWalk(
-        direction, reads.version(number, head), version -> reads.position(number, version));
+        direction, newest, version -> reads.nextKept(number, version, newest, direction));
   }
 
   @Override

@@ -1,15 +1,18 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.Lookup;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterItems;
@@ -38,7 +41,8 @@ public final class CommittedLog {
           try (VersionReads versions = new VersionReads(log)) {
             long number = log.sources().number(source);
             long version = versions.version(number, head);
-            return new ListedSource(source, version, versions.find(number, version));
+            return new ListedSource(
+                source, version, version == 0 ? 0 : versions.position(number, version));
           }
         });
   }
@@ -48,7 +52,11 @@ public final class CommittedLog {
     return reading(
         () -> {
           try (VersionReads versions = new VersionReads(log)) {
-            long position = versions.find(log.sources().number(source), version);
+            long number = log.sources().number(source);
+            long position = versions.find(number, version);
+            if (position == 0 && versions.gap(number, version).isPresent()) {
+              position = versions.position(number, version);
+            }
             return position == 0 || position > head
                 ? Optional.<Long>empty()
                 : Optional.of(position);
@@ -57,8 +65,75 @@ public final class CommittedLog {
   }
 
   /** The event at a position, 1 to the head. */
-  public StoredEvent event(long position) {
-    return reading(() -> log.events().get(position));
+  public Lookup event(long position) {
+    return reading(() -> log.event(position));
+  }
+
+  /** See {@link StagedLog#landing}. */
+  public Optional<Landing> landing(long position) {
+    return reading(() -> log.landing(position));
+  }
+
+  public Gone gone() {
+    return reading(log::totals);
+  }
+
+  /** See {@link LogReader#newestExpired}. */
+  public long newestExpired(String sourcePrefix) {
+    return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
+  }
+
+  /** See {@link LogReader#versionAt}. */
+  public long versionAt(String source, long position, Direction direction, long head) {
+    return reading(
+        () -> {
+          try (VersionReads versions = new VersionReads(log)) {
+            return versions.versionAt(log.sources().number(source), position, direction, head);
+          }
+        });
+  }
+
+  /** See {@link LogReader#kept}. */
+  public List<ListedSource> kept(String source, long fromVersion, int most, long head) {
+    return reading(
+        () -> {
+          long number = log.sources().number(source);
+          List<ListedSource> kept = new ArrayList<>();
+          try (VersionReads versions = new VersionReads(log)) {
+            for (long version = Math.max(1, fromVersion);
+                number != 0 && kept.size() < most;
+                version++) {
+              ListBlock block = versions.atOrAfter(log.list(number), version);
+              if (block == null) {
+                break;
+              }
+              version = Math.max(version, block.start());
+              long position = block.get((int) (version - block.start()));
+              if (position > head) {
+                break;
+              }
+              if (block.gap() == null) {
+                kept.add(new ListedSource(source, version, position));
+              }
+            }
+          }
+          return kept;
+        });
+  }
+
+  /** See {@link LogReader#newestOfKey}. */
+  public long newestOfKey(String source, String key) {
+    return reading(() -> log.latest().find(log.sources().number(source), key));
+  }
+
+  /** See {@link LogReader#stretches}. */
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return reading(
+        () -> {
+          try (ChainWalk chain = new ChainWalk(log)) {
+            return chain.stretches(positions, mostBytes);
+          }
+        });
   }
 
   /** Where the log stands; empty if it was dropped. */
@@ -154,10 +229,19 @@ public final class CommittedLog {
           long high = head;
           while (low < high) {
             long middle = low + (high - low + 1) / 2;
-            if (log.events().get(middle).recordedMicros() <= recordedMicros) {
-              low = middle;
+            if (log.event(middle) instanceof StoredEvent event) {
+              if (event.recordedMicros() <= recordedMicros) {
+                low = middle;
+              } else {
+                high = middle - 1;
+              }
             } else {
-              high = middle - 1;
+              Hole hole = log.hole(middle).orElseThrow();
+              if (hole.recordedMicros() <= recordedMicros) {
+                low = Math.min(high, hole.last());
+              } else {
+                high = hole.first() - 1;
+              }
             }
           }
           return low;
@@ -174,32 +258,13 @@ public final class CommittedLog {
                 .orElse(0L));
   }
 
-  /** The chain hash at a position, 0 to the head. */
-  public ByteString chainHash(long position) {
+  /** The chain hash at a position, 0 to the head; empty before the end of a hole. */
+  public Optional<ByteString> chainHash(long position) {
     return reading(
         () -> {
-          long kept = position - position % MetaColumn.CHAIN_INTERVAL;
-          ChainHash chain =
-              kept == 0
-                  ? new ChainHash()
-                  : new ChainHash(
-                      log.meta()
-                          .chainHash(kept)
-                          .orElseThrow(
-                              () ->
-                                  new StoreException("no chain hash is kept at position " + kept)));
-          try (Rows events = log.events().rows(log.store().scanReads())) {
-            events.seek(EventsColumn.key(kept + 1));
-            for (long at = kept + 1; at <= position; at++) {
-              if (!events.isValid() || EventsColumn.position(events.key()) != at) {
-                throw new StoreException("there is no event at position " + at);
-              }
-              byte[] record = events.value();
-              chain.append(record, 0, StoredEvent.at(at, record).header().size(), record.length);
-              events.next();
-            }
+          try (ChainWalk chain = new ChainWalk(log)) {
+            return chain.hashAt(position);
           }
-          return chain.current();
         });
   }
 
@@ -220,8 +285,7 @@ public final class CommittedLog {
 
   /** A source's events up to a head, from a version on. */
   public EventCursor source(String source, long fromVersion, Direction direction, long head) {
-    return opening(
-        () -> new SourceCursor(log, head, log.sources().number(source), fromVersion, direction));
+    return opening(() -> new SourceCursor(log, head, source, fromVersion, direction));
   }
 
   /**

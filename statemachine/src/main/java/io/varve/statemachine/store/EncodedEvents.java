@@ -7,8 +7,8 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The canonical bytes of an append's events as the caller handed them in: per event the caller's
@@ -26,6 +26,8 @@ public final class EncodedEvents {
 
   private ByteWriter out = new ByteWriter(4 << 10);
   private int[] headerStarts = new int[16];
+  private int[] sourceStarts = new int[16];
+  private int[] sourceEnds = new int[16];
   private int[] headerEnds = new int[16];
   private int[] payloadStarts = new int[16];
   private int[] payloadEnds = new int[16];
@@ -37,11 +39,11 @@ public final class EncodedEvents {
 
   /** The same of events as they were stored. */
   public void encodeStored(List<StoredEvent> events) {
-    encode(events, event -> out.write(event.handedIn()), StoredEvent::data);
+    encode(events, (event, index) -> out.write(event.handedIn()), StoredEvent::data);
   }
 
   private <E> void encode(
-      List<E> events, Consumer<E> writeHeaderPart, Function<E, ByteString> data) {
+      List<E> events, ObjIntConsumer<E> writeHeaderPart, Function<E, ByteString> data) {
     if (out.array().length > KEPT_BYTES) {
       out = new ByteWriter(4 << 10);
     }
@@ -51,7 +53,7 @@ public final class EncodedEvents {
       E event = events.get(i);
       ByteString payload = data.apply(event);
       headerStarts[i] = out.size();
-      writeHeaderPart.accept(event);
+      writeHeaderPart.accept(event, i);
       headerEnds[i] = out.size();
       out.writeVarint(payload.size());
       payloadStarts[i] = out.size();
@@ -91,7 +93,7 @@ public final class EncodedEvents {
   }
 
   /** Whether a stored event holds just what the caller of an encoded one handed in. */
-  boolean isIn(StoredEvent stored, int index) {
+  public boolean isIn(StoredEvent stored, int index) {
     return stored
             .handedIn()
             .equals(
@@ -104,6 +106,11 @@ public final class EncodedEvents {
                     out.array(), payloadStarts[index], payloadLength(index)));
   }
 
+  /** Hashes a new event's source, with its length. */
+  void hashSource(int index, Sha256 hash) {
+    hash.update(out.array(), sourceStarts[index], sourceEnds[index] - sourceStarts[index]);
+  }
+
   void writeHeader(int index, ByteWriter target) {
     target.write(out.array(), headerStarts[index], headerLength(index));
   }
@@ -112,7 +119,7 @@ public final class EncodedEvents {
     target.write(out.array(), payloadStarts[index], payloadLength(index));
   }
 
-  private void writeHeaderPart(NewEvent event) {
+  private void writeHeaderPart(NewEvent event, int index) {
     boolean occurred = event.hasOccurred();
     out.writeByte(
         (event.getTombstone() ? StoredEvent.TOMBSTONE : 0) | (occurred ? StoredEvent.OCCURRED : 0));
@@ -121,7 +128,9 @@ public final class EncodedEvents {
       out.writeSignedVarint(time.getSeconds());
       out.writeSignedVarint(time.getNanos());
     }
+    sourceStarts[index] = out.size();
     out.writeString(event.getSource());
+    sourceEnds[index] = out.size();
     out.writeString(event.getType());
     out.writeString(event.getSourceType());
     out.writeString(event.getStreamType());
@@ -140,6 +149,8 @@ public final class EncodedEvents {
     if (events > headerStarts.length) {
       int capacity = Math.max(events, headerStarts.length * 2);
       headerStarts = Arrays.copyOf(headerStarts, capacity);
+      sourceStarts = Arrays.copyOf(sourceStarts, capacity);
+      sourceEnds = Arrays.copyOf(sourceEnds, capacity);
       headerEnds = Arrays.copyOf(headerEnds, capacity);
       payloadStarts = Arrays.copyOf(payloadStarts, capacity);
       payloadEnds = Arrays.copyOf(payloadEnds, capacity);

@@ -24,17 +24,23 @@ final class EventCodec {
       long recordedMicros,
       long clientSequence,
       byte[] origin) {
-    return 1
-        + ByteWriter.varintLength(position)
-        + ByteWriter.varintLength(version)
-        + ByteWriter.varintLength(recordedMicros)
+    return lengthBeforeFlags(position, version, recordedMicros)
         + events.headerLength(index)
         + ByteWriter.varintLength(clientSequence)
         + origin.length;
   }
 
+  /** How many bytes stand before the part that the caller handed in. */
+  static int lengthBeforeFlags(long position, long version, long recordedMicros) {
+    return 1
+        + ByteWriter.varintLength(position)
+        + ByteWriter.varintLength(version)
+        + ByteWriter.varintLength(recordedMicros);
+  }
+
   /** Writes the header of an event. See {@link #headerLength}. */
   static void writeHeader(
+      int format,
       EncodedEvents events,
       int index,
       long position,
@@ -43,7 +49,7 @@ final class EventCodec {
       long clientSequence,
       byte[] origin,
       ByteWriter out) {
-    out.writeByte(StoredEvent.FORMAT);
+    out.writeByte(format);
     out.writeVarint(position);
     out.writeVarint(version);
     out.writeVarint(recordedMicros);

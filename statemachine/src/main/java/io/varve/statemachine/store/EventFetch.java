@@ -8,22 +8,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Snapshot;
 
 /**
- * Fetches the events of one cursor, as the store was when the cursor was opened. Not thread-safe;
- * holds native resources until closed.
+ * Fetches the events of one cursor, as the store was when the cursor was opened. Not thread-safe.
  *
  * <p>Many callers want one event only, so batches begin with one and double.
  */
-final class EventFetch implements AutoCloseable {
+final class EventFetch {
   private static final int MOST_EVENTS = 128;
 
-  /** A batch takes no further event once it has so many bytes. */
-  private static final long MOST_BYTES = 256 << 10;
-
   private final LogColumns log;
-  private final Snapshot snapshot;
   private final ReadOptions options;
 
   // The batch, and how much of it was handed out.
@@ -33,10 +27,9 @@ final class EventFetch implements AutoCloseable {
 
   private int batchSize = 1;
 
-  EventFetch(LogColumns log) {
+  EventFetch(LogColumns log, StoreView view) {
     this.log = log;
-    this.snapshot = log.store().snapshot();
-    this.options = new ReadOptions().setSnapshot(snapshot).setValueSizeSoftLimit(MOST_BYTES);
+    this.options = view.reads();
   }
 
   /** Whether the last batch has events left. */
@@ -74,14 +67,13 @@ final class EventFetch implements AutoCloseable {
     return log.events().get(position, options);
   }
 
+  /** The record at a position; null if there is none. */
+  byte @Nullable [] find(long position) {
+    return log.events().get(options, EventsColumn.key(position));
+  }
+
   /** An iterator for a long stretch, which does not drive out what is cached. */
   RocksIterator scan() {
     return log.events().iterator(options.setFillCache(false));
-  }
-
-  @Override
-  public void close() {
-    options.close();
-    log.store().release(snapshot);
   }
 }

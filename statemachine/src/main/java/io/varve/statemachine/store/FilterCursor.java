@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.condition.Walk;
@@ -26,10 +27,15 @@ final class FilterCursor extends StoreCursor {
   /** Whether it is known what comes next. */
   private boolean found;
 
+  /**
+   * Says that expired events may have matched; given once, where the first of them may have been.
+   */
+  private Optional<StoredEvent> missing;
+
   FilterCursor(LogColumns log, long head, Filter filter, long fromPosition, Direction direction) {
     super(log, head);
     this.direction = direction;
-    this.index = new CommittedIndex(log, head, direction);
+    this.index = new CommittedIndex(log, view(), head, direction);
     List<List<Walk>> items = new ArrayList<>(filter.getAnyOfCount());
     for (FilterItem item : filter.getAnyOfList()) {
       items.add(FilterItems.walks(item, index, direction));
@@ -39,11 +45,41 @@ final class FilterCursor extends StoreCursor {
         direction == Direction.FORWARD
             ? Math.max(1, fromPosition)
             : Math.max(0, Math.min(head, fromPosition));
+    this.missing = missing(log, Math.min(head, log.gone().mark(filter, view().reads())));
+  }
+
+  private Optional<StoredEvent> missing(LogColumns log, long newest) {
+    if (newest == 0) {
+      return Optional.empty();
+    }
+    try (GoneColumn.Holes holes = log.gone().holes(view().reads())) {
+      if (direction == Direction.FORWARD) {
+        return holes
+            .atOrAfter(position)
+            .filter(hole -> Math.max(position, hole.first()) <= newest)
+            .map(
+                hole ->
+                    StandIns.perhaps(
+                        Math.min(head(), hole.last()), Math.max(position, hole.first()), newest));
+      }
+      long last = Math.min(position, newest);
+      return holes
+          .atOrBefore(last)
+          .map(hole -> StandIns.perhaps(hole.first(), 1, Math.min(last, hole.last())));
+    }
+  }
+
+  private boolean isMissingNext() {
+    return missing.isPresent()
+        && (position < 1
+            || (direction == Direction.FORWARD
+                ? position > missing.get().position()
+                : position < missing.get().position()));
   }
 
   @Override
   boolean search() {
-    return events().hasNext() || searchOn();
+    return events().hasNext() || searchOn() || isMissingNext();
   }
 
   private boolean searchOn() {
@@ -64,12 +100,17 @@ final class FilterCursor extends StoreCursor {
     while (!search()) {
       // A caller that asks for no more than the next event waits for it.
     }
-    return events().next(this::nextMatch);
+    Optional<StoredEvent> next = events().next(this::nextMatch);
+    if (next.isEmpty()) {
+      next = missing;
+      missing = Optional.empty();
+    }
+    return next;
   }
 
   /** The next match if it is found quickly; else 0. */
   private long nextMatch() {
-    if (!searchOn() || position < 1 || position > head()) {
+    if (!searchOn() || isMissingNext() || position < 1 || position > head()) {
       return 0;
     }
     found = false;

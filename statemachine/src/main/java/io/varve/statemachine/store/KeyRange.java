@@ -26,7 +26,9 @@ record KeyRange(byte[] prefix, byte[] first, byte[] end) {
     return log == 0 ? new KeyRange(NONE, NONE, Keys.of(IDS)) : under(PREFIXED + log);
   }
 
-  /** Where the append ids of a log beside the default one are. */
+  /**
+   * Where a log has more of its appends: in {@code names} their ids, in {@code appends} landings.
+   */
   static KeyRange appendIds(int log) {
     return under(IDS + log);
   }

@@ -1,6 +1,21 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
+import java.util.HashSet;
+import java.util.Set;
 
 /** A label's name. */
-record Label(LabelKind kind, String value) {}
+record Label(LabelKind kind, String value) {
+  /** Those of an event, each once. An erased event has none. */
+  static Set<Label> allOf(StoredEvent event) {
+    Set<Label> labels = new HashSet<>();
+    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
+    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
+    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
+    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
+    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
+    labels.removeIf(label -> label.value().isEmpty() || event.isErased());
+    return labels;
+  }
+}

@@ -24,6 +24,11 @@ final class LabelEntry {
     return added;
   }
 
+  /** Its newest event may be gone. */
+  void forgetNewest() {
+    newest = UNKNOWN;
+  }
+
   /** The newest position at or below a bound; 0 if there is none. */
   long floor(long bound, LongFunction<LabelReads> reads) {
     if (newest == UNKNOWN) {

@@ -5,7 +5,12 @@ final class LabelReads extends ListReads {
   private final LogColumns log;
 
   LabelReads(LogColumns log) {
-    super(log.store().labels(), log.store().listReads());
+    super(log.store().labels(), log.store().listReads(), log.store().labels().tails());
+    this.log = log;
+  }
+
+  LabelReads(LogColumns log, StoreView view) {
+    super(log.store().labels(), view.listReads(), view.labelTails());
     this.log = log;
   }
 

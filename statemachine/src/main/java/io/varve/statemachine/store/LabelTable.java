@@ -2,6 +2,9 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.condition.Walk;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,44 @@ final class LabelTable {
     }
     if (entry.add(position)) {
       labels.add(log.list(entry.number()), position);
+    }
+  }
+
+  /** Takes rising positions out of a label's rows. With the last of its list its name goes. */
+  void remove(Label label, LongList positions, Batch batch) {
+    LabelEntry entry = find(label);
+    if (entry == null) {
+      return;
+    }
+    entry.forgetNewest();
+    long list = log.list(entry.number());
+    LabelReads rows = reads(entry.number());
+    Set<Long> emptied = new HashSet<>();
+    for (int next = 0; next < positions.size(); ) {
+      ListBlock block = rows.holding(list, positions.get(next++));
+      if (block != null) {
+        long[] staying =
+            IntStream.range(0, block.size())
+                .mapToLong(block::get)
+                .filter(at -> !positions.hasAny(at, at))
+                .toArray();
+        labels.delete(batch, list, block);
+        if (staying.length == 0) {
+          emptied.add(block.start());
+        } else {
+          labels.put(
+              batch, list, new ListBlock(staying[0], staying, staying.length), 0, staying.length);
+        }
+        next = positions.countBelow(block.get(block.size() - 1) + 1);
+      }
+    }
+    ListBlock newest = rows.atOrBefore(list, Long.MAX_VALUE);
+    while (newest != null && emptied.contains(newest.start())) {
+      newest = rows.atOrBefore(list, newest.start() - 1);
+    }
+    if (newest == null) {
+      names.delete(batch, label);
+      cache.remove(label);
     }
   }
 

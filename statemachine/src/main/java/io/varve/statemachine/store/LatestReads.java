@@ -44,8 +44,10 @@ final class LatestReads {
       }
       keys++;
       lastKey = LatestColumn.key(rows.key());
-      StoredEvent event = log.events().get(Keys.first(rows.value()));
-      if (!event.tombstone()) {
+      // It may have gone since its row was read.
+      if (log.event(Keys.first(rows.value())) instanceof StoredEvent event
+          && !event.isErased()
+          && !event.tombstone()) {
         page.add(event);
         bytes += (long) event.data().size() + event.metadata().size();
       }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A stretch of one list's positions: rising, and never empty. One thread may add while others read.
@@ -9,6 +10,7 @@ final class ListBlock {
   private final long start;
   private volatile long[] positions;
   private volatile int size;
+  private @Nullable Gap gap;
 
   /**
    * A block of one position.
@@ -24,6 +26,23 @@ final class ListBlock {
     this.start = start;
     this.positions = positions;
     this.size = size;
+  }
+
+  /** The block that stands for a gap: it has the last version alone. */
+  static ListBlock of(Gap gap) {
+    ListBlock block = new ListBlock(gap.lastVersion(), gap.lastPosition());
+    block.gap = gap;
+    return block;
+  }
+
+  /** The gap that it stands for; null if it has events. */
+  @Nullable Gap gap() {
+    return gap;
+  }
+
+  /** The least position that it stands for. */
+  long begins() {
+    return gap == null ? first() : gap.firstPosition();
   }
 
   /** Adds a position above the last. */

@@ -72,7 +72,7 @@ abstract class ListColumn extends Column {
     tailPositions = 0;
   }
 
-  private void put(Batch batch, long list, ListBlock block, int from, int to) {
+  final void put(Batch batch, long list, ListBlock block, int from, int to) {
     value.clear();
     writeFirst(block.get(from), value);
     for (int i = from + 1; i < to; i++) {
@@ -84,8 +84,12 @@ abstract class ListColumn extends Column {
     batch.value(value.size()).write(value.array(), 0, value.size());
   }
 
+  final void delete(Batch batch, long list, ListBlock block) {
+    batch.delete(id(), Keys.of(list, block.start()));
+  }
+
   /** The block in a row. */
-  final ListBlock decode(byte[] key, byte[] row) {
+  ListBlock decode(byte[] key, byte[] row) {
     ByteReader in = new ByteReader(row);
     long start = Keys.second(key);
     long position = readFirst(start, in);
@@ -101,7 +105,7 @@ abstract class ListColumn extends Column {
   }
 
   /** Takes the positions above a bound out of a row. */
-  final void cut(Batch batch, byte[] key, byte[] row, long bound) {
+  void cut(Batch batch, byte[] key, byte[] row, long bound) {
     ListBlock block = decode(key, row);
     int staying = block.countUpTo(bound);
     if (staying == 0) {

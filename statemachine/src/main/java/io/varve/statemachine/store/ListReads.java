@@ -27,10 +27,10 @@ class ListReads implements AutoCloseable {
   private long currentList;
   private @Nullable ListBlock current;
 
-  ListReads(ListColumn column, ReadOptions options) {
+  ListReads(ListColumn column, ReadOptions options, Map<Long, ListBlock> tails) {
     this.column = column;
     this.options = options;
-    this.tails = column.tails();
+    this.tails = tails;
   }
 
   /** A list's last block that starts at or before a place. */

@@ -3,12 +3,9 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.condition.LabelKind;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Decides when the tails of all lists go from memory to the store, and recovers from the events
@@ -30,8 +27,8 @@ final class ListTails {
   /** Bounds how much a recovery reads. */
   private final long maxEventBytes;
 
-  /** The logs beside the default one whose lists have tails. */
-  private final Set<Integer> unlisted = new TreeSet<>();
+  /** The logs beside the default one whose lists have tails, and after which position. */
+  private final Map<Integer, Long> unlisted = new TreeMap<>();
 
   private long eventBytes;
 
@@ -42,7 +39,7 @@ final class ListTails {
     this.maxPositions = options.writeBufferBytes() / 256;
     this.maxEventBytes = options.writeBufferBytes() / 4;
     this.eventBytes = recover(store);
-    this.unlisted.addAll(store.catalog().unlisted(store.scanReads()).keySet());
+    this.unlisted.putAll(store.catalog().unlisted(store.scanReads()));
   }
 
   /**
@@ -73,7 +70,7 @@ final class ListTails {
         bytes += event.size();
         long source = sources.computeIfAbsent(event.source(), log.sources()::number);
         store.bySource().add(log.list(source), event.version(), event.position());
-        for (Label label : labels(event)) {
+        for (Label label : Label.allOf(event)) {
           store
               .labels()
               .add(log.list(labels.computeIfAbsent(label, log.names()::number)), event.position());
@@ -85,20 +82,9 @@ final class ListTails {
 
   /** A log beside the default one gets events after a position, so its lists get tails. */
   void growsAfter(Batch entry, int log, long position) {
-    if (unlisted.add(log)) {
+    if (unlisted.putIfAbsent(log, position) == null) {
       store.catalog().putUnlisted(entry, log, position);
     }
-  }
-
-  private static Set<Label> labels(StoredEvent event) {
-    Set<Label> labels = new HashSet<>();
-    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
-    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
-    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
-    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
-    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
-    labels.removeIf(label -> label.value().isEmpty());
-    return labels;
   }
 
   /** Writes an entry's batch, and with it the tails if they are due. */
@@ -123,6 +109,17 @@ final class ListTails {
     }
   }
 
+  /** The same, if a log's tails reach down to a position: only rows can be changed. */
+  void writeUpTo(LogColumns log, long position) {
+    long listed =
+        log.number() == 0
+            ? log.meta().listedUpTo().orElse(0)
+            : unlisted.getOrDefault(log.number(), Long.MAX_VALUE);
+    if (position > listed) {
+      writeNow();
+    }
+  }
+
   private void writeWithTails(Batch batch, int formatLevel, long head) {
     boolean blocks = FormatLevel.BLOCKS.isIn(formatLevel);
     store.bySource().putTails(batch, blocks ? POSITIONS_PER_ROW : 1);
@@ -130,7 +127,7 @@ final class ListTails {
     if (blocks) {
       store.defaultLog().meta().putListedUpTo(batch, head);
     }
-    unlisted.forEach(log -> store.catalog().deleteUnlisted(batch, log));
+    unlisted.keySet().forEach(log -> store.catalog().deleteUnlisted(batch, log));
     unlisted.clear();
     store.write(batch);
     store.bySource().forgetTails();

@@ -1,5 +1,8 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.Gone;
+import io.varve.statemachine.Lookup;
+import io.varve.statemachine.StoredEvent;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +24,8 @@ public final class LogColumns {
   private final OriginsColumn origins;
   private final ByOriginColumn byOrigin;
   private final MetaColumn meta;
+  private final GoneColumn gone;
+  private final LandingsColumn landings;
 
   LogColumns(LogStore store, int number, Map<String, Family> families) {
     this.store = store;
@@ -33,6 +38,8 @@ public final class LogColumns {
     this.latest = new LatestColumn(families.get(LatestColumn.NAME), number);
     this.origins = new OriginsColumn(families.get(OriginsColumn.NAME), number);
     this.byOrigin = new ByOriginColumn(families.get(ByOriginColumn.NAME), number);
+    this.gone = new GoneColumn(families.get(MetaColumn.NAME), number);
+    this.landings = new LandingsColumn(families.get(AppendsColumn.NAME), number);
     this.meta = new MetaColumn(families.get(MetaColumn.NAME), number);
   }
 
@@ -72,7 +79,9 @@ public final class LogColumns {
   /** Deletes every row that it has. Its lists must have no tails. */
   void deleteAll(Batch batch) {
     for (Column column :
-        List.of(events, appends, appendIds, sources, names, latest, origins, byOrigin, meta)) {
+        List.of(
+            events, appends, landings, appendIds, sources, names, latest, origins, byOrigin,
+            meta)) {
       column.deleteAll(batch, column.range());
     }
     store.bySource().deleteAll(batch, KeyRange.lists(number));
@@ -113,5 +122,45 @@ public final class LogColumns {
 
   MetaColumn meta() {
     return meta;
+  }
+
+  GoneColumn gone() {
+    return gone;
+  }
+
+  LandingsColumn landings() {
+    return landings;
+  }
+
+  /** What is gone by now. */
+  Gone totals() {
+    return gone.totals(store.listReads());
+  }
+
+  /** The event at a position, 1 to the head, unless it has expired. */
+  Lookup event(long position) {
+    byte[] record = events.find(position);
+    if (record != null) {
+      return StoredEvent.at(position, record);
+    }
+    // Without a hole, a missing record is damage.
+    return hole(position).isPresent() ? Lookup.Missing.EXPIRED : events.get(position);
+  }
+
+  /** The hole that a position is in. */
+  Optional<Hole> hole(long position) {
+    try (GoneColumn.Holes holes = gone.holes(store.listReads())) {
+      return holes.holding(position);
+    }
+  }
+
+  /**
+   * What an append's answer says of a position; empty if it has expired, and its append is
+   * forgotten.
+   */
+  Optional<Landing> landing(long position) {
+    return event(position) instanceof StoredEvent event
+        ? Optional.of(Landing.of(event))
+        : landings.find(position, store.listReads());
   }
 }

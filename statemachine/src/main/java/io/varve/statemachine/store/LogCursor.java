@@ -1,13 +1,14 @@
 package io.varve.statemachine.store;
 
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
-/** Walks the whole log. Positions have no gaps, so the next one is always known. */
+/** Walks the whole log. The next position is always known: it has an event, or is in a hole. */
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
@@ -18,6 +19,13 @@ final class LogCursor extends StoreCursor {
   private long position;
 
   private boolean started;
+
+  /** Whether the iterator stands on the event before that. */
+  private boolean adjacent;
+
+  // Opened only in a log that has holes: stepping into one would walk all its deleted rows.
+  private GoneColumn.@Nullable Holes holes;
+  private Optional<Hole> nextHole = Optional.empty();
 
   LogCursor(LogColumns log, long head, long fromPosition, Direction direction) {
     super(log, head);
@@ -34,21 +42,34 @@ final class LogCursor extends StoreCursor {
     if (position < 1 || position > head()) {
       return Optional.empty();
     }
-
-    StoredEvent event = read();
-    position += direction == Direction.FORWARD ? 1 : -1;
+    StoredEvent event = started ? read() : readFirst();
+    position = event.position() + (direction == Direction.FORWARD ? 1 : -1);
     return Optional.of(event);
   }
 
+  /** Many want one event only, for which an iterator costs several times as much. */
+  private StoredEvent readFirst() {
+    started = true;
+    byte[] record = events().find(position);
+    return record == null ? read() : StoredEvent.at(position, record);
+  }
+
   private StoredEvent read() {
-    if (!started) {
-      // Many want one event only, for which an iterator costs several times as much.
-      started = true;
-      return events().get(position);
-    }
     if (rows == null) {
       rows = events().scan();
+      if (log.gone().totals(view().reads()).expired() > 0) {
+        holes = log.gone().holes(view().reads());
+        findHole(position);
+      }
+    }
+    if (nextHole.isPresent()
+        && nextHole.get().first() <= position
+        && position <= nextHole.get().last()) {
+      return pass(nextHole.get());
+    }
+    if (!adjacent) {
       rows.seek(log.events().range().whole(EventsColumn.key(position)));
+      adjacent = true;
     } else if (direction == Direction.FORWARD) {
       rows.next();
     } else {
@@ -60,10 +81,29 @@ final class LogCursor extends StoreCursor {
     return StoredEvent.at(position, rows.value());
   }
 
+  private StoredEvent pass(Hole hole) {
+    adjacent = false;
+    if (direction == Direction.FORWARD) {
+      findHole(hole.last() + 1);
+      return StandIns.ofPositions(position, Math.min(head(), hole.last()), direction);
+    }
+    findHole(hole.first() - 1);
+    return StandIns.ofPositions(hole.first(), position, direction);
+  }
+
+  private void findHole(long from) {
+    if (holes != null) {
+      nextHole = direction == Direction.FORWARD ? holes.atOrAfter(from) : holes.atOrBefore(from);
+    }
+  }
+
   @Override
   void closeReads() {
     if (rows != null) {
       rows.close();
+    }
+    if (holes != null) {
+      holes.close();
     }
   }
 }

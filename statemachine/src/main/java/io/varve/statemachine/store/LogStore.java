@@ -98,6 +98,7 @@ public final class LogStore implements AutoCloseable {
   private final CatalogColumn catalog;
   private final LogColumns defaultLog;
 
+  private final Object manifestLock = new Object();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** References held, the open store's own included; 0 = the native store is closed. */
@@ -369,6 +370,12 @@ public final class LogStore implements AutoCloseable {
     return meter.read();
   }
 
+  /** What the tables of events take. */
+  public long eventBytes() {
+    return reading(
+        () -> db.getColumnFamilyMetaData(families.get(EventsColumn.NAME).handle()).size());
+  }
+
   /** What its files should hold. Others may take their place at any time. */
   List<CheckedFile> files() {
     return StoreFiles.of(db);
@@ -412,6 +419,11 @@ public final class LogStore implements AutoCloseable {
   /** By their names. */
   Map<String, Family> families() {
     return Collections.unmodifiableMap(families);
+  }
+
+  /** Held while files are named or the manifest is replaced: CURRENT must lead to the one named. */
+  Object manifestLock() {
+    return manifestLock;
   }
 
   /** For reading whole column families. */
@@ -490,6 +502,12 @@ public final class LogStore implements AutoCloseable {
    * @throws LogClosedException if the store is closed
    */
   public void forEachFlushedFile(FileSink sink) {
+    synchronized (manifestLock) {
+      nameFlushedFiles(sink);
+    }
+  }
+
+  private void nameFlushedFiles(FileSink sink) {
     retain();
     try {
       db.disableFileDeletions();

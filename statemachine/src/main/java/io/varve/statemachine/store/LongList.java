@@ -22,4 +22,20 @@ final class LongList {
   int size() {
     return size;
   }
+
+  long last() {
+    return values[size - 1];
+  }
+
+  /** Of rising numbers: how many are below a bound. */
+  int countBelow(long bound) {
+    int found = Arrays.binarySearch(values, 0, size, bound);
+    return found >= 0 ? found : -found - 1;
+  }
+
+  /** Of rising numbers: whether one is in a range, inclusive. */
+  boolean hasAny(long first, long last) {
+    int index = countBelow(first);
+    return index < size && values[index] <= last;
+  }
 }

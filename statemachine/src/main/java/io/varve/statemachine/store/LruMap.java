@@ -26,6 +26,10 @@ final class LruMap<K, V> {
     map.put(key, value);
   }
 
+  void remove(K key) {
+    map.remove(key);
+  }
+
   int size() {
     return map.size();
   }

@@ -1,8 +1,10 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.StoreException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.rocksdb.ReadOptions;
 
 /**
  * {@code meta}: the format level, where it stands, what was fixed at the founding, and the chain
@@ -112,6 +114,22 @@ final class MetaColumn extends Column {
     deleteRange(batch, chainKey(position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
   }
 
+  /** Deletes those kept from one position to another, inclusive. */
+  void deleteChainHashes(Batch batch, long first, long last) {
+    for (long at = last - last % CHAIN_INTERVAL; at >= first; at -= CHAIN_INTERVAL) {
+      delete(batch, chainKey(at));
+    }
+  }
+
+  /** The chain hash kept at a position, as some options see it. */
+  ByteString chainHash(long position, ReadOptions options) {
+    byte[] hash = get(options, chainKey(position));
+    if (hash == null) {
+      throw new StoreException("no chain hash is kept at position " + position);
+    }
+    return ByteString.copyFrom(hash);
+  }
+
   private static byte[] chainKey(long position) {
     ByteWriter key = new ByteWriter(1 + Long.BYTES);
     key.writeByte(CHAIN_KEY_PREFIX);
@@ -127,7 +145,7 @@ final class MetaColumn extends Column {
 
   /** Whether a key may be here, in a log with this head. */
   static boolean isExpected(byte[] key, long head) {
-    if (CatalogColumn.has(key)) {
+    if (CatalogColumn.has(key) || GoneColumn.has(key)) {
       return true;
     }
     if (key.length == 1) {

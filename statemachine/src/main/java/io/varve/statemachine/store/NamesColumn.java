@@ -2,6 +2,7 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.condition.LabelKind;
 import java.nio.charset.StandardCharsets;
+import org.rocksdb.ReadOptions;
 
 /** {@code names}: label kind, value → the label's number, from 1 in log order. */
 final class NamesColumn extends Column {
@@ -16,6 +17,16 @@ final class NamesColumn extends Column {
     byte[] key = key(label);
     put(batch, key.length).write(key);
     batch.value(Long.BYTES).writeLong(number);
+  }
+
+  void delete(Batch batch, Label label) {
+    delete(batch, key(label));
+  }
+
+  /** A label's number as some options see it; 0 if no event has it. */
+  long number(Label label, ReadOptions options) {
+    byte[] value = get(options, key(label));
+    return value == null ? 0 : new ByteReader(value).readLong();
   }
 
   /** A label's number; 0 if no event has it. */

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Makes the copy of a store the beginning of a new log. */
 public final class RestoredStore {
@@ -24,6 +25,8 @@ public final class RestoredStore {
    * @param recordedMicros when its event was recorded, in microseconds since 1970
    * @param chainHash the chain hash there, 32 bytes
    * @param idsForgottenUpTo the copy may have lacked the append ids of events up to this position
+   * @param unnoticed erased positions whose notices were left out, rising: they need new ones
+   * @param lackingKeys sources of which a key's value of that time may have expired
    */
   public record TakenOver(
       ByteString logIdentity,
@@ -31,7 +34,9 @@ public final class RestoredStore {
       long position,
       long recordedMicros,
       ByteString chainHash,
-      long idsForgottenUpTo) {}
+      long idsForgottenUpTo,
+      List<Long> unnoticed,
+      List<String> lackingKeys) {}
 
   /**
    * Gives the logs in a directory new identities, ends them where asked, and forgets the Raft group
@@ -83,7 +88,7 @@ public final class RestoredStore {
     ByteString formerIdentity = log.settings().orElseThrow().logIdentity();
     long head = log.state().head();
     long position = position(log, until);
-    Rewind.to(log, position);
+    Rewind.Remarks remarks = Rewind.to(log, position);
     StoreState state = log.state();
     Batch batch = new Batch();
     log.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
@@ -95,7 +100,9 @@ public final class RestoredStore {
         position,
         state.recordedMicros(),
         state.chainHash(),
-        log.idsForgottenUpTo(head, settings.dedupWindow()));
+        log.idsForgottenUpTo(head, settings.dedupWindow()),
+        remarks.unnoticed(),
+        remarks.lackingKeys());
   }
 
   private static long position(LogColumns log, RestorePoint until) {
@@ -108,22 +115,33 @@ public final class RestoredStore {
     if (until.recordedMicros() != Long.MAX_VALUE) {
       position = new CommittedLog(log).positionAt(until.recordedMicros(), position);
     }
-    requireWhole(log, position);
-    return position;
+    Optional<AppendRow> cut = cutAppend(log, position);
+    if (cut.isPresent() && position == until.position() && log.hole(position).isEmpty()) {
+      throw new RestoreException(
+          "position "
+              + position
+              + " is in the middle of an append: take "
+              + (cut.get().firstPosition() - 1)
+              + " or "
+              + cut.get().lastPosition());
+    }
+    return wholeAtOrBefore(log, position);
   }
 
-  /** All events of an append land, or none. */
-  private static void requireWhole(LogColumns log, long position) {
-    for (AppendRow row : log.appends().lastRowUpTo(position, log.store().scanReads())) {
-      if (position < row.lastPosition()) {
-        throw new RestoreException(
-            "position "
-                + position
-                + " is in the middle of an append: take "
-                + (row.firstPosition() - 1)
-                + " or "
-                + row.lastPosition());
-      }
-    }
+  /** The newest position that ends neither within a hole nor within an append. */
+  private static long wholeAtOrBefore(LogColumns log, long position) {
+    Optional<Long> begins =
+        log.hole(position)
+            .filter(hole -> position < hole.last())
+            .map(Hole::first)
+            .or(() -> cutAppend(log, position).map(AppendRow::firstPosition));
+    return begins.map(first -> wholeAtOrBefore(log, first - 1)).orElse(position);
+  }
+
+  /** The append that goes on after a position: all of its events land, or none. */
+  private static Optional<AppendRow> cutAppend(LogColumns log, long position) {
+    return log.appends().lastRowUpTo(position, log.store().scanReads()).stream()
+        .filter(row -> position < row.lastPosition())
+        .findFirst();
   }
 }

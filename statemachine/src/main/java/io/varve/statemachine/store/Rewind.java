@@ -1,8 +1,18 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.Gone;
+import io.varve.statemachine.Notice;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.condition.LabelKind;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -22,36 +32,76 @@ final class Rewind {
   private final long position;
   private final VersionReads versions;
   private final Batch batch = new Batch();
+  private final List<Long> unnoticed = new ArrayList<>();
+  private final Set<String> lackingKeys = new TreeSet<>();
+
+  /**
+   * Where an expired number of an origin stood is not known. If it may have been before the
+   * position it counts as one that stays, and so never lands again.
+   */
+  private final boolean expiredStay;
 
   private Rewind(LogColumns log, VersionReads versions, long position) {
+    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+      this.expiredStay = holes.atOrBefore(position).isPresent();
+    }
     this.versions = versions;
     this.log = log;
     this.position = position;
   }
 
   /**
+   * What going back could not make as it was.
+   *
+   * @param unnoticed erased positions whose notices were cut off, rising
+   * @param lackingKeys sources of which a key's value of that time may have expired
+   */
+  record Remarks(List<Long> unnoticed, List<String> lackingKeys) {}
+
+  /**
    * Takes back a store whose lists are written up to its head.
    *
-   * @param position from 0 to the head
+   * @param position from 0 to the head, and not before the end of a hole
    */
-  static void to(LogColumns log, long position) {
-    if (position < log.state().head()) {
-      try (VersionReads versions = new VersionReads(log)) {
-        new Rewind(log, versions, position).run();
+  static Remarks to(LogColumns log, long position) {
+    try (VersionReads versions = new VersionReads(log)) {
+      Rewind rewind = new Rewind(log, versions, position);
+      if (position < log.state().head()) {
+        rewind.run();
       }
+      return new Remarks(
+          rewind.unnoticed.stream().sorted().toList(), List.copyOf(rewind.lackingKeys));
     }
   }
 
   private void run() {
     StoreState before = log.state();
-    ByteString chainHash = new CommittedLog(log).chainHash(position);
-    long recorded = position == 0 ? 0 : log.events().get(position).recordedMicros();
+    ByteString chainHash = new CommittedLog(log).chainHash(position).orElseThrow();
+    long recorded =
+        position == 0
+            ? 0
+            : log.hole(position)
+                .map(Hole::recordedMicros)
+                .orElseGet(() -> log.events().get(position).recordedMicros());
     // Both are numbered in the order in which they begin in the log.
-    long nextSource = firstNew(before.nextSource(), source -> versions.find(source, 1));
+    long nextSource =
+        firstNew(
+            before.nextSource(),
+            source ->
+                versions
+                    .gap(source, 1)
+                    .map(Gap::firstPosition)
+                    .orElseGet(() -> versions.find(source, 1)));
     long nextLabel;
     try (LabelReads lists = new LabelReads(log)) {
-      nextLabel = firstNew(before.nextLabel(), label -> lists.ceiling(label, 1));
+      // Not so the labels, once some have lost their first events.
+      nextLabel =
+          log.totals().equals(Gone.NOTHING)
+              ? firstNew(before.nextLabel(), label -> lists.ceiling(label, 1))
+              : before.nextLabel();
+      deleteNames(log.names(), label -> lists.floor(label, position) == 0);
     }
+    gone();
     origins();
     latest(nextSource);
     cut(log.store().bySource());
@@ -59,7 +109,9 @@ final class Rewind {
     if (log.meta().listedUpTo().isPresent()) {
       log.meta().putListedUpTo(batch, position);
     }
-    names(nextSource, nextLabel);
+    deleteNames(log.sources(), source -> source >= nextSource);
+    deleteNames(log.appendIds(), first -> first > position);
+    log.landings().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
     log.appends().put(batch, log.appends().lastRowUpTo(position, log.store().scanReads()), true);
     log.appends().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
     log.events().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
@@ -113,6 +165,44 @@ final class Rewind {
     return low;
   }
 
+  // ---- what is gone stays so
+
+  private void gone() {
+    Gone gone = log.totals();
+    if (gone.equals(Gone.NOTHING)) {
+      return;
+    }
+    long expired = gone.expired();
+    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+      for (Optional<Hole> hole = holes.after(position);
+          hole.isPresent();
+          hole = holes.after(hole.get().last())) {
+        expired -= hole.get().last() - hole.get().first() + 1;
+        log.gone().delete(batch, hole.get());
+        writeIfLarge();
+      }
+      log.gone()
+          .put(
+              batch,
+              new Gone(
+                  expired,
+                  holes.atOrBefore(position).map(Hole::last).orElse(0L),
+                  gone.erased(),
+                  Math.min(position, gone.newestErased()),
+                  Math.min(position, gone.newestUnprovable())));
+    }
+    long notices = log.names().number(new Label(LabelKind.EVENT_TYPE, OwnType.NOTICE.type()));
+    try (LabelReads list = new LabelReads(log)) {
+      for (long at = list.ceiling(notices, position + 1);
+          at != 0;
+          at = list.ceiling(notices, at + 1)) {
+        Notice.positions(log.events().get(at)).stream()
+            .filter(erased -> erased <= position && log.event(erased) instanceof StoredEvent)
+            .forEach(unnoticed::add);
+      }
+    }
+  }
+
   // ---- which number of an origin is the last
 
   private void origins() {
@@ -121,7 +211,7 @@ final class Rewind {
     long[] count = {0};
     forEachOrigin(
         (key, kept) -> {
-          if (kept.number() > count[0] && hasEventThatStays(kept.number())) {
+          if (kept.number() > count[0] && hasEventThatStays(kept.number(), kept.last())) {
             count[0] = kept.number();
           }
         });
@@ -144,19 +234,14 @@ final class Rewind {
             });
   }
 
-  private boolean hasEventThatStays(long origin) {
-    try (Rows numbers = log.byOrigin().rows(log.store().listReads())) {
-      for (numbers.seek(log.byOrigin().key(origin, 1)); numbers.isValid(); numbers.next()) {
-        if (ByOriginColumn.origin(numbers.key()) != origin) {
-          return false;
-        }
-        long at = Keys.first(numbers.value());
-        if (at != 0) {
-          return at <= position;
-        }
+  private boolean hasEventThatStays(long origin, long newest) {
+    for (long number = 1; number <= newest; number++) {
+      long at = log.byOrigin().position(origin, number);
+      if (at != 0) {
+        return at == StagedOrigin.EXPIRED ? expiredStay : at <= position;
       }
-      return false;
     }
+    return false;
   }
 
   private void shorten(byte[] key, OriginsColumn.Value kept, long count) {
@@ -165,7 +250,7 @@ final class Rewind {
     if (last == kept.last()) {
       return;
     }
-    if (last == 0) {
+    if (origin > count) {
       log.origins().delete(batch, key);
     } else {
       log.origins().put(batch, OriginName.of(key), origin, last);
@@ -180,12 +265,22 @@ final class Rewind {
 
   private long lastThatStays(long origin, long newest) {
     long last = newest;
-    for (long number = newest; number > 0; number--) {
-      long at = log.byOrigin().position(origin, number);
-      if (at > position) {
-        last = number - 1;
-      } else if (at > 0) {
-        break;
+    long above = newest + 1;
+    try (Rows numbers = log.byOrigin().rows(log.store().listReads())) {
+      for (numbers.seekForPrev(log.byOrigin().key(origin, newest));
+          numbers.isValid() && ByOriginColumn.origin(numbers.key()) == origin;
+          numbers.previous()) {
+        long number = Keys.second(numbers.key());
+        long at = Keys.first(numbers.value());
+        if (!expiredStay && number + 1 < above) {
+          last = number;
+        }
+        above = number;
+        if (at > position) {
+          last = number - 1;
+        } else if (at > 0) {
+          break;
+        }
       }
     }
     return last;
@@ -197,30 +292,37 @@ final class Rewind {
     // The keys of one source at a time.
     Set<String> overwritten = new HashSet<>();
     long source = 0;
+    String name = "";
     try (Rows rows = log.latest().rows(log.store().wholeReads())) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         byte[] key = rows.key();
         if (LatestColumn.source(key) != source) {
-          findEarlier(source, overwritten);
+          findEarlier(source, name, overwritten);
           source = LatestColumn.source(key);
         }
         if (Keys.first(rows.value()) > position) {
           log.latest().delete(batch, key);
           if (source < nextSource) {
             overwritten.add(LatestColumn.key(key));
+            name = log.events().get(Keys.first(rows.value())).source();
           }
         }
       }
     }
-    findEarlier(source, overwritten);
+    findEarlier(source, name, overwritten);
   }
 
   /** Goes back through a source's events until all of the keys are found. */
-  private void findEarlier(long source, Set<String> keys) {
+  private void findEarlier(long source, String name, Set<String> keys) {
     if (!keys.isEmpty()) {
       long version = versions.version(source, position);
       for (; version > 0 && !keys.isEmpty(); version--) {
-        long at = versions.position(source, version);
+        long at = versions.find(source, version);
+        if (at == 0) {
+          lackingKeys.add(name);
+          version = versions.requireGap(source, version).firstVersion();
+          continue;
+        }
         String key = log.events().get(at).key();
         if (keys.remove(key)) {
           log.latest().put(batch, source, key, at);
@@ -243,18 +345,12 @@ final class Rewind {
         });
   }
 
-  private void names(long nextSource, long nextLabel) {
-    deleteFrom(nextSource, log.sources());
-    deleteFrom(nextLabel, log.names());
-    deleteFrom(position + 1, log.appendIds());
-  }
-
-  /** Deletes the names whose numbers are at least this. */
-  private void deleteFrom(long number, Column names) {
+  /** Deletes the names that have certain numbers. */
+  private void deleteNames(Column names, LongPredicate goes) {
     names.forEach(
         log.store().wholeReads(),
         (name, value) -> {
-          if (Keys.first(value) >= number) {
+          if (goes.test(Keys.first(value))) {
             names.delete(batch, name);
             writeIfLarge();
           }

@@ -36,6 +36,10 @@ final class Rows implements AutoCloseable {
     rows.next();
   }
 
+  void previous() {
+    rows.prev();
+  }
+
   /** Whether it stands on a row. To be asked after each move. */
   boolean isValid() {
     if (!Column.isValid(rows)) {

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import com.google.protobuf.ByteString;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,6 +20,10 @@ final class Sha256 {
 
   void update(byte[] bytes, int offset, int length) {
     digest.update(bytes, offset, length);
+  }
+
+  void update(ByteString bytes) {
+    digest.update(bytes.toByteArray());
   }
 
   /** Writes the hash of what was given since the last one to the first 32 bytes of an array. */

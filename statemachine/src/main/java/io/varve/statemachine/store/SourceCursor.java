@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 
@@ -9,6 +10,7 @@ final class SourceCursor extends StoreCursor {
 
   private final Direction direction;
   private final VersionReads versions;
+  private final String name;
   private final long source;
 
   /** The version that comes next. */
@@ -17,20 +19,33 @@ final class SourceCursor extends StoreCursor {
   /** The version at the head; negative until the first step. */
   private long newest = -1;
 
-  /**
-   * @param source the source's number; 0 if it does not exist
-   */
-  SourceCursor(LogColumns log, long head, long source, long fromVersion, Direction direction) {
+  SourceCursor(LogColumns log, long head, String name, long fromVersion, Direction direction) {
     super(log, head);
+    this.name = name;
     this.direction = direction;
-    this.versions = new VersionReads(log);
-    this.source = source;
+    this.versions = new VersionReads(log, view());
+    this.source = log.sources().number(name);
     this.version = fromVersion;
   }
 
   @Override
   Optional<StoredEvent> advance() {
-    return events().next(this::nextPosition);
+    return events().next(this::nextPosition).or(this::passGap);
+  }
+
+  private Optional<StoredEvent> passGap() {
+    if (version < 1 || version > newest) {
+      return Optional.empty();
+    }
+    Gap gap = versions.requireGap(source, version);
+    StoredEvent missing =
+        direction == Direction.FORWARD
+            ? StandIns.ofVersions(
+                name, Math.min(head(), gap.lastPosition()), version, gap.lastVersion(), direction)
+            : StandIns.ofVersions(
+                name, gap.firstPosition(), gap.firstVersion(), version, direction);
+    version = missing.version() + (direction == Direction.FORWARD ? 1 : -1);
+    return Optional.of(missing);
   }
 
   private long nextPosition() {
@@ -42,8 +57,10 @@ final class SourceCursor extends StoreCursor {
     if (version < 1 || version > newest) {
       return 0;
     }
-    long position = versions.position(source, version);
-    version += forward ? 1 : -1;
+    long position = versions.find(source, version);
+    if (position != 0) {
+      version += forward ? 1 : -1;
+    }
     return position;
   }
 

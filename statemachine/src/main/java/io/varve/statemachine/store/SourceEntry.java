@@ -9,6 +9,7 @@ final class SourceEntry {
 
   private long version;
   private long newestPosition;
+  private boolean newestExpired;
 
   /** The first position of the append that last added to it. */
   private long addedBy;
@@ -54,10 +55,19 @@ final class SourceEntry {
     return newestPosition;
   }
 
+  boolean hasNewestExpired() {
+    return newestExpired;
+  }
+
+  void expireNewest() {
+    newestExpired = true;
+  }
+
   /** Adds an event; returns its version. */
   long add(long position) {
 
     newestPosition = position;
+    newestExpired = false;
     return ++version;
   }
 

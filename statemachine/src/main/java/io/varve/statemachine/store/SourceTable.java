@@ -62,6 +62,15 @@ final class SourceTable {
     return version;
   }
 
+  /** Makes gaps of rising versions in a source's rows. */
+  void remove(String name, LongList versions, Batch batch) {
+    SourceEntry source = find(name);
+    if (versions.last() == source.version()) {
+      source.expireNewest();
+    }
+    new GapWriter(log, source.number(), reads(), batch).remove(versions);
+  }
+
   /** Walks a source's events backward. Valid while this entry is applied. */
   Walk backward(String name) {
     SourceEntry source = find(name);
@@ -70,7 +79,10 @@ final class SourceTable {
     return new VersionWalk(
         Direction.BACKWARD,
         newest,
-        version -> version == newest ? newestPosition : reads().position(source.number(), version));
+        version ->
+            version == newest && !source.hasNewestExpired()
+                ? newestPosition
+                : reads().nextKept(source.number(), version, newest, Direction.BACKWARD));
   }
 
   /** The entry is written. */
@@ -94,7 +106,11 @@ final class SourceTable {
       return SourceEntry.missing(name);
     }
     long version = reads().version(number, Long.MAX_VALUE);
-    return new SourceEntry(name, number, version, reads().position(number, version));
+    SourceEntry source = new SourceEntry(name, number, version, reads().position(number, version));
+    if (reads().find(number, version) == 0) {
+      source.expireNewest();
+    }
+    return source;
   }
 
   private VersionReads reads() {

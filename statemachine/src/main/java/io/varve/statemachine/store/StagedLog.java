@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnType;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.ConflictingEvent;
@@ -177,12 +178,31 @@ public final class StagedLog implements LogView {
     int recordLength = headerLength + Salts.BYTES + encoded.payloadLength(index);
     ByteWriter out = log.events().put(batch, position, recordLength);
     int offset = out.size();
+    boolean erasable = FormatLevel.LOGS.isIn(formatLevel());
     EventCodec.writeHeader(
-        encoded, index, position, version, recordedMicros, clientSequence, origin, out);
+        erasable ? StoredEvent.ERASABLE_FORMAT : StoredEvent.FORMAT,
+        encoded,
+        index,
+        position,
+        version,
+        recordedMicros,
+        clientSequence,
+        origin,
+        out);
     salts.write(log.number(), position, out);
     encoded.writePayload(index, out);
     stagedEvents.add(offset, recordLength);
-    chain.append(out.array(), offset, headerLength, recordLength);
+    if (erasable) {
+      chain.appendErasable(
+          out.array(),
+          offset,
+          EventCodec.lengthBeforeFlags(position, version, recordedMicros),
+          recordLength,
+          encoded,
+          index);
+    } else {
+      chain.append(out.array(), offset, headerLength, recordLength);
+    }
     if (position % MetaColumn.CHAIN_INTERVAL == 0) {
       log.meta().putChainHash(batch, position, chain.array());
     }
@@ -220,16 +240,53 @@ public final class StagedLog implements LogView {
     origins.add(origin, positions, batch);
   }
 
-  /** Whether the event at a position, 1 to the head, is just what an encoded one would be there. */
-  public boolean holds(long position, EncodedEvents encoded, int index) {
-    return encoded.isIn(event(position), index);
-  }
-
-  /** The event at a position, 1 to the head. */
+  /** The event at a position, 1 to the head, that has not expired. */
   public StoredEvent event(long position) {
     return stagedEvents.contains(position)
         ? StoredEvent.at(position, stagedEvents.record(position, batch))
         : log.events().get(position);
+  }
+
+  /**
+   * What an append's answer says of a position; empty if it has expired, and its append is
+   * forgotten.
+   */
+  public Optional<Landing> landing(long position) {
+    return stagedEvents.contains(position)
+        ? Optional.of(Landing.of(event(position)))
+        : log.landing(position);
+  }
+
+  /** The highest position that has expired; 0 = none. */
+  public long newestExpired() {
+    return log.totals().newestExpired();
+  }
+
+  /** Appends an event of Varve's own, and returns its position. */
+  public long appendOwn(NewEvent event, EncodedEvents encoded, long stampMicros) {
+    encoded.encode(List.of(event));
+    return append(List.of(event), encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
+  }
+
+  /** Has the rows of its lists reach up to a position. As the first thing of an entry. */
+  void listUpTo(long position) {
+    staged.tails().writeUpTo(log, position);
+  }
+
+  LogColumns columns() {
+    return log;
+  }
+
+  Batch batch() {
+    return batch;
+  }
+
+  SourceTable sources() {
+    return sources;
+  }
+
+  LabelTable labels() {
+    return labels;
   }
 
   /** Adds to the batch where the log stands, as of an applied entry, and returns that. */
@@ -320,8 +377,11 @@ public final class StagedLog implements LogView {
   }
 
   @Override
-  public long newestPosition(String source) {
-    return sources.find(source).newestPosition();
+  public ConflictingEvent describeNewest(String name) {
+    SourceEntry source = sources.find(name);
+    return source.hasNewestExpired()
+        ? new ConflictingEvent(source.newestPosition(), name, OwnType.MISSING.type())
+        : describe(source.newestPosition());
   }
 
   @Override

@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StagedOrigin {
 
+  /** Stands for the position of a number whose event has expired. */
+  public static final long EXPIRED = -1;
+
   private final OriginName name;
   private final ByOriginColumn byOrigin;
   private final byte[] headerPart;
@@ -35,7 +38,7 @@ public final class StagedOrigin {
     return staged == null ? committedLast : committedLast + staged.size();
   }
 
-  /** The position of a number, from 1 to the last; 0 if it is a void. */
+  /** The position of a number, from 1 to the last; 0 if it is a void, or {@link #EXPIRED}. */
   public long position(long sequence) {
     return staged != null && sequence > committedLast
         ? staged.get((int) (sequence - committedLast - 1))

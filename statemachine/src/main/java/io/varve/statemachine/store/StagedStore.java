@@ -98,6 +98,10 @@ public final class StagedStore implements AutoCloseable {
     return batch;
   }
 
+  ListTails tails() {
+    return tails;
+  }
+
   Salts salts() {
     return salts;
   }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
@@ -140,12 +141,17 @@ public final class StoreContents implements AutoCloseable {
         action);
   }
 
-  /** {@code by_source}, by source number and version. */
-  public void forEachVersion(Consumer<VersionRow> action) {
+  /** {@code by_source}, by source number and version; a gap with its source's number. */
+  public void forEachVersion(Consumer<VersionRow> action, BiConsumer<Long, Gap> gaps) {
     forEachBlock(
         BySourceColumn.NAME,
         log.store().bySource(),
         (source, block) -> {
+          Gap gap = block.gap();
+          if (gap != null) {
+            gaps.accept(source, gap);
+            return;
+          }
           for (int i = 0; i < block.size(); i++) {
             action.accept(new VersionRow(source, block.start() + i, block.get(i)));
           }
@@ -290,6 +296,18 @@ public final class StoreContents implements AutoCloseable {
     return log.byOrigin().contains(origin, sequence)
         ? Optional.of(log.byOrigin().position(origin, sequence))
         : Optional.empty();
+  }
+
+  /** What the log has let go of, as {@code meta} sums it up. */
+  public Gone gone() {
+    return log.totals();
+  }
+
+  /** The first hole that begins after a position. */
+  public Optional<Hole> holeAfter(long position) {
+    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+      return holes.after(position);
+    }
   }
 
   /** The chain hash kept at a position, if one is. */

@@ -7,12 +7,13 @@ import java.util.Optional;
 /**
  * A cursor over a store, which it keeps open until it is closed itself.
  *
- * <p>It sees one state: events through a snapshot, and lists up to the head at its opening.
+ * <p>It sees one state: that of a {@link StoreView}, up to the head at its opening.
  */
 abstract class StoreCursor implements EventCursor {
 
   private final LogColumns log;
   private final long head;
+  private final StoreView view;
   private final EventFetch events;
   private boolean ended;
   private boolean closed;
@@ -21,7 +22,12 @@ abstract class StoreCursor implements EventCursor {
   StoreCursor(LogColumns log, long head) {
     this.log = log;
     this.head = head;
-    this.events = new EventFetch(log);
+    this.view = new StoreView(log.store());
+    this.events = new EventFetch(log, view);
+  }
+
+  final StoreView view() {
+    return view;
   }
 
   final EventFetch events() {
@@ -71,7 +77,7 @@ abstract class StoreCursor implements EventCursor {
   public final void close() {
     if (!closed) {
       closed = true;
-      try (events) {
+      try (view) {
         closeReads();
       } finally {
         log.store().release();

@@ -44,7 +44,7 @@ final class StrayRows {
     List<KeyRange> parts = new ArrayList<>();
     for (int log : logs) {
       parts.add(LISTS.contains(family) ? KeyRange.lists(log) : KeyRange.prefixed(log));
-      if (log != 0 && family.equals(NamesColumn.NAME)) {
+      if ((log != 0 && family.equals(NamesColumn.NAME)) || family.equals(AppendsColumn.NAME)) {
         parts.add(KeyRange.appendIds(log));
       }
     }

@@ -1,37 +1,97 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreException;
+import java.util.Optional;
 
 /** Finds versions and their positions in the lists of sources. */
 final class VersionReads extends ListReads {
   private final LogColumns log;
 
   VersionReads(LogColumns log) {
-    super(log.store().bySource(), log.store().listReads());
+    super(log.store().bySource(), log.store().listReads(), log.store().bySource().tails());
     this.log = log;
   }
 
-  /** How many events of a source are at or below a head. Source 0 has none. */
+  VersionReads(LogColumns log, StoreView view) {
+    super(log.store().bySource(), view.listReads(), view.sourceTails());
+    this.log = log;
+  }
+
+  /** How many events a source has had at a head. Source 0 has none. */
   long version(long source, long head) {
     ListBlock block = source == 0 ? null : atOrBefore(log.list(source), Long.MAX_VALUE);
-    while (block != null && block.first() > head) {
+    while (block != null && block.begins() > head) {
       block = atOrBefore(log.list(source), block.start() - 1);
     }
-    return block == null ? 0 : block.start() + block.countUpTo(head) - 1;
+    return block == null ? 0 : block.start() + Math.max(1, block.countUpTo(head)) - 1;
   }
 
-  /** The position of a version; 0 if the source has no such version. */
+  /** The position of a version; 0 if the source has no such version, or it has expired. */
   long find(long source, long version) {
     ListBlock block = source == 0 || version < 1 ? null : holding(log.list(source), version);
-    return block == null ? 0 : block.get((int) (version - block.start()));
+    return block == null || block.gap() != null ? 0 : block.get((int) (version - block.start()));
   }
 
-  /** The position of a version that must be there. */
+  /** The gap that a version is in. */
+  Optional<Gap> gap(long source, long version) {
+    ListBlock block = source == 0 || version < 1 ? null : atOrAfter(log.list(source), version);
+    return Optional.ofNullable(block == null ? null : block.gap())
+        .filter(gap -> gap.firstVersion() <= version);
+  }
+
+  /** The gap of a version that {@link #find} does not find, though the source has had it. */
+  Gap requireGap(long source, long version) {
+    return gap(source, version)
+        .orElseThrow(
+            () -> new StoreException("source number " + source + " has no version " + version));
+  }
+
+  /** The position of a version that the source has had: see {@link LogReader#position}. */
   long position(long source, long version) {
     long position = find(source, version);
-    if (position == 0) {
-      throw new StoreException("source number " + source + " has no version " + version);
+    if (position != 0) {
+      return position;
     }
-    return position;
+    Gap gap = requireGap(source, version);
+    return version == gap.lastVersion() ? gap.lastPosition() : gap.firstPosition();
+  }
+
+  /**
+   * The position of the first event that a walk from a version meets. If it meets none up to the
+   * newest version: 0 backward, {@link Long#MAX_VALUE} forward.
+   */
+  long nextKept(long source, long version, long newest, Direction direction) {
+    long position = find(source, version);
+    if (position != 0) {
+      return position;
+    }
+    Gap gap = requireGap(source, version);
+    if (direction == Direction.BACKWARD) {
+      return find(source, gap.firstVersion() - 1);
+    }
+    return gap.lastVersion() < newest ? find(source, gap.lastVersion() + 1) : Long.MAX_VALUE;
+  }
+
+  /** See {@link LogReader#versionAt}. */
+  long versionAt(long source, long position, Direction direction, long head) {
+    boolean forward = direction == Direction.FORWARD;
+    long low = 0; // so many lie before the walk's start, or backward at it
+    long high = forward && position <= 1 ? 0 : version(source, head); // no more than these do
+    while (low < high) {
+      long middle = low + (high - low + 1) / 2;
+      long at = find(source, middle);
+      if (at == 0) {
+        Gap gap = requireGap(source, middle);
+        at = forward ? gap.lastPosition() : gap.firstPosition();
+      }
+      if (forward ? at < position : at <= position) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return forward ? low + 1 : low;
   }
 }

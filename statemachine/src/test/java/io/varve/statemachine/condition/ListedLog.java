@@ -37,8 +37,8 @@ final class ListedLog implements LogView, LogIndex {
   }
 
   @Override
-  public long newestPosition(String source) {
-    return sources.get(source).last();
+  public ConflictingEvent describeNewest(String source) {
+    return describe(sources.get(source).last());
   }
 
   @Override

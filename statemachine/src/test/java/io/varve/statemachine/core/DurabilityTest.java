@@ -274,7 +274,7 @@ class DurabilityTest {
       contents.forEachEvent(rows::add);
       contents.forEachAppend(rows::add);
       contents.forEachSource(rows::add);
-      contents.forEachVersion(rows::add);
+      contents.forEachVersion(rows::add, (source, gap) -> rows.add(gap));
       contents.forEachLabel(rows::add);
       contents.forEachPosting(rows::add);
       contents.forEachLatest(rows::add);

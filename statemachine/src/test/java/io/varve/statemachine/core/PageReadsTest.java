@@ -246,10 +246,10 @@ class PageReadsTest {
     try (StoreContents contents = StoreContents.open(store, problem -> {})) {
       contents.forEachEvent(
           event -> {
-            byte[] content =
-                sha.digest(event.event().salt().concat(event.event().data()).toByteArray());
+            byte[] content = sha.digest(event.event().erasable().toByteArray());
             sha.update(hashes.get(hashes.size() - 1).toByteArray());
-            sha.update(event.event().header().toByteArray());
+            sha.update((byte) 2);
+            sha.update(event.event().kept().toByteArray());
             hashes.add(ByteString.copyFrom(sha.digest(content)));
           });
     }

@@ -113,7 +113,8 @@ class RestoredStoreTest {
       contents.forEachEvent(row -> rows.add("event " + row.position()));
       contents.forEachAppend(row -> rows.add(row.toString()));
       contents.forEachSource(row -> rows.add(row.toString()));
-      contents.forEachVersion(row -> rows.add(row.toString()));
+      contents.forEachVersion(
+          row -> rows.add(row.toString()), (source, gap) -> rows.add(gap.toString()));
       contents.forEachLabel(row -> rows.add(row.toString()));
       contents.forEachPosting(row -> rows.add(row.toString()));
       contents.forEachLatest(row -> rows.add(row.toString()));

@@ -131,7 +131,7 @@ final class CoreReplica implements Replica {
       List<Record> listed = new ArrayList<>();
       try (StoreContents contents = StoreContents.open(copy, row -> {})) {
         contents.forEachAppend(listed::add);
-        contents.forEachVersion(listed::add);
+        contents.forEachVersion(listed::add, (source, gap) -> listed.add(gap));
         contents.forEachPosting(listed::add);
       }
       if (!withIndex) {

@@ -3,6 +3,7 @@ package io.varve.statemachine.model;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ConcurrencyScope;
@@ -13,6 +14,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.sources.OwnType;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Conflict;
@@ -31,15 +33,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * The semantics of the log: a list of events, a list of the appends that landed, and loops over
  * them. No index, no cache, no store. Where the core and this class differ, one of them is wrong.
  *
- * <p>Messages of refusals are empty here: they are for people and no part of the semantics. Bytes
- * that leave no trace in what the log answers (salts, hashes) are left out.
+ * <p>Messages of refusals are empty here: they are for people and no part of the semantics. An
+ * expired event stays in the list, and its position is noted.
  *
  * <p>The rules that a mutant may break are protected methods; see {@link Mutant}.
  */
@@ -98,6 +103,14 @@ class LogModel {
   /** The numbers of each buffer that landed, from 1. */
   private final Map<Buffer, List<Taken>> taken = new LinkedHashMap<>();
 
+  /** The events as they landed, before any was erased. */
+  private final List<StoredEvent> originals = new ArrayList<>();
+
+  private final NavigableSet<Long> expired = new TreeSet<>();
+  private ModelChain chain = new ModelChain();
+  private int formatLevel = 1;
+  private ByteString saltSeed = ByteString.EMPTY;
+
   LogModel() {}
 
   /** Takes over another model's state; the two are independent from then on. */
@@ -106,6 +119,10 @@ class LogModel {
     logIdentity = other.logIdentity;
     dedupWindow = other.dedupWindow;
     events.addAll(other.events);
+    originals.addAll(other.originals);
+    expired.addAll(other.expired);
+    chain = new ModelChain(other.chain);
+    formatLevel = other.formatLevel;
     landed.addAll(other.landed);
     other.taken.forEach((buffer, numbers) -> taken.put(buffer, new ArrayList<>(numbers)));
   }
@@ -119,9 +136,21 @@ class LogModel {
   List<Outcome> apply(Command command, Budget budget) {
     List<Outcome> outcomes = new ArrayList<>();
     if (command.hasFounding()) {
+      formatLevel = founded ? formatLevel : command.getFormat();
       found(command.getFounding());
+    } else if (command.hasActivation()) {
+      formatLevel = Math.max(formatLevel, command.getFormat());
+    } else if (command.hasErase()) {
+      erase(command.getErase());
+    } else if (command.hasExpire()) {
+      command
+          .getExpire()
+          .getStretchesList()
+          .forEach(
+              one -> LongStream.rangeClosed(one.getFirst(), one.getLast()).forEach(expired::add));
     } else {
       AppendBatch batch = command.getAppendBatch();
+      saltSeed = batch.getSaltSeed();
       for (int i = 0; i < batch.getAppendsCount(); i++) {
         outcomes.add(append(batch.getAppends(i), i, batch.getRecordedMicros(), budget));
       }
@@ -151,7 +180,7 @@ class LogModel {
       return refused(Refusal.INVALID_ARGUMENT, malformed.get());
     }
     if (append.hasOrigin()) {
-      return takeRun(append, recordedTime(stampedMicros));
+      return uncompared(takeRun(append, recordedTime(stampedMicros)));
     }
     Optional<Outcome> byId = append.hasAppendId() ? decideById(append) : Optional.empty();
     if (byId.isPresent()) {
@@ -162,6 +191,92 @@ class LogModel {
       return byConditions.get();
     }
     return land(append, recordedTime(stampedMicros));
+  }
+
+  // ---- Letting go
+
+  private void erase(Erase erase) {
+    saltSeed = erase.getStamped().getSaltSeed();
+    Map<String, List<StoredEvent>> bySource = new LinkedHashMap<>();
+    for (StoredEvent event : List.copyOf(events)) {
+      if (erase.getPositionsList().contains(event.position())
+          && !isGone(event.position())
+          && !event.type().equals(OwnType.NOTICE.type())) {
+        bySource.computeIfAbsent(event.source(), any -> new ArrayList<>()).add(event);
+        NewEvent nothing =
+            NewEvent.newBuilder().setSource(event.source()).setType(OwnType.ERASED.type()).build();
+        events.set(
+            (int) event.position() - 1,
+            StoredEvent.of(
+                TestRecords.bytes(
+                        TestRecords.recorded(
+                                nothing, event.position(), event.version(), event.recordedMicros())
+                            .build(),
+                        3,
+                        ByteString.copyFrom(new byte[56]))
+                    .toByteArray()));
+      }
+    }
+    bySource.forEach(
+        (source, erased) -> {
+          String json =
+              "{\"versions\":%s,\"positions\":%s,\"reason\":\"%s\",\"by\":\"\"}"
+                  .formatted(
+                      erased.stream().map(StoredEvent::version).toList(),
+                      erased.stream().map(StoredEvent::position).toList(),
+                      erase.getReason());
+          NewEvent.Builder notice =
+              NewEvent.newBuilder()
+                  .setSource(source)
+                  .setType(OwnType.NOTICE.type())
+                  .setData(ByteString.copyFromUtf8(json.replace(", ", ",")));
+          land(
+              Append.newBuilder().addEvents(notice).build(),
+              recordedTime(erase.getStamped().getRecordedMicros()));
+        });
+  }
+
+  final boolean hasExpired(long position) {
+    return expired.contains(position);
+  }
+
+  private boolean isGone(long position) {
+    return position > 0 && (hasExpired(position) || events.get((int) position - 1).isErased());
+  }
+
+  private boolean isGone(Appended answer) {
+    return LongStream.rangeClosed(answer.firstPosition(), answer.lastPosition())
+        .anyMatch(this::isGone);
+  }
+
+  /** An origin's answer where some of its numbers are gone. */
+  private Outcome uncompared(Outcome outcome) {
+    if (!(outcome instanceof Appended answer)
+        || answer.originPositions().stream().noneMatch(this::isGone)) {
+      return outcome;
+    }
+    List<Long> positions = new ArrayList<>(answer.originPositions());
+    long next = expired.isEmpty() ? 0 : expired.last() + 1;
+    for (int i = positions.size() - 1; i >= 0; i--) {
+      positions.set(i, hasExpired(positions.get(i)) ? next - 1 : positions.get(i));
+      next = positions.get(i) == 0 ? next : Math.min(next, positions.get(i));
+    }
+    return new Appended(
+        answer.firstPosition(),
+        answer.lastPosition(),
+        answer.versions(),
+        answer.recordedMicros(),
+        answer.replayed(),
+        positions,
+        true);
+  }
+
+  final ByteString chainHash(long position) {
+    return chain.at(position);
+  }
+
+  final List<StoredEvent> originals() {
+    return originals;
   }
 
   // ---- What is malformed
@@ -328,14 +443,15 @@ class LogModel {
 
   /** What has landed under a number must come again as it was. */
   protected boolean isSame(Numbered again, Taken earlier) {
-    return again.event().equals(earlier.event());
+    return again.event().equals(earlier.event())
+        || (again.event().isPresent() && isGone(earlier.position()));
   }
 
   /** All of a run had landed: answered with the time of its newest event, if it has one. */
   protected Appended skipped(List<Long> positions, long now) {
     long recorded = now;
     for (long position : positions) {
-      if (position > 0) {
+      if (position > 0 && !hasExpired(position)) {
         recorded = events.get((int) position - 1).recordedMicros();
       }
     }
@@ -399,7 +515,7 @@ class LogModel {
 
   /** Other conditions with the same events are still the same append; other events are not. */
   protected boolean sameEvents(Landed earlier, Append append) {
-    return earlier.events().equals(append.getEventsList());
+    return earlier.events().equals(append.getEventsList()) || isGone(earlier.answer());
   }
 
   /** The original answer, marked. */
@@ -410,7 +526,9 @@ class LogModel {
         original.lastPosition(),
         original.versions(),
         original.recordedMicros(),
-        true);
+        true,
+        List.of(),
+        isGone(original));
   }
 
   // ---- What its conditions decide
@@ -488,7 +606,7 @@ class LogModel {
   /** Any of a filter's items may match. */
   protected boolean matches(Filter filter, StoredEvent event) {
     for (FilterItem item : filter.getAnyOfList()) {
-      if (matches(item, event)) {
+      if (matches(item, event) && !hasExpired(event.position())) {
         return true;
       }
     }
@@ -523,6 +641,7 @@ class LogModel {
       long version = version(event.getSource()) + 1;
       versions.put(event.getSource(), version);
       events.add(stored(event, head() + 1, version, recordedMicros, append.getOrigin(), sequences));
+      originals.add(events.get(events.size() - 1));
     }
     List<SourceVersion> touched = new ArrayList<>();
     versions.forEach((source, version) -> touched.add(new SourceVersion(source, version)));
@@ -551,19 +670,21 @@ class LogModel {
     return sequences;
   }
 
-  private static StoredEvent stored(
+  private StoredEvent stored(
       NewEvent event,
       long position,
       long version,
       long recordedMicros,
       Origin origin,
       Iterator<Long> sequences) {
-    return TestRecords.of(
+    return chain.append(
         TestRecords.recorded(event, position, version, recordedMicros)
             .setClientId(origin.getClientId())
             .setBufferId(origin.getBufferId())
             .setClientSequence(sequences.next())
-            .build());
+            .build(),
+        formatLevel < 4 ? 1 : 2,
+        saltSeed);
   }
 
   // ---- What can be asked
@@ -611,11 +732,12 @@ class LogModel {
   /** The newest event of each of a source's keys, tombstones included, by key. */
   protected NavigableMap<String, StoredEvent> newestByKey(String source) {
     NavigableMap<String, StoredEvent> newest = new TreeMap<>();
-    for (StoredEvent event : events) {
+    for (StoredEvent event : originals) {
       if (event.source().equals(source) && !event.key().isEmpty()) {
         newest.put(event.key(), event);
       }
     }
+    newest.values().removeIf(event -> isGone(event.position()));
     return newest;
   }
 
@@ -641,6 +763,9 @@ class LogModel {
       if (event.recordedMicros() <= recordedMicros) {
         newest = event.position();
       }
+    }
+    while (hasExpired(newest) && hasExpired(newest + 1)) {
+      newest--;
     }
     return newest;
   }
@@ -676,8 +801,11 @@ class LogModel {
     return Optional.empty();
   }
 
-  private static ConflictingEvent naming(StoredEvent event) {
-    return new ConflictingEvent(event.position(), event.source(), event.type());
+  private ConflictingEvent naming(StoredEvent event) {
+    return new ConflictingEvent(
+        event.position(),
+        event.source(),
+        hasExpired(event.position()) ? OwnType.MISSING.type() : event.type());
   }
 
   protected static Refused refused(Refusal refusal, String field) {

@@ -1,16 +1,19 @@
 package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
@@ -66,17 +69,32 @@ final class ModelReader implements LogReader {
   public Lookup event(long position) {
     return model.events().stream()
         .filter(event -> event.position() == position)
-        .map(Lookup.class::cast)
+        .<Lookup>map(event -> model.hasExpired(position) ? Lookup.Missing.EXPIRED : event)
         .findFirst()
         .orElse(Lookup.Missing.OUTSIDE_THE_LOG);
   }
 
   @Override
   public Optional<Long> position(String source, long version) {
-    return model.events().stream()
-        .filter(event -> event.source().equals(source) && event.version() == version)
-        .map(StoredEvent::position)
-        .findFirst();
+    List<StoredEvent> events = eventsOf(source);
+    if (version < 1 || version > events.size()) {
+      return Optional.empty();
+    }
+    int index = (int) version - 1;
+    if (hasExpired(events, index) && hasExpired(events, index + 1)) {
+      while (hasExpired(events, index - 1)) {
+        index--;
+      }
+    }
+    return Optional.of(events.get(index).position());
+  }
+
+  private List<StoredEvent> eventsOf(String source) {
+    return model.events().stream().filter(event -> event.source().equals(source)).toList();
+  }
+
+  private boolean hasExpired(List<StoredEvent> events, int index) {
+    return index >= 0 && index < events.size() && model.hasExpired(events.get(index).position());
   }
 
   @Override
@@ -143,7 +161,83 @@ final class ModelReader implements LogReader {
 
   @Override
   public Optional<ByteString> chainHash(long position) {
-    throw new UnsupportedOperationException("the model hashes nothing");
+    boolean known =
+        position <= head() && !(model.hasExpired(position) && model.hasExpired(position + 1));
+    return known ? Optional.of(model.chainHash(position)) : Optional.empty();
+  }
+
+  @Override
+  public Gone gone() {
+    Gone gone = Gone.NOTHING;
+    for (StoredEvent event : model.events()) {
+      long at = event.position();
+      if (model.hasExpired(at)) {
+        gone = gone.and(new Gone(1, at, 0, 0, 0));
+      }
+      if (event.isErased()) {
+        gone =
+            gone.and(
+                new Gone(
+                    0, 0, 1, at, model.originals().get((int) at - 1).hasFirstFormat() ? at : 0));
+      }
+    }
+    return gone;
+  }
+
+  @Override
+  public long newestExpired(String sourcePrefix) {
+    return model.events().stream()
+        .filter(event -> event.source().startsWith(sourcePrefix))
+        .mapToLong(StoredEvent::position)
+        .filter(model::hasExpired)
+        .max()
+        .orElse(0);
+  }
+
+  @Override
+  public long versionAt(String source, long position, Direction direction) {
+    List<StoredEvent> events = eventsOf(source);
+    boolean forward = direction == Direction.FORWARD;
+    int before =
+        (int)
+            events.stream()
+                .filter(event -> event.position() < position + (forward ? 0 : 1))
+                .count();
+    while (hasExpired(events, before - 1) && hasExpired(events, before)) {
+      before += forward ? -1 : 1;
+    }
+    return forward ? before + 1 : before;
+  }
+
+  @Override
+  public List<ListedSource> kept(String source, long fromVersion, int most) {
+    return eventsOf(source).stream()
+        .filter(event -> event.version() >= fromVersion && !model.hasExpired(event.position()))
+        .limit(most)
+        .map(event -> new ListedSource(source, event.version(), event.position()))
+        .toList();
+  }
+
+  @Override
+  public long newestOfKey(String source, String key) {
+    return Optional.ofNullable(model.newestByKey(source).get(key))
+        .map(StoredEvent::position)
+        .orElse(0L);
+  }
+
+  @Override
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return positions.stream()
+        .filter(position -> !model.hasExpired(position))
+        .map(
+            at ->
+                Stretch.newBuilder()
+                    .setFirst(at)
+                    .setLast(at)
+                    .setHashBefore(model.chainHash(at - 1))
+                    .setHashAfter(model.chainHash(at))
+                    .build())
+        .toList();
   }
 
   @Override
@@ -159,8 +253,8 @@ final class ModelReader implements LogReader {
   @Override
   public EventCursor log(long fromPosition, Direction direction) {
     return direction == Direction.FORWARD
-        ? cursor(event -> event.position() >= fromPosition, direction)
-        : cursor(event -> event.position() <= fromPosition, direction);
+        ? cursor(event -> event.position() >= fromPosition, direction, false)
+        : cursor(event -> event.position() <= fromPosition, direction, false);
   }
 
   @Override
@@ -169,7 +263,7 @@ final class ModelReader implements LogReader {
         direction == Direction.FORWARD
             ? event -> event.version() >= fromVersion
             : event -> event.version() <= fromVersion;
-    return cursor(inReach.and(event -> event.source().equals(source)), direction);
+    return cursor(inReach.and(event -> event.source().equals(source)), direction, true);
   }
 
   @Override
@@ -178,12 +272,32 @@ final class ModelReader implements LogReader {
         direction == Direction.FORWARD
             ? event -> event.position() >= fromPosition
             : event -> event.position() <= fromPosition;
-    return cursor(inReach.and(event -> model.matches(filter, event)), direction);
+    return cursor(inReach.and(event -> model.matches(filter, event)), direction, false);
   }
 
-  private EventCursor cursor(Predicate<StoredEvent> wanted, Direction direction) {
-    List<StoredEvent> events = new ArrayList<>(model.events());
-    events.removeIf(wanted.negate());
+  private EventCursor cursor(Predicate<StoredEvent> wanted, Direction direction, boolean ofSource) {
+    List<StoredEvent> met = model.events().stream().filter(wanted).toList();
+    List<StoredEvent> events = new ArrayList<>();
+    for (int from = 0, to = 0; from < met.size(); from = ++to) {
+      while (hasExpired(met, to) && hasExpired(met, to + 1)) {
+        to++;
+      }
+      StoredEvent first = met.get(from);
+      StoredEvent last = met.get(to);
+      if (!hasExpired(met, from)) {
+        events.add(first);
+      } else if (ofSource) {
+        events.add(
+            StandIns.ofVersions(
+                first.source(),
+                (direction == Direction.FORWARD ? last : first).position(),
+                first.version(),
+                last.version(),
+                direction));
+      } else {
+        events.add(StandIns.ofPositions(first.position(), last.position(), direction));
+      }
+    }
     if (direction == Direction.BACKWARD) {
       Collections.reverse(events);
     }

@@ -63,14 +63,16 @@ final class Notation {
             .setLog("default")
             .setDedupWindow(1_000_000)
             .setScopeStepLimit(100_000);
+    int level = 1;
     for (String word : rest(words, 1)) {
       switch (name(word)) {
+        case "level" -> level = (int) number(value(word));
         case "window" -> founding.setDedupWindow(number(value(word)));
         case "steps" -> founding.setScopeStepLimit(number(value(word)));
         default -> throw unknown(word);
       }
     }
-    return Command.newBuilder().setFormat(1).setFounding(founding).build();
+    return Command.newBuilder().setFormat(level).setFounding(founding).build();
   }
 
   /** {@code entry [recorded=MICROS]}. */
@@ -375,6 +377,9 @@ final class Notation {
     if (appended.replayed()) {
       line.append(", replayed");
     }
+    if (appended.uncompared()) {
+      line.append(", uncompared");
+    }
     if (!appended.originPositions().isEmpty()) {
       line.append(", numbers at");
       for (long position : appended.originPositions()) {
@@ -400,6 +405,9 @@ final class Notation {
 
   /** A recorded event. */
   static String line(StoredEvent event) {
+    if (event.isMissing()) {
+      return "missing " + event.data().toStringUtf8();
+    }
     StringBuilder line = new StringBuilder();
     line.append(event.position()).append(' ').append(sourceAt(event.source(), event.version()));
     line.append(' ').append(word(event.type()));

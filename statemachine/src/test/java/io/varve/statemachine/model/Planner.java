@@ -3,7 +3,10 @@ package io.varve.statemachine.model;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Founding;
+import io.varve.proto.replicated.v1.Stamped;
+import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.ConcurrencyScope;
@@ -15,6 +18,8 @@ import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.expiry.Erasures;
 import io.varve.statemachine.model.Plan.Again;
 import io.varve.statemachine.model.Plan.AppendPlan;
 import io.varve.statemachine.model.Plan.Appends;
@@ -300,5 +305,27 @@ final class Planner {
     ByteBuffer bytes = ByteBuffer.allocate(16);
     bytes.putLong(high).putLong(low).flip();
     return ByteString.copyFrom(bytes);
+  }
+
+  /** The command that erases positions, as a leader with this log makes it. */
+  static Command erase(LogReader log, List<Long> positions, long recordedMicros) {
+    return Command.newBuilder()
+        .setFormat(4)
+        .setErase(
+            Erasures.plan(log, positions)
+                .command()
+                .setReason("asked")
+                .setStamped(
+                    Stamped.newBuilder()
+                        .setRecordedMicros(recordedMicros)
+                        .setSaltSeed(id(log.head()))))
+        .build();
+  }
+
+  static Command expire(List<Stretch> stretches) {
+    return Command.newBuilder()
+        .setFormat(4)
+        .setExpire(Expire.newBuilder().addAllStretches(stretches))
+        .build();
   }
 }

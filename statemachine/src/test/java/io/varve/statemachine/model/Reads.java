@@ -21,7 +21,7 @@ import java.util.UUID;
 final class Reads {
 
   /** Filters that every comparison reads by: one for each kind of label, and combinations. */
-  private static final List<Filter> FILTERS =
+  static final List<Filter> FILTERS =
       List.of(
           filter(FilterItem.newBuilder().setSource("a")),
           filter(FilterItem.newBuilder().setSourceType("a")),
@@ -70,6 +70,15 @@ final class Reads {
     for (String source : List.of("a", "b", "c", "d", "never-used")) {
       long version = reader.version(source);
       answers.put("version of " + source, version);
+      answers.put("kept of " + source, reader.kept(source, 2, 5));
+      answers.put("newest expired of " + source, reader.newestExpired(source));
+      for (long from : starts(head)) {
+        for (Direction direction : Direction.values()) {
+          answers.put(
+              "version of " + source + " at " + from + " " + direction,
+              reader.versionAt(source, Math.min(from, head + 2), direction));
+        }
+      }
       answers.put("newest of " + source, reader.newest(source));
       for (long v = 0; v <= version + 1; v++) {
         answers.put("position of " + source + "@" + v, reader.position(source, v));
@@ -168,15 +177,20 @@ final class Reads {
   }
 
   /** What a cursor walks over, by position; a negative number is a mistake. */
-  private static List<Long> positions(EventCursor cursor, long head, List<StoredEvent> events) {
-    List<Long> positions = new ArrayList<>();
+  private static List<Object> positions(EventCursor cursor, long head, List<StoredEvent> events) {
+    List<Object> positions = new ArrayList<>();
     try (cursor) {
       if (cursor.head() != head) {
         positions.add(-cursor.head());
       }
       Optional<StoredEvent> next = cursor.next();
       while (next.isPresent()) {
-        positions.add(position(next.get(), events));
+        if (!next.get().isMissing()) {
+          positions.add(position(next.get(), events));
+        } else if (!next.get().data().toStringUtf8().contains("perhaps")) {
+          // What a filter says of expired events is no one answer: LettingGoTest holds it.
+          positions.add(next.get());
+        }
         next = cursor.next();
       }
       if (cursor.next().isPresent()) {

@@ -13,6 +13,7 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
@@ -95,6 +96,23 @@ final class Transcript {
     switch (words.get(0)) {
       case "founding" -> replica.apply(1, index++, Notation.founding(words).toByteString());
       case "entry" -> entry = Optional.of(Notation.entry(words));
+      case "erase" ->
+          replica.apply(
+              1, index++, Planner.erase(replica.reader(), numbers(words), 0).toByteString());
+      case "expire" ->
+          replica.apply(
+              1,
+              index++,
+              Planner.expire(replica.reader().stretches(numbers(words), Long.MAX_VALUE))
+                  .toByteString());
+      case "hash" ->
+          answer(
+              List.of(
+                  replica
+                      .reader()
+                      .chainHash(numbers(words).get(0))
+                      .map(hash -> HexFormat.of().formatHex(hash.toByteArray(), 0, 8))
+                      .orElse("unknown")));
       case "restart" -> replica.restart();
       case "head" -> answer(List.of(Long.toString(replica.reader().head())));
       case "version" -> answer(List.of(Long.toString(replica.reader().version(words.get(1)))));
@@ -121,6 +139,10 @@ final class Transcript {
       case "read" -> answer(read(Notation.rest(words, 1)));
       default -> throw Notation.unknown(words.get(0));
     }
+  }
+
+  private static List<Long> numbers(List<String> words) {
+    return Notation.rest(words, 1).stream().map(Notation::number).toList();
   }
 
   /** {@code latest SOURCE [prefix=P] [after=KEY] [limit=N]}. */

@@ -169,11 +169,11 @@ class EventCodecTest {
   void anUnknownFormatOrACutRecordIsAnError() {
     byte[] record = record(FULL, 1, 1, 1);
     byte[] newer = record.clone();
-    newer[0] = 2;
+    newer[0] = 9;
 
     assertThatThrownBy(() -> StoredEvent.of(newer))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining("format 2");
+        .hasMessageContaining("format 9");
     for (int length = 0; length < record.length - FULL.getData().size(); length++) {
       byte[] cut = Arrays.copyOf(record, length);
       assertThatThrownBy(() -> StoredEvent.of(cut)).isInstanceOf(StoreException.class);
@@ -220,7 +220,8 @@ class EventCodecTest {
     EncodedEvents encoded = new EncodedEvents();
     encoded.encode(List.of(event));
     ByteWriter out = new ByteWriter(64);
-    EventCodec.writeHeader(encoded, 0, position, version, recorded, clientSequence, origin, out);
+    EventCodec.writeHeader(
+        StoredEvent.FORMAT, encoded, 0, position, version, recorded, clientSequence, origin, out);
     assertThat(
             EventCodec.headerLength(
                 encoded, 0, position, version, recorded, clientSequence, origin))

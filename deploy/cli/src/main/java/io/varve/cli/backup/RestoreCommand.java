@@ -15,6 +15,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.servers.NodeConfigOptions;
 import io.varve.cli.text.Sizes;
 import io.varve.client.json.Json;
+import io.varve.client.text.Printable;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.restore.Restoration;
 import io.varve.proto.v1.RecordedEvent;
@@ -31,9 +32,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,12 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "TIME",
       description = "Leave out what was recorded later, as in 2026-12-22T03:00:00Z.")
   private @Nullable String time;
+
+  @Option(
+      names = "--spare",
+      paramLabel = "LOG",
+      description = "Keep this log, though it was dropped after the backup. May be repeated.")
+  private Set<String> spared = new HashSet<>();
 
   private final GlobalOptions globals;
   private final Console console;
@@ -148,7 +157,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static Restoration.Result restore(
+  private Restoration.Result restore(
       Backups backups,
       Backup backup,
       ClusterConfig config,
@@ -169,7 +178,8 @@ public final class RestoreCommand implements Callable<Integer> {
             }
           },
           until,
-          revocations);
+          revocations,
+          spared);
     } catch (UncheckedIOException e) {
       throw new IOException(
           e.getCause().getMessage() + ". Run the same command again: it goes on where it stopped",
@@ -222,6 +232,9 @@ public final class RestoreCommand implements Callable<Integer> {
             out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
           }
           out.writeNumberField("revokedAgain", result.revokedAgain());
+          out.writeNumberField("erasedAgain", result.erasedAgain());
+          Json.writeTexts(out, "droppedAgain", result.droppedAgain());
+          Json.writeTexts(out, "lackingKeys", result.lackingKeys());
           out.writeNumberField("head", result.head());
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
         },
@@ -237,9 +250,7 @@ public final class RestoreCommand implements Callable<Integer> {
             seconds,
             doubtful ? BackupText.unconfirmed(backup) : "",
             result.logIdentity(),
-            result.revokedAgain() > 0
-                ? " Later revocations that still hold: " + result.revokedAgain() + "."
-                : "",
+            repeated(result),
             config.nodeId(),
             others.isEmpty()
                 ? ""
@@ -252,5 +263,28 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private static Instant instant(long micros) {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+  }
+
+  /** What the restored state lacks, though the backup had it. */
+  private static String repeated(Restoration.Result result) {
+    StringBuilder text = new StringBuilder();
+    if (result.revokedAgain() > 0) {
+      text.append(" Later revocations that still hold: ").append(result.revokedAgain()).append('.');
+    }
+    if (result.erasedAgain() > 0) {
+      text.append("\nEvents that were erased later, and are erased again: ")
+          .append(result.erasedAgain())
+          .append('.');
+    }
+    if (!result.droppedAgain().isEmpty()) {
+      text.append("\nLogs that were dropped later, and are dropped again (--spare keeps one): ")
+          .append(String.join(", ", result.droppedAgain()))
+          .append('.');
+    }
+    if (!result.lackingKeys().isEmpty()) {
+      text.append("\nKeys of these sources may lack their value of that time, as it has expired:");
+      result.lackingKeys().forEach(source -> text.append("\n  ").append(Printable.line(source)));
+    }
+    return text.toString();
   }
 }

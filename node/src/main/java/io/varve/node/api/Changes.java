@@ -1,0 +1,14 @@
+package io.varve.node.api;
+
+import io.varve.node.removal.Erasure;
+import io.varve.node.removal.RuleChanges;
+import io.varve.proto.v1.GetErasureStatusRequest;
+import io.varve.proto.v1.GetErasureStatusResponse;
+import java.util.function.Function;
+
+/** What changes logs beside appends. */
+public record Changes(
+    LogChanges logs,
+    Erasure erasure,
+    Function<GetErasureStatusRequest, GetErasureStatusResponse> status,
+    RuleChanges rules) {}

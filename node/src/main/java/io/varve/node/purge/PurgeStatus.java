@@ -1,0 +1,72 @@
+package io.varve.node.purge;
+
+import io.varve.node.backup.BackupLog;
+import io.varve.node.cluster.ClusterNode;
+import io.varve.node.config.MemberConfig;
+import io.varve.node.removal.ErasureRecord;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.peer.v1.ProbeResponse;
+import io.varve.proto.peer.v1.PurgeProgress;
+import io.varve.proto.v1.GetErasureStatusRequest;
+import io.varve.proto.v1.GetErasureStatusResponse;
+import io.varve.statemachine.FormatLevel;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Says whose files may still have what was erased, on the leader. Thread-safe; blocks its caller.
+ */
+public final class PurgeStatus {
+  private final ClusterNode cluster;
+  private final String nodeId;
+  private final Leading leader;
+  private final Purge own;
+  private final Ledger ledger;
+
+  public PurgeStatus(ClusterNode cluster, String nodeId, Leading leader, Purge own) {
+    this.cluster = cluster;
+    this.nodeId = nodeId;
+    this.leader = leader;
+    this.own = own;
+    this.ledger = new Ledger(cluster.reader());
+  }
+
+  public GetErasureStatusResponse get(GetErasureStatusRequest request) {
+    leader.requireLead();
+    long newest =
+        FormatLevel.LOGS.isIn(cluster.reader().formatLevel()) ? ledger.newestErasure() : 0;
+    if (newest == 0) {
+      return GetErasureStatusResponse.getDefaultInstance();
+    }
+    if (request.getForce() && ledger.newestRequest() < newest) {
+      leader.append(ErasureRecord.purgeRequest());
+    }
+    GetErasureStatusResponse.Builder status =
+        GetErasureStatusResponse.newBuilder()
+            .setNewest(
+                Timestamps.ofMicros(cluster.reader().event(newest).orThrow().recordedMicros()))
+            .addAllRemovedMembers(cluster.members().removed())
+            .setBackedUp(BackupLog.lastHead(cluster.reader()) >= newest);
+    Map<String, ProbeResponse> answers = cluster.lastAnswers();
+    for (MemberConfig member : cluster.members().refresh().all()) {
+      Optional<PurgeProgress> progress =
+          member.id().equals(nodeId)
+              ? Optional.of(own.progress())
+              : Optional.ofNullable(answers.get(member.id())).map(ProbeResponse::getPurge);
+      if (progress.map(PurgeProgress::getUpTo).orElse(0L) < newest) {
+        status
+            .addPendingBuilder()
+            .setId(member.id())
+            .setReachable(progress.isPresent())
+            .setState(
+                progress
+                    .map(
+                        told ->
+                            told.getState().isEmpty() ? "it has not looked yet" : told.getState())
+                    .orElse("it does not answer"));
+      }
+    }
+    return status.build();
+  }
+}

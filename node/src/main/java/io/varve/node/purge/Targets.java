@@ -1,0 +1,53 @@
+package io.varve.node.purge;
+
+import com.google.common.collect.Range;
+import io.varve.node.removal.ErasureRecord;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.store.Rewriting;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Which tables may have what some records name. Not thread-safe. */
+final class Targets {
+  /** Positions closer than this are likely to share a table. */
+  private static final long NEAR = 500_000;
+
+  private final Logs logs;
+
+  /**
+   * By the numbers of logs, the stretches of {@link #NEAR} positions, each with the span that is
+   * meant in it.
+   */
+  private final Map<Integer, Map<Long, Range<Long>>> spans = new TreeMap<>();
+
+  private boolean everything;
+
+  Targets(Logs logs) {
+    this.logs = logs;
+  }
+
+  void add(ErasureRecord record) {
+    // Expired events leave deleted rows anywhere.
+    everything |= record.dropped() || !record.sources().isEmpty();
+    int log = logs.find(record.log()).map(LogEntry::number).orElse(0);
+    for (long position : record.events().keySet()) {
+      spans
+          .computeIfAbsent(log, any -> new TreeMap<>())
+          .merge(position / NEAR, Range.singleton(position), Range::span);
+    }
+  }
+
+  void rewrite(Rewriting store) {
+    if (everything) {
+      store.everything();
+    } else {
+      spans.forEach(
+          (log, ranges) ->
+              ranges
+                  .values()
+                  .forEach(span -> store.events(log, span.lowerEndpoint(), span.upperEndpoint())));
+      store.derived();
+    }
+  }
+}

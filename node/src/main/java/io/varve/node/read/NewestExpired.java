@@ -1,0 +1,31 @@
+package io.varve.node.read;
+
+import io.varve.statemachine.LogReader;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * The newest expired position under some prefixes of sources; looked up again only when more has
+ * expired. For one stream.
+ */
+final class NewestExpired implements LongSupplier {
+  private final LogReader reader;
+  private final List<String> prefixes;
+  private long expired;
+  private long newest;
+
+  NewestExpired(LogReader reader, List<String> prefixes) {
+    this.reader = reader;
+    this.prefixes = prefixes;
+  }
+
+  @Override
+  public long getAsLong() {
+    long now = reader.gone().expired();
+    if (now != expired) {
+      expired = now;
+      newest = prefixes.stream().mapToLong(reader::newestExpired).max().orElse(0);
+    }
+    return newest;
+  }
+}

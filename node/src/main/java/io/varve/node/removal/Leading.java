@@ -1,0 +1,122 @@
+package io.varve.node.removal;
+
+import io.grpc.Status;
+import io.varve.node.membership.Replicator;
+import io.varve.node.membership.RosterLog;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Logs;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** The steps of a change that the leader makes beside appends. Thread-safe; blocks its caller. */
+public final class Leading {
+  private static final long PATIENCE_SECONDS = 5;
+
+  private final Replicator raft;
+  private final LogReader defaultLog;
+  private final Logs logs;
+  private final InstantSource clock;
+
+  public Leading(Replicator raft, LogReader defaultLog, Logs logs, InstantSource clock) {
+    this.raft = raft;
+    this.defaultLog = defaultLog;
+    this.logs = logs;
+    this.clock = clock;
+  }
+
+  public LogReader defaultLog() {
+    return defaultLog;
+  }
+
+  public Logs logs() {
+    return logs;
+  }
+
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** Whether this node leads, and may change the log. */
+  public boolean leads() {
+    return raft.leads() && raft.holdsBack().isEmpty();
+  }
+
+  /** What is read afterwards is as new as anything that was acknowledged. */
+  public void requireLead() {
+    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of("this node does not lead");
+    if (why.isPresent()) {
+      throw Status.UNAVAILABLE.withDescription(why.get()).asRuntimeException();
+    }
+    catchUp();
+  }
+
+  /** The same on any node. */
+  public void catchUp() {
+    await(raft.readBarrier());
+  }
+
+  /** Refuses by name until format level 4 is active. */
+  public void requireLevel() {
+    if (!FormatLevel.LOGS.isIn(defaultLog.formatLevel())) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          FormatLevel.LOGS.lackedAt(defaultLog.formatLevel()));
+    }
+  }
+
+  /** Refuses what takes room while no majority has any. */
+  public void requireRoom() {
+    raft.full()
+        .ifPresent(
+            why -> {
+              throw new ErrorException(ErrorCode.ERROR_CODE_STORAGE_FULL, why);
+            });
+  }
+
+  /** The log of a name; LOG_NOT_FOUND if there is none. */
+  LogReader log(String name) {
+    return find(name, defaultLog, logs).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+  }
+
+  static Optional<LogReader> find(String name, LogReader defaultLog, Logs logs) {
+    return LogNames.isDefault(name)
+        ? Optional.of(defaultLog)
+        : logs.find(name).filter(log -> !log.dropped()).map(logs::reader);
+  }
+
+  /** Replicates a command of format level 4, and returns once it is applied here. */
+  public void replicate(Command.Builder command) {
+    await(raft.replicate(command.setFormat(FormatLevel.LOGS.number()).build()));
+  }
+
+  /** The same for an event of the cluster's own. */
+  public void append(NewEvent event) {
+    replicate(RosterLog.command(Append.newBuilder().addEvents(event), now()).toBuilder());
+  }
+
+  private static void await(CompletableFuture<?> step) {
+    try {
+      step.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw Status.UNAVAILABLE
+          .withDescription("the change may or may not be made; repeat it: " + e)
+          .asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.UNAVAILABLE.withDescription("this node stops").asRuntimeException();
+    }
+  }
+}

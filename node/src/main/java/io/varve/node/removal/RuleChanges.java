@@ -1,0 +1,186 @@
+package io.varve.node.removal;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.ListRulesRequest;
+import io.varve.proto.v1.ListRulesResponse;
+import io.varve.proto.v1.Rule;
+import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.SetRuleResponse;
+import io.varve.proto.v1.TrimRequest;
+import io.varve.proto.v1.TrimResponse;
+import io.varve.sources.OwnSource;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.store.Expiring;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Sets and lists rules, and trims sources. Thread-safe; blocks its caller. */
+public final class RuleChanges {
+  private static final int MOST_RULES = 256;
+  private static final int MOST_PREFIX_BYTES = 512;
+  private static final long MOST_AGE_SECONDS = Duration.ofDays(36_500).toSeconds();
+
+  private final Leading leader;
+
+  public RuleChanges(Leading leader) {
+    this.leader = leader;
+  }
+
+  /** Refuses a malformed request. */
+  public static void check(SetRuleRequest request) {
+    Rule rule = request.getRule();
+    if (!request.hasRule()) {
+      throw Fields.invalid("rule", "is required");
+    }
+    Fields.requireAtMost("rule.prefix", rule.getPrefixBytes().size(), MOST_PREFIX_BYTES, "bytes");
+    if (OwnSource.isReserved(rule.getPrefix())
+        && Stream.of(OwnSource.values())
+            .noneMatch(own -> own.mayExpire() && own.source().startsWith(rule.getPrefix()))) {
+      throw Fields.invalid(
+          "rule.prefix",
+          "names records of Varve's own that must stay; only "
+              + OwnSource.TOKENS.source()
+              + " may expire");
+    }
+    long seconds = rule.getMaxAge().getSeconds();
+    if (rule.hasMaxAge()
+        && (seconds < ExpiryPass.LEAST_AGE.toSeconds()
+            || seconds > MOST_AGE_SECONDS
+            || rule.getMaxAge().getNanos() != 0)) {
+      throw Fields.invalid(
+          "rule.max_age",
+          "is about " + seconds + " s; it takes whole seconds from a minute to 100 years");
+    }
+    if (rule.getMaxCount() < 0) {
+      throw Fields.invalid("rule.max_count", "is above " + Long.MAX_VALUE);
+    }
+  }
+
+  /** On any node. */
+  public ListRulesResponse list(ListRulesRequest request) {
+    leader.catchUp();
+    LogReader unused = leader.log(request.getLog());
+    return ListRulesResponse.newBuilder()
+        .addAllRules(RuleLog.of(request.getLog(), leader.defaultLog()))
+        .build();
+  }
+
+  /** Counts for a dry run, on any node, for as long as the caller waits. */
+  public SetRuleResponse count(SetRuleRequest request) {
+    leader.catchUp();
+    leader.requireLevel();
+    ExpiryPass pass =
+        new ExpiryPass(
+            leader.log(request.getLog()),
+            rulesAfter(request),
+            leader.now(),
+            RuleChanges::requireCaller);
+    return SetRuleResponse.newBuilder()
+        .setWouldExpire(pass.count(request.getRule().getPrefix()))
+        .build();
+  }
+
+  /** On the leader. */
+  public SetRuleResponse set(SetRuleRequest request) {
+    leader.requireLead();
+    LogReader unused = leader.log(request.getLog());
+    leader.requireLevel();
+    if (!Set.copyOf(rulesAfter(request))
+        .equals(Set.copyOf(RuleLog.of(request.getLog(), leader.defaultLog())))) {
+      leader.append(
+          request.getRemove()
+              ? RuleLog.remove(request.getLog(), request.getRule().getPrefix())
+              : RuleLog.set(request.getLog(), request.getRule()));
+    }
+    return SetRuleResponse.getDefaultInstance();
+  }
+
+  private List<Rule> rulesAfter(SetRuleRequest request) {
+    List<Rule> rules = new ArrayList<>(RuleLog.of(request.getLog(), leader.defaultLog()));
+    rules.removeIf(rule -> rule.getPrefix().equals(request.getRule().getPrefix()));
+    if (!request.getRemove()) {
+      rules.add(request.getRule());
+      if (rules.size() > MOST_RULES) {
+        throw Fields.invalid("rule", "is one too many: a log has at most " + MOST_RULES);
+      }
+    }
+    return rules;
+  }
+
+  /** On the leader; a dry run on any node. */
+  public TrimResponse trim(TrimRequest request) {
+    if (request.getSource().isEmpty() || !OwnSource.mayExpire(request.getSource())) {
+      throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
+    }
+    if (request.getDryRun()) {
+      leader.catchUp();
+    } else {
+      leader.requireLead();
+    }
+    LogReader log = leader.log(request.getLog());
+    long version = log.version(request.getSource());
+    if (request.getUpToVersion() < 1 || request.getUpToVersion() > version) {
+      throw new ErrorException(
+          Errors.of(
+              ErrorCode.ERROR_CODE_OUT_OF_RANGE,
+              "up_to_version",
+              "up_to_version is "
+                  + Long.toUnsignedString(request.getUpToVersion())
+                  + "; the source has 1 to "
+                  + version));
+    }
+    leader.requireLevel();
+    return request.getDryRun() ? count(request, log) : remove(request, log);
+  }
+
+  private static TrimResponse count(TrimRequest request, LogReader log) {
+    long count = 0;
+    for (List<ListedSource> some = kept(request, log, 1);
+        !some.isEmpty();
+        some = kept(request, log, some.get(some.size() - 1).version() + 1)) {
+      requireCaller();
+      count += some.size();
+    }
+    return TrimResponse.newBuilder().setRemoved(count).build();
+  }
+
+  private TrimResponse remove(TrimRequest request, LogReader log) {
+    List<Stretch> stretches =
+        log.stretches(
+            kept(request, log, 1).stream().map(ListedSource::lastPosition).toList(),
+            ExpiryPass.MOST_BYTES);
+    if (!stretches.isEmpty()) {
+      leader.replicate(
+          Command.newBuilder()
+              .setExpire(Expire.newBuilder().setLog(request.getLog()).addAllStretches(stretches)));
+    }
+    return TrimResponse.newBuilder()
+        .setRemoved(ExpiryPass.size(stretches))
+        .setMore(!kept(request, log, 1).isEmpty())
+        .build();
+  }
+
+  private static List<ListedSource> kept(TrimRequest request, LogReader log, long fromVersion) {
+    return log.kept(request.getSource(), fromVersion, Expiring.MOST).stream()
+        .filter(event -> event.version() <= request.getUpToVersion())
+        .toList();
+  }
+
+  private static void requireCaller() {
+    if (Context.current().isCancelled() || Thread.currentThread().isInterrupted()) {
+      throw Status.DEADLINE_EXCEEDED.withDescription("counting was given up").asRuntimeException();
+    }
+  }
+}

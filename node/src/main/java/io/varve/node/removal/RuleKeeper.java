@@ -1,0 +1,215 @@
+package io.varve.node.removal;
+
+import com.codahale.metrics.Counter;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.metrics.Metrics;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Rule;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.expiry.ExpiryPass;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the rules of all logs, round after round, while this node leads. Has a thread of its own.
+ */
+public final class RuleKeeper implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RuleKeeper.class);
+
+  private static final Duration LEAST_PAUSE = Duration.ofSeconds(2);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+
+  /** Looking at what stays takes no more than this part of the time. */
+  private static final int LOOKING_SHARE = 20;
+
+  /** About what finding an event costs that does expire. */
+  private static final Duration FINDING = Duration.ofNanos(20_000);
+
+  /** While others append, it rests so many times as long as it has worked. */
+  private static final int REST_BESIDE_APPENDS = 4;
+
+  private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** The round cannot go on: the rules have changed, or the leader. */
+  private static final class Outdated extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final Leading leader;
+  private final Supplier<Optional<Instant>> agreedTime;
+  private final Counter expired;
+  private final Thread thread = new Thread(this::run, "varve-expiry");
+
+  /** Since when, on the nanoTime scale, no round has come to its end; empty = none is due. */
+  private volatile OptionalLong behindSince = OptionalLong.empty();
+
+  // The thread's own.
+  private long rulesVersion;
+  private long stintBegan;
+  private long seenIndex;
+  private long workedNanos;
+
+  private RuleKeeper(Leading leader, Supplier<Optional<Instant>> agreedTime, Metrics metrics) {
+    this.leader = leader;
+    this.agreedTime = agreedTime;
+    this.expired =
+        metrics.counter(
+            "varve_expiry_events_total",
+            "Events that this node, as the leader, has let expire by rules.");
+    metrics.gauge(
+        "varve_expiry_behind_seconds",
+        "For how long the leader has not come to the end of what the rules let expire.",
+        () -> behindSince.stream().mapToDouble(since -> (System.nanoTime() - since) / 1e9).sum());
+  }
+
+  /**
+   * Begins.
+   *
+   * @param agreedTime a time that the clocks of a majority have reached; empty = too few have told
+   */
+  public static RuleKeeper start(
+      Leading leader, Supplier<Optional<Instant>> agreedTime, Metrics metrics) {
+    RuleKeeper expiry = new RuleKeeper(leader, agreedTime, metrics);
+    expiry.thread.setDaemon(true);
+    expiry.thread.start();
+    return expiry;
+  }
+
+  private void run() {
+    Duration pause = LEAST_PAUSE;
+    try {
+      while (true) {
+        for (Duration waited = Duration.ZERO;
+            waited.compareTo(pause) < 0;
+            waited = waited.plus(LEAST_PAUSE)) {
+          Thread.sleep(LEAST_PAUSE.toMillis());
+          if (haveRulesChanged()) {
+            break;
+          }
+        }
+        pause = tryRound();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean haveRulesChanged() {
+    try {
+      return leader.defaultLog().version(RuleLog.SOURCE) != rulesVersion;
+    } catch (LogClosedException | StoreException e) {
+      return false;
+    }
+  }
+
+  /** Returns how long to wait for the next. */
+  private Duration tryRound() {
+    try {
+      rulesVersion = leader.defaultLog().version(RuleLog.SOURCE);
+      Duration looking = Duration.ZERO;
+      if (leader.leads() && rulesVersion > 0) {
+        behindSince = OptionalLong.of(behindSince.orElse(System.nanoTime()));
+        looking = round(agreedTime.get().orElseThrow(Outdated::new));
+      }
+      behindSince = OptionalLong.empty();
+      return Collections.max(
+          List.of(
+              LEAST_PAUSE,
+              Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(LOOKING_SHARE)))));
+    } catch (Outdated | StatusRuntimeException | LogClosedException e) {
+      LOG.debug("a round of expiry begins anew", e);
+    } catch (RuntimeException e) {
+      LOG.error("events cannot expire; it is tried again", e);
+      return Duration.ofMinutes(1);
+    }
+    return LEAST_PAUSE;
+  }
+
+  /** Returns how long it has looked at what stays. */
+  private Duration round(Instant now) {
+    stintBegan = System.nanoTime();
+    seenIndex = leader.defaultLog().appliedIndex();
+    workedNanos = 0;
+    long before = expired.getCount();
+    long applyingNanos = 0;
+    for (Map.Entry<String, List<Rule>> rules : RuleLog.all(leader.defaultLog()).entrySet()) {
+      Optional<LogReader> log = Leading.find(rules.getKey(), leader.defaultLog(), leader.logs());
+      try {
+        if (log.isPresent()) {
+          applyingNanos +=
+              follow(rules.getKey(), new ExpiryPass(log.get(), rules.getValue(), now, this::rest));
+        }
+      } catch (LogDroppedException e) {
+        // Nothing of it is left to expire.
+      }
+    }
+    return Duration.ofNanos(workedNanos - applyingNanos)
+        .minus(FINDING.multipliedBy(expired.getCount() - before));
+  }
+
+  /** Returns how long the commands took. */
+  private long follow(String log, ExpiryPass pass) {
+    long nanos = 0;
+    for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
+      long began = System.nanoTime();
+      leader.replicate(
+          Command.newBuilder()
+              .setExpire(
+                  Expire.newBuilder()
+                      .setLog(log)
+                      .addAllStretches(next)
+                      .setRulesVersion(rulesVersion)));
+      nanos += System.nanoTime() - began;
+      seenIndex++;
+      requireCurrent();
+      expired.inc(ExpiryPass.size(next));
+      rest();
+    }
+    return nanos;
+  }
+
+  private void rest() {
+    long worked = System.nanoTime() - stintBegan;
+    if (worked < STINT_NANOS) {
+      return;
+    }
+    workedNanos += worked;
+    requireCurrent();
+    boolean othersAppend = leader.defaultLog().appliedIndex() > seenIndex;
+    seenIndex = leader.defaultLog().appliedIndex();
+    try {
+      TimeUnit.NANOSECONDS.sleep(othersAppend ? worked * REST_BESIDE_APPENDS : 0);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new Outdated();
+    }
+    stintBegan = System.nanoTime();
+  }
+
+  private void requireCurrent() {
+    if (!leader.leads() || haveRulesChanged() || Thread.currentThread().isInterrupted()) {
+      throw new Outdated();
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    Uninterruptibles.joinUninterruptibly(thread, 10, TimeUnit.SECONDS);
+  }
+}

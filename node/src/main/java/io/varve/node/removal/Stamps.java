@@ -1,0 +1,49 @@
+package io.varve.node.removal;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.CreateLogs;
+import io.varve.proto.replicated.v1.DropLog;
+import io.varve.proto.replicated.v1.Stamped;
+import io.varve.proto.v1.NewEvent;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/** Gives commands what apply cannot know: the time, and random bytes. Thread-safe. */
+public final class Stamps {
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private Stamps() {}
+
+  /** The command that makes logs. */
+  public static Command.Builder create(List<String> names, Instant now) {
+    return Command.newBuilder()
+        .setCreateLogs(
+            CreateLogs.newBuilder()
+                .setCreatedMicros(micros(now))
+                .setIdentitySeed(seed())
+                .addAllNames(names));
+  }
+
+  /** The command that drops one. */
+  public static Command.Builder drop(String name, NewEvent record, Instant now) {
+    return Command.newBuilder()
+        .setDropLog(DropLog.newBuilder().setName(name).setStamped(at(now).setRecord(record)));
+  }
+
+  static Stamped.Builder at(Instant now) {
+    return Stamped.newBuilder().setRecordedMicros(micros(now)).setSaltSeed(seed());
+  }
+
+  private static long micros(Instant time) {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+  }
+
+  private static ByteString seed() {
+    byte[] seed = new byte[16];
+    RANDOM.nextBytes(seed);
+    return ByteString.copyFrom(seed);
+  }
+}

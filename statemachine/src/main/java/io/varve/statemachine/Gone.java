@@ -1,0 +1,35 @@
+package io.varve.statemachine;
+
+/**
+ * What a log has let go of.
+ *
+ * @param expired how many events have expired
+ * @param newestExpired the highest of their positions; 0 = none
+ * @param erased how many events were ever erased
+ * @param newestErased the highest of their positions; 0 = none
+ * @param newestUnprovable the highest position of an erased event of format 1; 0 = none
+ */
+public record Gone(
+    long expired, long newestExpired, long erased, long newestErased, long newestUnprovable) {
+  public static final Gone NOTHING = new Gone(0, 0, 0, 0, 0);
+
+  /** The highest position of an event that is erased or expired; 0 = none. */
+  public long newest() {
+    return Math.max(newestExpired, newestErased);
+  }
+
+  /** From which position on the chain hash proves every event. */
+  public long unbrokenFrom() {
+    return Math.max(newestExpired, newestUnprovable) + 1;
+  }
+
+  /** What is gone here or there. */
+  public Gone and(Gone more) {
+    return new Gone(
+        expired + more.expired,
+        Math.max(newestExpired, more.newestExpired),
+        erased + more.erased,
+        Math.max(newestErased, more.newestErased),
+        Math.max(newestUnprovable, more.newestUnprovable));
+  }
+}

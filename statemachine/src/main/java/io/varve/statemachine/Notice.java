@@ -1,0 +1,70 @@
+package io.varve.statemachine;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnType;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes and reads the data of {@link OwnType#NOTICE}. Every node must write the same bytes. */
+public final class Notice {
+  private Notice() {}
+
+  /** The notice of some erased events of one source. */
+  public static NewEvent of(
+      String source, List<Long> versions, List<Long> positions, String reason, String by) {
+    String json =
+        "{\"versions\":"
+            + list(versions)
+            + ",\"positions\":"
+            + list(positions)
+            + ",\"reason\":"
+            + text(reason)
+            + ",\"by\":"
+            + text(by)
+            + "}";
+    return NewEvent.newBuilder()
+        .setSource(source)
+        .setType(OwnType.NOTICE.type())
+        .setData(ByteString.copyFromUtf8(json))
+        .build();
+  }
+
+  /** The positions that an event names, if it is a notice; else none. */
+  public static List<Long> positions(StoredEvent event) {
+    if (!event.type().equals(OwnType.NOTICE.type())) {
+      return List.of();
+    }
+    String json = event.data().toStringUtf8();
+    String name = "\"positions\":[";
+    int start = json.indexOf(name);
+    int end = json.indexOf(']', start);
+    try {
+      return start < 0 || end < 0
+          ? List.of()
+          : Stream.of(json.substring(start + name.length(), end).split(",", -1))
+              .map(Long::valueOf)
+              .toList();
+    } catch (NumberFormatException e) {
+      return List.of();
+    }
+  }
+
+  private static String list(List<Long> numbers) {
+    return numbers.stream().map(String::valueOf).collect(Collectors.joining(",", "[", "]"));
+  }
+
+  private static String text(String text) {
+    StringBuilder json = new StringBuilder("\"");
+    for (int i = 0; i < text.length(); i++) {
+      char one = text.charAt(i);
+      json.append(
+          one < ' ' || one == '"' || one == '\\'
+              ? "\\u" + HexFormat.of().toHexDigits(one)
+              : String.valueOf(one));
+    }
+    return json.append('"').toString();
+  }
+}

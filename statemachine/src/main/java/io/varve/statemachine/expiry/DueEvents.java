@@ -1,0 +1,90 @@
+package io.varve.statemachine.expiry;
+
+import io.varve.proto.v1.Rule;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.Expiring;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** The positions of one source that a rule lets expire, rising. Not thread-safe. */
+final class DueEvents {
+  /**
+   * What a rule comes to at one moment: nothing after {@code ripe} expires, everything up to {@code
+   * old} does.
+   */
+  record Limits(Rule rule, long ripe, long old) {}
+
+  private final LogReader log;
+  private final String source;
+  private final Limits limits;
+  private final long surplus;
+  private long nextVersion = 1;
+  private boolean ended;
+  private long[] found = {};
+  private int taken;
+
+  DueEvents(LogReader log, ListedSource source, Limits limits) {
+    this.log = log;
+    this.source = source.source();
+    this.limits = limits;
+    long maxCount = limits.rule().getMaxCount();
+    this.surplus = maxCount == 0 ? 0 : source.version() - maxCount;
+    this.ended = surplus <= 0 && limits.old() == 0 && !limits.rule().getNewestPerKey();
+  }
+
+  /**
+   * Whether there is another.
+   *
+   * @param atATime how many events to look at, if none is at hand
+   * @param rest run after each such look; may throw to end the work
+   */
+  boolean hasNext(int atATime, Runnable rest) {
+    for (int most = atATime;
+        taken == found.length && !ended;
+        most = Math.min(Expiring.MOST, 2 * most)) {
+      look(most);
+      rest.run();
+    }
+    return taken < found.length;
+  }
+
+  String source() {
+    return source;
+  }
+
+  long peek() {
+    return found[taken];
+  }
+
+  long next() {
+    return found[taken++];
+  }
+
+  private void look(int most) {
+    List<ListedSource> kept = log.kept(source, nextVersion, most);
+    ended = kept.size() < most;
+    LongStream.Builder due = LongStream.builder();
+    for (ListedSource event : kept) {
+      long position = event.lastPosition();
+      boolean surely = event.version() <= surplus || position <= limits.old();
+      if (position > limits.ripe() || (!surely && !limits.rule().getNewestPerKey())) {
+        ended = true;
+        break;
+      }
+      if (surely || isSuperseded(position)) {
+        due.add(position);
+      }
+      nextVersion = event.version() + 1;
+    }
+    found = due.build().toArray();
+    taken = 0;
+  }
+
+  private boolean isSuperseded(long position) {
+    return log.event(position) instanceof StoredEvent event
+        && !event.key().isEmpty()
+        && log.newestOfKey(source, event.key()) > position;
+  }
+}

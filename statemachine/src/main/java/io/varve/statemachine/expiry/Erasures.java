@@ -1,0 +1,62 @@
+package io.varve.statemachine.expiry;
+
+import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.v1.Origin;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.Erasing;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Makes the command that erases positions. */
+public final class Erasures {
+  private Erasures() {}
+
+  /**
+   * A command, still to be stamped, and what it would erase.
+   *
+   * @param recordedMicros by position, when each of those events was recorded
+   * @param origins the buffers that sent them, each with the highest of their numbers as its first
+   */
+  public record Plan(
+      Erase.Builder command, SortedMap<Long, Long> recordedMicros, List<Origin> origins) {}
+
+  /** For those of some positions that have an event that can be erased. */
+  public static Plan plan(LogReader log, Collection<Long> positions) {
+    SortedMap<Long, Long> recorded = new TreeMap<>();
+    Erase.Builder erase = Erase.newBuilder();
+    Map<List<String>, Origin> origins = new LinkedHashMap<>();
+    List<Long> old = new ArrayList<>();
+    for (long position : new TreeSet<>(positions)) {
+      if (log.event(position) instanceof StoredEvent event && Erasing.canErase(event)) {
+        recorded.put(position, event.recordedMicros());
+        erase.addPositions(position);
+        if (event.clientSequence() != StoredEvent.NO_ORIGIN) {
+          origins.put(
+              List.of(event.clientId(), event.bufferId()),
+              Origin.newBuilder()
+                  .setClientId(event.clientId())
+                  .setBufferId(event.bufferId())
+                  .setFirstSequence(event.clientSequence())
+                  .build());
+        }
+        if (event.hasFirstFormat()) {
+          old.add(position);
+        }
+      }
+    }
+    // Every other position at a time, so that neighbours get a stretch each.
+    for (int parity : new int[] {0, 1}) {
+      erase.addAllUnprovable(
+          log.stretches(
+              old.stream().filter(position -> position % 2 == parity).toList(), Long.MAX_VALUE));
+    }
+    return new Plan(erase, recorded, List.copyOf(origins.values()));
+  }
+}

@@ -1,0 +1,147 @@
+package io.varve.statemachine.expiry;
+
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Rule;
+import io.varve.sources.OwnSource;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.SourcePage;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.store.Expiring;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+
+/**
+ * One look at all that a log's rules let expire at a moment. Not thread-safe.
+ *
+ * <p>It goes source by source, so its cost follows what the rules cover and not the log. But it
+ * hands positions out in log order, across many sources: adjacent ones share a hole, and the chain
+ * around them is computed once.
+ */
+public final class ExpiryPass {
+  /** Nothing younger expires: whoever follows the log has seen it by then. */
+  public static final Duration LEAST_AGE = Duration.ofMinutes(1);
+
+  /** About how much one command makes every node read. */
+  public static final long MOST_BYTES = 16 << 20;
+
+  private static final int SOURCES_AT_A_TIME = 65_536;
+  private static final int PAGE = 1_000;
+  private static final int LEAST_LOOK = 16;
+
+  private final LogReader log;
+  private final List<Rule> rules;
+  private final Instant now;
+  private final Runnable rest;
+  private final Deque<Rule> rulesToGo;
+  private final Queue<DueEvents> sources =
+      new PriorityQueue<>(Comparator.comparingLong(DueEvents::peek));
+  private final List<Long> positions = new ArrayList<>();
+  private String afterSource = "";
+
+  /**
+   * A pass at its beginning.
+   *
+   * @param rest run between small steps of work; may wait, or throw to end it
+   */
+  public ExpiryPass(LogReader log, List<Rule> rules, Instant now, Runnable rest) {
+    this.log = log;
+    this.rules = rules;
+    this.now = now;
+    this.rest = rest;
+    this.rulesToGo = new ArrayDeque<>(rules);
+  }
+
+  /** How many positions stretches have. */
+  public static long size(List<Stretch> stretches) {
+    return stretches.stream().mapToLong(one -> one.getLast() - one.getFirst() + 1).sum();
+  }
+
+  /** What the next command removes; empty at the end. */
+  public List<Stretch> next() {
+    while (true) {
+      if (positions.isEmpty() && sources.isEmpty() && !findSources()) {
+        return List.of();
+      }
+      while (positions.size() < Expiring.MOST && !sources.isEmpty()) {
+        DueEvents source = sources.remove();
+        positions.add(source.next());
+        queue(source);
+      }
+      List<Stretch> stretches = log.stretches(positions, MOST_BYTES);
+      long last =
+          stretches.isEmpty() ? Long.MAX_VALUE : stretches.get(stretches.size() - 1).getLast();
+      positions.removeIf(position -> position <= last);
+      if (!stretches.isEmpty()) {
+        return stretches;
+      }
+    }
+  }
+
+  /** How many events are due in sources whose names have a prefix; in place of {@link #next}. */
+  public long count(String prefix) {
+    long count = 0;
+    rulesToGo.removeIf(
+        rule -> !rule.getPrefix().startsWith(prefix) && !prefix.startsWith(rule.getPrefix()));
+    while (findSources()) {
+      for (DueEvents source = sources.poll(); source != null; source = sources.poll()) {
+        while (source.source().startsWith(prefix) && source.hasNext(Expiring.MOST, rest)) {
+          long unused = source.next();
+          count++;
+        }
+      }
+    }
+    return count;
+  }
+
+  private boolean findSources() {
+    long ripe = positionBefore(LEAST_AGE);
+    while (!rulesToGo.isEmpty() && sources.size() < SOURCES_AT_A_TIME) {
+      Rule rule = rulesToGo.element();
+      long old =
+          rule.hasMaxAge()
+              ? positionBefore(
+                  Duration.ofSeconds(rule.getMaxAge().getSeconds(), rule.getMaxAge().getNanos()))
+              : 0;
+      DueEvents.Limits limits = new DueEvents.Limits(rule, ripe, old);
+      SourcePage page = log.sources(rule.getPrefix(), afterSource, PAGE);
+      for (ListedSource source : page.sources()) {
+        afterSource = source.source();
+        if (OwnSource.mayExpire(afterSource) && isLongest(rule, afterSource)) {
+          queue(new DueEvents(log, source, limits));
+        }
+      }
+      if (!page.more()) {
+        rulesToGo.remove();
+        afterSource = "";
+      }
+      rest.run();
+    }
+    return !sources.isEmpty();
+  }
+
+  private void queue(DueEvents source) {
+    if (source.hasNext(Math.max(LEAST_LOOK, Expiring.MOST / (sources.size() + 1) / 8), rest)) {
+      sources.add(source);
+    }
+  }
+
+  private boolean isLongest(Rule rule, String source) {
+    return rules.stream()
+        .noneMatch(
+            other ->
+                other.getPrefix().length() > rule.getPrefix().length()
+                    && source.startsWith(other.getPrefix()));
+  }
+
+  private long positionBefore(Duration age) {
+    return log.positionAt(ChronoUnit.MICROS.between(Instant.EPOCH, now.minus(age)));
+  }
+}

@@ -1,0 +1,55 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.StoredEvent;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Takes out of a log what was derived from events that go, be they erased or expired. For one
+ * entry.
+ */
+final class Derived {
+  private final StagedLog staged;
+  private final LogColumns log;
+  private final LongList positions = new LongList();
+  private final Map<Label, LongList> labels = new HashMap<>();
+
+  Derived(StagedLog staged) {
+    this.staged = staged;
+    this.log = staged.columns();
+  }
+
+  /** An event goes; in log order. */
+  void add(StoredEvent event) {
+    positions.add(event.position());
+    Label.allOf(event)
+        .forEach(
+            label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
+    if (!event.key().isEmpty()) {
+      long source = staged.sources().find(event.source()).number();
+      if (log.latest().find(source, event.key()) == event.position()) {
+        log.latest().delete(staged.batch(), log.latest().key(source, event.key()));
+      }
+    }
+  }
+
+  /** The number of the origin that sent an event; 0 if none did. */
+  long origin(StoredEvent event) {
+    return event.clientSequence() == StoredEvent.NO_ORIGIN
+        ? 0
+        : staged.origin(event.clientId(), event.bufferId()).number();
+  }
+
+  /** The positions that each label has lost. */
+  Map<Label, LongList> labels() {
+    return labels;
+  }
+
+  /**
+   * To be called last in the entry: an event that is appended later could take a name that goes.
+   */
+  void remove() {
+    labels.forEach((label, gone) -> staged.labels().remove(label, gone, staged.batch()));
+    log.appends().forgetDigests(staged.batch(), positions, log.store().listReads());
+  }
+}

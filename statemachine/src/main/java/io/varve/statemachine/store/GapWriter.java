@@ -1,0 +1,94 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.StoreException;
+import org.jspecify.annotations.Nullable;
+
+/** Rewrites the rows of one source for versions that expire. Gaps that touch become one. */
+final class GapWriter {
+  private final BySourceColumn column;
+  private final long source;
+  private final long list;
+  private final VersionReads reads;
+  private final Batch batch;
+
+  /** The gap that may grow yet. */
+  private @Nullable Gap open;
+
+  GapWriter(LogColumns log, long source, VersionReads reads, Batch batch) {
+    this.column = log.store().bySource();
+    this.source = source;
+    this.list = log.list(source);
+    this.reads = reads;
+    this.batch = batch;
+  }
+
+  /** Removes rising versions, none of which has expired. */
+  void remove(LongList versions) {
+    for (int next = 0; next < versions.size(); ) {
+      ListBlock block = reads.holding(list, versions.get(next));
+      if (block == null) {
+        throw new StoreException(
+            "source number " + source + " has no version " + versions.get(next));
+      }
+      rewrite(block, versions);
+      next = versions.countBelow(block.start() + block.size());
+    }
+    close();
+  }
+
+  private void rewrite(ListBlock block, LongList versions) {
+    column.delete(batch, list, block);
+    int keptFrom = 0;
+    for (int i = 0; i < block.size(); i++) {
+      long version = block.start() + i;
+      if (versions.hasAny(version, version)) {
+        keep(block, keptFrom, i);
+        keptFrom = i + 1;
+        if (i == 0 && !touches(version)) {
+          absorb(version - 1);
+        }
+        add(new Gap(version, version, block.get(i), block.get(i)));
+      }
+    }
+    keep(block, keptFrom, block.size());
+    if (keptFrom == block.size()) {
+      absorb(block.start() + block.size());
+    }
+  }
+
+  private void keep(ListBlock block, int from, int to) {
+    if (from < to) {
+      column.put(batch, list, block, from, to);
+    }
+  }
+
+  /** Takes over the stored gap that has a version, if one does. */
+  private void absorb(long version) {
+    reads
+        .gap(source, version)
+        .ifPresent(
+            stored -> {
+              column.delete(batch, list, ListBlock.of(stored));
+              add(stored);
+            });
+  }
+
+  private boolean touches(long version) {
+    return open != null && open.lastVersion() == version - 1;
+  }
+
+  private void add(Gap gap) {
+    if (open != null && touches(gap.firstVersion())) {
+      open = open.with(gap);
+    } else {
+      close();
+      open = gap;
+    }
+  }
+
+  private void close() {
+    if (open != null) {
+      column.put(batch, list, open);
+    }
+  }
+}

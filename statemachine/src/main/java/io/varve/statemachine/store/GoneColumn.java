@@ -1,0 +1,183 @@
+package io.varve.statemachine.store;
+
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.statemachine.Gone;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.condition.LabelKind;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import org.rocksdb.ReadOptions;
+
+/**
+ * In {@code meta}: a log's holes, how much is gone, and the newest expired position of some names.
+ */
+final class GoneColumn extends Column {
+  private static final byte HOLE = 8;
+  private static final byte MARK = 9;
+  private static final byte TOTALS = 10;
+
+  /** Stands beside the codes of {@link LabelKind} in the key of a mark. */
+  static final int SOURCE = 6;
+
+  /** Of more sources than these, the log's newest expired position is taken. */
+  private static final int MOST_SOURCES = 1_000;
+
+  GoneColumn(Family meta, int log) {
+    super(meta, KeyRange.prefixed(log));
+  }
+
+  /** Whether a key of a log's part is one of these. */
+  static boolean has(byte[] key) {
+    return key.length > 0 && key[0] >= HOLE && key[0] <= TOTALS;
+  }
+
+  Gone totals(ReadOptions options) {
+    byte[] value = get(options, new byte[] {TOTALS});
+    if (value == null) {
+      return Gone.NOTHING;
+    }
+    ByteReader in = new ByteReader(value);
+    return new Gone(in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+  }
+
+  void put(Batch batch, Gone totals) {
+    put(batch, 1).writeByte(TOTALS);
+    ByteWriter value = batch.value(5 * Long.BYTES);
+    value.writeLong(totals.expired());
+    value.writeLong(totals.newestExpired());
+    value.writeLong(totals.erased());
+    value.writeLong(totals.newestErased());
+    value.writeLong(totals.newestUnprovable());
+  }
+
+  void put(Batch batch, Hole hole) {
+    put(batch, 1 + Long.BYTES).write(holeKey(hole.first()));
+    ByteWriter value = batch.value(2 * Long.BYTES + 2 * ChainHash.BYTES);
+    value.writeLong(hole.last());
+    value.writeLong(hole.recordedMicros());
+    value.write(hole.hashBefore());
+    value.write(hole.hashAfter());
+  }
+
+  void delete(Batch batch, Hole hole) {
+    delete(batch, holeKey(hole.first()));
+  }
+
+  Holes holes(ReadOptions options) {
+    return new Holes(rows(options));
+  }
+
+  /** Finds holes. Not thread-safe; holds native resources until closed. */
+  static final class Holes implements AutoCloseable {
+    private final Rows rows;
+
+    private Holes(Rows rows) {
+      this.rows = rows;
+    }
+
+    /** The last that begins at or before a position. */
+    Optional<Hole> atOrBefore(long position) {
+      rows.seekForPrev(holeKey(position));
+      return current();
+    }
+
+    Optional<Hole> holding(long position) {
+      return atOrBefore(position).filter(hole -> hole.last() >= position);
+    }
+
+    /** The first that ends at or after a position. */
+    Optional<Hole> atOrAfter(long position) {
+      return holding(position).or(() -> after(position));
+    }
+
+    /** The first that begins after a position. */
+    Optional<Hole> after(long position) {
+      rows.seek(holeKey(position + 1));
+      return current();
+    }
+
+    private Optional<Hole> current() {
+      if (!rows.isValid() || rows.key().length != 1 + Long.BYTES || rows.key()[0] != HOLE) {
+        return Optional.empty();
+      }
+      ByteReader in = new ByteReader(rows.value());
+      return Optional.of(
+          new Hole(
+              ByteReader.longAt(rows.key(), 1),
+              in.readLong(),
+              in.readLong(),
+              in.readBytes(ChainHash.BYTES),
+              in.readBytes(ChainHash.BYTES)));
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+
+  /** The newest expired position of a source, a source type or an event type; 0 = none. */
+  long mark(int kind, String name, ReadOptions options) {
+    byte[] value = get(options, markKey(kind, name));
+    return value == null ? 0 : Keys.first(value);
+  }
+
+  void raiseMark(Batch batch, int kind, String name, long position, ReadOptions options) {
+    if (position > mark(kind, name, options)) {
+      byte[] key = markKey(kind, name);
+      put(batch, key.length).write(key);
+      batch.value(Long.BYTES).writeLong(position);
+    }
+  }
+
+  /** The newest expired position that a filter may have matched; 0 = none. */
+  long mark(Filter filter, ReadOptions options) {
+    long ofLog = totals(options).newestExpired();
+    long newest = 0;
+    for (FilterItem item : ofLog == 0 ? List.<FilterItem>of() : filter.getAnyOfList()) {
+      long ofItem =
+          item.getTypesList().stream()
+              .mapToLong(type -> mark(LabelKind.EVENT_TYPE.code(), type, options))
+              .max()
+              .orElse(ofLog);
+      if (!item.getSource().isEmpty()) {
+        ofItem = Math.min(ofItem, mark(SOURCE, item.getSource(), options));
+      }
+      if (!item.getSourceType().isEmpty()) {
+        ofItem =
+            Math.min(ofItem, mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), options));
+      }
+      newest = Math.max(newest, ofItem);
+    }
+    return newest;
+  }
+
+  /** See {@link LogReader#newestExpired}. */
+  long markUnder(String sourcePrefix, ReadOptions options) {
+    PrefixScan scan = new PrefixScan(markKey(SOURCE, sourcePrefix), new byte[0]);
+    long newest = 0;
+    int sources = 0;
+    try (Rows rows = rows(options)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        if (++sources > MOST_SOURCES) {
+          return totals(options).newestExpired();
+        }
+        newest = Math.max(newest, Keys.first(rows.value()));
+      }
+    }
+    return newest;
+  }
+
+  private static byte[] holeKey(long first) {
+    byte[] key = new byte[1 + Long.BYTES];
+    key[0] = HOLE;
+    Keys.setLong(key, 1, first);
+    return key;
+  }
+
+  private static byte[] markKey(int kind, String name) {
+    return ("" + (char) MARK + (char) kind + name).getBytes(StandardCharsets.UTF_8);
+  }
+}

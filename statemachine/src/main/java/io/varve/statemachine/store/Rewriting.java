@@ -1,0 +1,167 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.StoreDiskException;
+import io.varve.statemachine.StoreException;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.MutableDBOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Rewrites a store's tables, so that no file has what was deleted or overwritten before. For one
+ * thread, but for {@link #cancel}. Keeps the store open until it is closed.
+ */
+public final class Rewriting implements AutoCloseable {
+  /** They say when a manifest is replaced. */
+  private static final String[] MANIFEST_OPTIONS = {
+    "max_manifest_file_size", "max_manifest_space_amp_pct"
+  };
+
+  private static final String[] USUAL = {Long.toString(1L << 30), "500"};
+  private static final String[] AT_EVERY_WRITE = {"1", "0"};
+
+  private final LogStore store;
+  private final RocksDB db;
+  private final long sequence;
+  private final CompactRangeOptions options;
+
+  // Guarded by this.
+  private boolean closed;
+
+  public Rewriting(LogStore store) {
+    store.retain();
+    this.store = store;
+    this.db = store.families().get(MetaColumn.NAME).db();
+    this.sequence = db.getLatestSequenceNumber();
+    this.options =
+        new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setCanceled(false)
+            .setBottommostLevelCompaction(
+                CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+  }
+
+  private Path directory() {
+    return Path.of(db.getName());
+  }
+
+  /** Whether a cursor from before this began is open: what it can see would stay in the files. */
+  public boolean isHeldByReaders() {
+    try {
+      return db.getLongProperty("rocksdb.num-snapshots") > 0
+          && db.getLongProperty("rocksdb.oldest-snapshot-sequence") < sequence;
+    } catch (RocksDBException e) {
+      throw Column.failed(e);
+    }
+  }
+
+  /** The tables and manifests in its directory that it has no use for, or none yet. */
+  public Set<Path> unusedFiles() {
+    List<Path> files;
+    try (Stream<Path> listed = Files.list(directory())) {
+      files = listed.toList();
+    } catch (IOException e) {
+      throw new StoreDiskException("cannot list the store's files: " + e, e);
+    }
+    Set<Path> unused = new HashSet<>();
+    files.stream().filter(file -> file.toString().endsWith(".sst")).forEach(unused::add);
+    store.files().forEach(table -> unused.remove(table.path()));
+    // Their numbers have leading zeros, and may outgrow them.
+    files.stream()
+        .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
+        .sorted(
+            Comparator.comparing((Path file) -> file.toString().length())
+                .thenComparing(Comparator.naturalOrder())
+                .reversed())
+        .skip(1)
+        .forEach(unused::add);
+    return unused;
+  }
+
+  /** Rewrites all tables. */
+  public void everything() {
+    store.flush();
+    store.families().values().forEach(family -> compact(family, null, null));
+  }
+
+  /** Rewrites the tables that have events of a log from one position to another. */
+  public void events(int log, long first, long last) {
+    store.flush();
+    KeyRange range = KeyRange.prefixed(log);
+    compact(
+        store.families().get(EventsColumn.NAME),
+        range.whole(EventsColumn.key(first)),
+        range.whole(EventsColumn.key(last)));
+  }
+
+  /** Rewrites the tables that have labels, keys or digests. */
+  public void derived() {
+    store.flush();
+    for (String name : List.of(NamesColumn.NAME, LatestColumn.NAME, AppendsColumn.NAME)) {
+      compact(store.families().get(name), null, null);
+    }
+  }
+
+  /**
+   * Begins a new manifest: the old one has the first and last key of every table that there ever
+   * was.
+   */
+  public void manifest() {
+    synchronized (store.manifestLock()) {
+      setManifestOptions(AT_EVERY_WRITE);
+      try {
+        compact(store.families().get(MetaColumn.NAME), null, null);
+      } finally {
+        setManifestOptions(USUAL);
+      }
+    }
+  }
+
+  /** RocksDB's Java classes have no names for these options. */
+  private void setManifestOptions(String[] values) {
+    try {
+      Constructor<MutableDBOptions> named =
+          MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
+      named.setAccessible(true);
+      db.setDBOptions(named.newInstance(MANIFEST_OPTIONS, values));
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this is not the RocksDB that Varve was built for", e);
+    } catch (RocksDBException e) {
+      throw Column.failed(e);
+    }
+  }
+
+  private void compact(Family family, byte @Nullable [] first, byte @Nullable [] last) {
+    try {
+      db.compactRange(family.handle(), first, last, options);
+    } catch (RocksDBException e) {
+      throw Column.failed(e);
+    }
+  }
+
+  /** Makes the work under way end soon, with a {@link StoreException}. */
+  public synchronized void cancel() {
+    if (!closed) {
+      options.setCanceled(true);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      options.close();
+      store.release();
+    }
+  }
+}

@@ -1,0 +1,73 @@
+package io.varve.statemachine.store;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.Snapshot;
+
+/**
+ * The store at one moment: its rows, and the tails that go with them. Not thread-safe; holds native
+ * resources until closed.
+ */
+final class StoreView implements AutoCloseable {
+  /** A batch of events takes no further one once it has so many bytes. */
+  private static final long MOST_BYTES = 256 << 10;
+
+  private final LogStore store;
+  private final Snapshot snapshot;
+  private final Map<Long, ListBlock> sourceTails;
+  private final Map<Long, ListBlock> labelTails;
+  private final ReadOptions reads;
+  private @Nullable ReadOptions listReads;
+
+  @SuppressWarnings("ReferenceEquality") // tails are replaced when they are written
+  StoreView(LogStore store) {
+    this.store = store;
+    Map<Long, ListBlock> ofSources;
+    Map<Long, ListBlock> ofLabels;
+    Snapshot taken;
+    while (true) {
+      ofSources = store.bySource().tails();
+      ofLabels = store.labels().tails();
+      taken = store.snapshot();
+      // Tails that were written meanwhile may name events that are gone in the snapshot.
+      if (ofSources == store.bySource().tails() && ofLabels == store.labels().tails()) {
+        break;
+      }
+      store.release(taken);
+    }
+    this.sourceTails = ofSources;
+    this.labelTails = ofLabels;
+    this.snapshot = taken;
+    this.reads = new ReadOptions().setSnapshot(taken).setValueSizeSoftLimit(MOST_BYTES);
+  }
+
+  ReadOptions reads() {
+    return reads;
+  }
+
+  /** For reading within one list. */
+  ReadOptions listReads() {
+    if (listReads == null) {
+      listReads = new ReadOptions().setSnapshot(snapshot).setPrefixSameAsStart(true);
+    }
+    return listReads;
+  }
+
+  Map<Long, ListBlock> sourceTails() {
+    return sourceTails;
+  }
+
+  Map<Long, ListBlock> labelTails() {
+    return labelTails;
+  }
+
+  @Override
+  public void close() {
+    reads.close();
+    if (listReads != null) {
+      listReads.close();
+    }
+    store.release(snapshot);
+  }
+}

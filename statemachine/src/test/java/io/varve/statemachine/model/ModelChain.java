@@ -1,0 +1,71 @@
+package io.varve.statemachine.model;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.StringValue;
+import io.varve.proto.v1.RecordedEvent;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.TestRecords;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** The chain hash of a model, after docs/storage-format.md. It keeps every hash for ever. */
+final class ModelChain {
+  private final List<ByteString> hashes;
+
+  ModelChain() {
+    this.hashes = new ArrayList<>(List.of(ByteString.copyFrom(new byte[32])));
+  }
+
+  ModelChain(ModelChain other) {
+    this.hashes = new ArrayList<>(other.hashes);
+  }
+
+  ByteString at(long position) {
+    return hashes.get((int) position);
+  }
+
+  /** Goes on by an event of the default log, and returns its stored form. */
+  StoredEvent append(RecordedEvent event, int format, ByteString seed) {
+    ByteString salt =
+        sha256(
+                seed.concat(
+                    ByteString.copyFrom(
+                        ByteBuffer.allocate(8).putLong(event.getPosition()).array())))
+            .substring(0, 16);
+    ByteString record = TestRecords.bytes(event, format, salt);
+    long micros =
+        event.getRecorded().getSeconds() * 1_000_000 + event.getRecorded().getNanos() / 1_000;
+    int erasableFrom =
+        format == 1
+            ? record.size() - event.getData().size() - 16
+            : 1
+                + LongStream.of(event.getPosition(), event.getVersion(), micros)
+                    .mapToInt(CodedOutputStream::computeUInt64SizeNoTag)
+                    .sum();
+    ByteString kept = record.substring(0, erasableFrom);
+    if (format == 2) {
+      // A message of one string is that string behind one byte.
+      kept = kept.concat(StringValue.of(event.getSource()).toByteString().substring(1));
+    }
+    hashes.add(
+        sha256(
+            hashes
+                .get(hashes.size() - 1)
+                .concat(kept)
+                .concat(sha256(record.substring(erasableFrom)))));
+    return StoredEvent.of(record.toByteArray());
+  }
+
+  private static ByteString sha256(ByteString bytes) {
+    try {
+      return ByteString.copyFrom(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+}
