@@ -39,6 +39,8 @@ public sealed interface AppendResult {
    *     id, or everything of a run had landed before
    * @param originPositions for a run of an {@link Origin}, the position of each of its numbers, in
    *     order, whether it landed now or earlier; 0 for a void. Otherwise empty
+   * @param uncompared whether something of it had landed before and is erased or expired, so that
+   *     it could not be compared. An expired number has a position at or after its own
    */
   record Appended(
       long firstPosition,
@@ -46,7 +48,8 @@ public sealed interface AppendResult {
       Map<String, Long> versions,
       Instant recorded,
       boolean replayed,
-      List<Long> originPositions)
+      List<Long> originPositions,
+      boolean uncompared)
       implements AppendResult {
     public Appended {
       versions =
@@ -55,6 +58,17 @@ public sealed interface AppendResult {
               : Collections.unmodifiableMap(new LinkedHashMap<>(versions));
       Objects.requireNonNull(recorded, "recorded");
       originPositions = List.copyOf(originPositions);
+    }
+
+    /** One of which nothing is gone. */
+    public Appended(
+        long firstPosition,
+        long lastPosition,
+        Map<String, Long> versions,
+        Instant recorded,
+        boolean replayed,
+        List<Long> originPositions) {
+      this(firstPosition, lastPosition, versions, recorded, replayed, originPositions, false);
     }
 
     /** An append without an origin. */

@@ -1,5 +1,6 @@
 package io.varve.client;
 
+import io.varve.sources.OwnType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -67,6 +68,29 @@ public record Event(
     Objects.requireNonNull(id, "id");
     Objects.requireNonNull(clientId, "clientId");
     Objects.requireNonNull(bufferId, "bufferId");
+  }
+
+  /**
+   * Whether this is what is left of an erased event: its position, source, version and recorded
+   * time.
+   */
+  public boolean isErased() {
+    return type.equals(OwnType.ERASED.type());
+  }
+
+  /**
+   * Whether this tells that earlier events of its source were erased: see {@link ErasureNotice#of}.
+   */
+  public boolean isErasureNotice() {
+    return type.equals(OwnType.NOTICE.type());
+  }
+
+  /**
+   * Whether this is no event, but stands for expired ones; its data says which. Only for those who
+   * {@linkplain ReadOptions.Builder#tellMissing ask}. A read goes on behind it as behind any other.
+   */
+  public boolean isMissing() {
+    return type.equals(OwnType.MISSING.type());
   }
 
   /** The event as its writer handed it in, without what the log has added. */

@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  * @param consistency how fresh
  * @param deadline how long the read may go without progress, retries included; empty = the client's
  *     deadline
+ * @param tellMissing see {@link Builder#tellMissing}
+ * @param tellErasures see {@link Builder#tellErasures}
  */
 public record ReadOptions(
     Optional<String> source,
@@ -28,7 +30,9 @@ public record ReadOptions(
     boolean backward,
     long limit,
     ReadConsistency consistency,
-    Optional<Duration> deadline) {
+    Optional<Duration> deadline,
+    boolean tellMissing,
+    boolean tellErasures) {
 
   public ReadOptions {
     Objects.requireNonNull(source, "source");
@@ -49,6 +53,29 @@ public record ReadOptions(
     if (fromPosition.orElse(0) < 0 || fromVersion.orElse(0) < 0 || limit < 0) {
       throw new IllegalArgumentException("positions, versions and limits are never negative");
     }
+  }
+
+  /** Options that are told of nothing that is gone. */
+  public ReadOptions(
+      Optional<String> source,
+      Optional<Filter> filter,
+      OptionalLong fromPosition,
+      OptionalLong fromVersion,
+      boolean backward,
+      long limit,
+      ReadConsistency consistency,
+      Optional<Duration> deadline) {
+    this(
+        source,
+        filter,
+        fromPosition,
+        fromVersion,
+        backward,
+        limit,
+        consistency,
+        deadline,
+        false,
+        false);
   }
 
   /** The whole log, oldest first. */
@@ -81,6 +108,9 @@ public record ReadOptions(
     private long limit;
     private ReadConsistency consistency = ReadConsistency.linearizable();
     private Optional<Duration> deadline = Optional.empty();
+
+    private boolean tellMissing;
+    private boolean tellErasures;
 
     private Builder() {}
 
@@ -133,13 +163,39 @@ public record ReadOptions(
     }
 
     /**
+     * Gives an event that {@linkplain Event#isMissing stands for} expired ones. Without this, they
+     * end it with {@link EventsGoneException}.
+     */
+    public Builder tellMissing() {
+      this.tellMissing = true;
+      return this;
+    }
+
+    /**
+     * Lets a filter also select the {@link ErasureNotice}s of all sources that it can select from.
+     */
+    public Builder tellErasures() {
+      this.tellErasures = true;
+      return this;
+    }
+
+    /**
      * The options.
      *
      * @throws IllegalArgumentException if two of them contradict each other
      */
     public ReadOptions build() {
       return new ReadOptions(
-          source, filter, fromPosition, fromVersion, backward, limit, consistency, deadline);
+          source,
+          filter,
+          fromPosition,
+          fromVersion,
+          backward,
+          limit,
+          consistency,
+          deadline,
+          tellMissing,
+          tellErasures);
     }
   }
 }

@@ -10,8 +10,15 @@ import java.util.Optional;
  * @param source only events of this source; excludes {@code filter}
  * @param filter only events that match; excludes {@code source}
  * @param start where to start
+ * @param tellMissing see {@link Builder#tellMissing}
+ * @param tellErasures see {@link Builder#tellErasures}
  */
-public record SubscribeOptions(Optional<String> source, Optional<Filter> filter, Start start) {
+public record SubscribeOptions(
+    Optional<String> source,
+    Optional<Filter> filter,
+    Start start,
+    boolean tellMissing,
+    boolean tellErasures) {
 
   public SubscribeOptions {
     Objects.requireNonNull(source, "source");
@@ -23,6 +30,11 @@ public record SubscribeOptions(Optional<String> source, Optional<Filter> filter,
     if (start instanceof AfterVersion && source.isEmpty()) {
       throw new IllegalArgumentException("a version to start after needs a source");
     }
+  }
+
+  /** Options that are told of nothing that is gone. */
+  public SubscribeOptions(Optional<String> source, Optional<Filter> filter, Start start) {
+    this(source, filter, start, false, false);
   }
 
   /** The whole log from its first event. */
@@ -77,6 +89,9 @@ public record SubscribeOptions(Optional<String> source, Optional<Filter> filter,
     private Optional<Filter> filter = Optional.empty();
     private Start start = new AfterPosition(0);
 
+    private boolean tellMissing;
+    private boolean tellErasures;
+
     private Builder() {}
 
     /** Only events of this source. */
@@ -110,12 +125,29 @@ public record SubscribeOptions(Optional<String> source, Optional<Filter> filter,
     }
 
     /**
+     * Gives an event that {@linkplain Event#isMissing stands for} expired ones. Without this, they
+     * end it with {@link EventsGoneException}.
+     */
+    public Builder tellMissing() {
+      this.tellMissing = true;
+      return this;
+    }
+
+    /**
+     * Lets a filter also select the {@link ErasureNotice}s of all sources that it can select from.
+     */
+    public Builder tellErasures() {
+      this.tellErasures = true;
+      return this;
+    }
+
+    /**
      * The options.
      *
      * @throws IllegalArgumentException if two of them contradict each other
      */
     public SubscribeOptions build() {
-      return new SubscribeOptions(source, filter, start);
+      return new SubscribeOptions(source, filter, start, tellMissing, tellErasures);
     }
   }
 }

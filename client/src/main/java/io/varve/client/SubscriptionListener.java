@@ -15,6 +15,24 @@ public interface SubscriptionListener {
    */
   void onEvent(Event event);
 
+  /**
+   * Events were erased: drop what you keep of them. A listener that overrides this gets the notices
+   * of all sources that it can get events of, whatever its filter. Otherwise a notice is an event
+   * like any other.
+   */
+  default void onErased(ErasureNotice notice) {
+    onEvent(notice.event());
+  }
+
+  /**
+   * Events that would have come here have expired: see {@link Event#isMissing}. Unless this is
+   * overridden, or the options say otherwise, that ends the subscription with {@link
+   * EventsGoneException}.
+   */
+  default void onMissing(Event missing) {
+    onEvent(missing);
+  }
+
   /** Everything up to a position has been delivered; what follows is live. */
   default void onCaughtUp(long position) {}
 

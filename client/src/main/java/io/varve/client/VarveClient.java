@@ -70,6 +70,26 @@ public interface VarveClient extends AutoCloseable {
     throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
   }
 
+  // ---- letting go ----
+
+  /**
+   * Erases events of this client's log.
+   *
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default Erasures erasures() {
+    throw new UnsupportedOperationException(getClass().getName() + " erases nothing");
+  }
+
+  /**
+   * Lets events of this client's log expire.
+   *
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default Rules rules() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no rules");
+  }
+
   // ---- connecting ----
 
   /**

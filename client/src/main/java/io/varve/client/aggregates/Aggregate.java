@@ -1,6 +1,7 @@
 package io.varve.client.aggregates;
 
 import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
 import java.util.Objects;
 import java.util.function.BiFunction;
 
@@ -32,6 +33,18 @@ public interface Aggregate<S> {
    */
   default S applyUnknown(S state, Event event) {
     return state;
+  }
+
+  /**
+   * The state after an event that {@linkplain Event#isErased was erased}, or one that {@linkplain
+   * Event#isMissing stands for expired events}. Unless this is overridden, such a source cannot be
+   * loaded: its state would be wrong.
+   *
+   * @throws EventsGoneException unless overridden
+   */
+  default S applyGone(S state, Event gone) {
+    throw new EventsGoneException(
+        gone, "the aggregate says what that means by overriding applyGone");
   }
 
   /** The source type that new events are labelled with; empty = none. */

@@ -2,6 +2,7 @@ package io.varve.client.aggregates;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
@@ -99,6 +100,24 @@ public final class Aggregates<S> {
    */
   public AggregateState<S> load(String source) {
     return caughtUp(Objects.requireNonNull(source, "source")).state();
+  }
+
+  /**
+   * Drops a source's cached state and its snapshot. A load does so by itself when it meets an
+   * erasure; call this from {@code onErased} for sources that may never be loaded again.
+   */
+  public void forget(String source) {
+    cache.remove(source);
+    try {
+      if (snapshots.isPresent()) {
+        snapshots.get().delete(source);
+      }
+    } catch (Exception e) {
+      LOG.warn(
+          "The snapshot of source '{}' could not be deleted, and may have what was erased",
+          Printable.line(source),
+          e);
+    }
   }
 
   /**
@@ -219,6 +238,12 @@ public final class Aggregates<S> {
   }
 
   private S fold(S state, Event event) {
+    if (event.isErased() || event.isMissing()) {
+      return aggregate.applyGone(state, event);
+    }
+    if (event.isErasureNotice()) {
+      return state;
+    }
     Optional<Object> value =
         appliesUnknown ? codec.decode(event).as(Object.class) : codec.value(event);
     return value.isPresent()
@@ -229,15 +254,33 @@ public final class Aggregates<S> {
   // ---- reading ----
 
   private StateCache.Entry<S> caughtUp(String source) {
-    StateCache.Entry<S> from =
-        cache.get(source, client.logIdentity()).orElseGet(() -> snapshotOrNothing(source));
+    return caughtUp(
+        cache.get(source, client.logIdentity()).orElseGet(() -> snapshotOrNothing(source)));
+  }
+
+  private StateCache.Entry<S> caughtUp(StateCache.Entry<S> from) {
+    String source = from.state().source();
     AggregateState<S> start = from.state();
     S state = start.state();
     long version = start.version();
     long position = start.position();
-    ReadOptions rest = ReadOptions.builder().source(source).fromVersion(version + 1).build();
+    ReadOptions rest =
+        ReadOptions.builder().source(source).fromVersion(version + 1).tellMissing().build();
     try (EventStream events = client.read(rest)) {
       for (Event event : events) {
+        // The state may have something that is erased by now; so may one whose notice has expired.
+        boolean outdated =
+            event.isMissing()
+                ? start.version() > 0
+                : ErasureNotice.of(event)
+                    .filter(
+                        notice ->
+                            notice.versions().stream().anyMatch(one -> one <= start.version()))
+                    .isPresent();
+        if (outdated) {
+          forget(source);
+          return caughtUp(nothing(source));
+        }
         state = fold(state, event);
         version = event.version();
         position = event.position();
@@ -246,10 +289,13 @@ public final class Aggregates<S> {
     return keep(new AggregateState<>(source, state, version, position), from.snapshotVersion());
   }
 
+  private StateCache.Entry<S> nothing(String source) {
+    return new StateCache.Entry<>(
+        new AggregateState<>(source, aggregate.initial(), 0, 0), Optional.empty(), 0);
+  }
+
   private StateCache.Entry<S> snapshotOrNothing(String source) {
-    StateCache.Entry<S> nothing =
-        new StateCache.Entry<>(
-            new AggregateState<>(source, aggregate.initial(), 0, 0), Optional.empty(), 0);
+    StateCache.Entry<S> nothing = nothing(source);
     if (snapshots.isEmpty()) {
       return nothing;
     }

@@ -15,4 +15,11 @@ public interface SnapshotStore<S> {
 
   /** Keeps a snapshot of a source instead of the one before. */
   void save(String source, Snapshot<S> snapshot) throws Exception;
+
+  /**
+   * Deletes a source's snapshot, after an erasure. Unless overridden it throws, which is logged.
+   */
+  default void delete(String source) throws Exception {
+    throw new UnsupportedOperationException(getClass().getName() + " does not override delete");
+  }
 }

@@ -53,6 +53,10 @@ final class StateCache<S> {
                 : next);
   }
 
+  synchronized void remove(String source) {
+    entries.remove(source);
+  }
+
   synchronized int size() {
     return entries.size();
   }

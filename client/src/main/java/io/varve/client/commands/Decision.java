@@ -67,4 +67,14 @@ public interface Decision {
    */
   <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step);
+
+  /**
+   * The same reads, for a command that can do without events that are gone: an {@linkplain
+   * io.varve.client.Event#isErased erased} event, or one that {@linkplain
+   * io.varve.client.Event#isMissing stands for} expired ones, comes to it raw. Otherwise a read
+   * that meets one throws {@link io.varve.client.EventsGoneException}.
+   */
+  default Decision includingGone() {
+    return this;
+  }
 }

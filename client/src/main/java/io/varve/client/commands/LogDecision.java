@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
@@ -13,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
 /** Reads the log and what is decided but not appended yet, and notes what was read of the log. */
@@ -24,7 +26,8 @@ final class LogDecision implements Decision {
   private final Checks checks;
   private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
-  private volatile boolean over;
+  private final AtomicBoolean over;
+  private final boolean includesGone;
 
   /**
    * Nothing is read yet.
@@ -42,6 +45,35 @@ final class LogDecision implements Decision {
     this.client = client;
     this.codec = codec;
     this.checks = checks;
+    this.over = new AtomicBoolean();
+    this.includesGone = false;
+  }
+
+  private LogDecision(LogDecision strict) {
+    this.decided = strict.decided;
+    this.command = strict.command;
+    this.client = strict.client;
+    this.codec = strict.codec;
+    this.checks = strict.checks;
+    this.over = strict.over;
+    this.includesGone = true;
+  }
+
+  @Override
+  public Decision includingGone() {
+    requireUnderWay();
+    return new LogDecision(this);
+  }
+
+  private DecodedEvent decode(Event event) {
+    if (!includesGone && (event.isErased() || event.isMissing())) {
+      throw new EventsGoneException(
+          event,
+          "command "
+              + command.getName()
+              + " would decide without that, unless it reads by includingGone()");
+    }
+    return codec.decodeOrThrow(event);
   }
 
   @Override
@@ -94,10 +126,11 @@ final class LogDecision implements Decision {
     String name = name(source);
     S state = initial;
     long version = 0;
-    try (EventStream events = client.read(ReadOptions.ofSource(name))) {
+    try (EventStream events =
+        client.read(ReadOptions.builder().source(name).tellMissing().build())) {
       for (Event event : events) {
         version = event.version();
-        state = step.apply(state, codec.decodeOrThrow(event));
+        state = step.apply(state, decode(event));
       }
     }
     checks.version(name, version);
@@ -114,9 +147,10 @@ final class LogDecision implements Decision {
     ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
     S state = initial;
     long head;
-    try (EventStream events = client.read(ReadOptions.builder().filter(filter).build())) {
+    try (EventStream events =
+        client.read(ReadOptions.builder().filter(filter).tellMissing().build())) {
       for (Event event : events) {
-        state = step.apply(state, codec.decodeOrThrow(event));
+        state = step.apply(state, decode(event));
       }
       head = events.head();
     }
@@ -137,7 +171,7 @@ final class LogDecision implements Decision {
 
   /** {@code handle()} has returned: what is read from now on could not be checked. */
   void end() {
-    over = true;
+    over.set(true);
   }
 
   private static String name(EventSourceId source) {
@@ -145,7 +179,7 @@ final class LogDecision implements Decision {
   }
 
   private void requireUnderWay() {
-    if (over) {
+    if (over.get()) {
       throw new IllegalStateException(
           "command "
               + command.getName()

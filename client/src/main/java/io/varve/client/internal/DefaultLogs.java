@@ -102,9 +102,6 @@ final class DefaultLogs implements Logs {
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return waiter.await(
-        () ->
-            shared.unary.call(
-                method, () -> request, response -> response, true, shared.settings.deadline()));
+    return new WaitingCalls(shared, waiter).call(method, request);
   }
 }

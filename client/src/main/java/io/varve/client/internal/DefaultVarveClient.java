@@ -10,6 +10,7 @@ import io.varve.client.ClusterAdmin;
 import io.varve.client.ClusterDescription;
 import io.varve.client.ConcurrencyScope;
 import io.varve.client.Condition;
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsPage;
@@ -23,6 +24,7 @@ import io.varve.client.OriginProgress;
 import io.varve.client.Paged;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
+import io.varve.client.Rules;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.SubscribeOptions;
@@ -137,6 +139,18 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Logs logs() {
     return new DefaultLogs(shared, this::await);
+  }
+
+  // ---- letting go ----
+
+  @Override
+  public Erasures erasures() {
+    return new DefaultErasures(this, log, new WaitingCalls(shared, this::await));
+  }
+
+  @Override
+  public Rules rules() {
+    return new DefaultRules(log, new WaitingCalls(shared, this::await));
   }
 
   // ---- connecting ----
@@ -350,7 +364,8 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Subscription subscribe(SubscribeOptions options, SubscriptionListener listener) {
     Objects.requireNonNull(listener, "listener");
-    return ListenerSubscription.start(follow(options), listener);
+    return ListenerSubscription.start(
+        follow(ListenerSubscription.optionsFor(options, listener)), listener);
   }
 
   @Override

@@ -20,6 +20,7 @@ final class BufferIdentity {
     this.clientId = clientId;
     this.bufferId = store.bufferId();
     this.lastNumber = store.lastNumber();
+    store.sentNumber(store.sentNumber());
   }
 
   String clientId() {
@@ -47,6 +48,7 @@ final class BufferIdentity {
     bufferId = UUID.randomUUID().toString();
     lastNumber = 0;
     store.bufferId(bufferId);
+    store.sentNumber(0);
     store.lastNumber(lastNumber);
   }
 

@@ -2,7 +2,9 @@ package io.varve.client.localfirst;
 
 import io.varve.client.files.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -13,6 +15,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVMap;
@@ -21,6 +24,7 @@ import org.h2.mvstore.MVStoreException;
 import org.h2.mvstore.type.DataType;
 import org.h2.mvstore.type.LongDataType;
 import org.h2.mvstore.type.StringDataType;
+import org.slf4j.LoggerFactory;
 
 /**
  * The buffer's file: an H2 MVStore. Nothing but this class knows how it is laid out. Everything
@@ -30,7 +34,7 @@ import org.h2.mvstore.type.StringDataType;
  *
  * <table>
  * <caption>Maps</caption>
- * <tr><td>{@code meta}<td>the buffer id, the log identity, the last number, the client id
+ * <tr><td>{@code meta}<td>the buffer id, the log identity, the last number and the last that was sent, the client id
  * <tr><td>{@code queue}<td>number → event JSON, or nothing for a void; contiguous
  * <tr><td>{@code seen}<td>number → position; in the queue, but has come back from the log
  * <tr><td>{@code problems}<td>number → why the log refuses it for good
@@ -60,6 +64,8 @@ final class BufferStore implements AutoCloseable {
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
   private static final String FORMAT = "1";
+  private static final String SCRUB = "scrub";
+  private static final int COPIED_PER_COMMIT = 256;
 
   private final Path file;
   private final MVStore store;
@@ -202,7 +208,9 @@ final class BufferStore implements AutoCloseable {
   @Override
   public void close() {
     try {
-      if (!store.isClosed()) {
+      if (!store.isClosed() && meta.containsKey(SCRUB) && replaceByCopy()) {
+        store.closeImmediately();
+      } else if (!store.isClosed()) {
         store.close(CLOSE_COMPACTION_MILLIS);
       }
     } catch (MVStoreException e) {
@@ -210,6 +218,45 @@ final class BufferStore implements AutoCloseable {
     } finally {
       OPEN.remove(file);
     }
+  }
+
+  /** Something that was removed must not linger in the file's free space beyond {@link #close}. */
+  void scrubAtClose() {
+    meta.put(SCRUB, "");
+  }
+
+  /** While the file is still locked. If it fails, the next close tries again. */
+  private boolean replaceByCopy() {
+    Path copy = file.resolveSibling(file.getFileName() + ".new");
+    try {
+      Files.deleteIfExists(copy);
+      OwnerOnlyFiles.make(copy);
+      try (MVStore into = openStore(copy)) {
+        Stream.of(meta, queue, seen, problems, landed, sources, states)
+            .forEach(map -> copy(map, into));
+        into.openMap("meta", types(meta.getKeyType(), meta.getValueType())).remove(SCRUB);
+        into.commit();
+        into.sync();
+      }
+      Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.syncName(file);
+      return true;
+    } catch (IOException | MVStoreException | LocalBufferException e) {
+      LoggerFactory.getLogger(BufferStore.class)
+          .warn("{} cannot be written anew, and its free space may have what was erased", file, e);
+      return false;
+    }
+  }
+
+  private static <K, V> void copy(MVMap<K, V> map, MVStore into) {
+    MVMap<K, V> copy = into.openMap(map.getName(), types(map.getKeyType(), map.getValueType()));
+    map.forEach(
+        (key, value) -> {
+          copy.put(key, value);
+          if (copy.sizeAsLong() % COPIED_PER_COMMIT == 0) {
+            into.commit();
+          }
+        });
   }
 
   // --- the buffer ---
@@ -237,6 +284,15 @@ final class BufferStore implements AutoCloseable {
 
   void lastNumber(long number) {
     meta.put("last", Long.toString(number));
+  }
+
+  /** The highest number that may have been sent; of a file that never noted it, any may have. */
+  long sentNumber() {
+    return Long.parseLong(meta.getOrDefault("sent", required("last")));
+  }
+
+  void sentNumber(long number) {
+    meta.put("sent", Long.toString(number));
   }
 
   private String required(String name) {

@@ -1,10 +1,12 @@
 package io.varve.client.localfirst;
 
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Kept;
 import io.varve.client.localfirst.BufferStore.Landed;
+import io.varve.sources.OwnType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -192,10 +194,43 @@ final class OpenSources {
     if (source == null || event.position() <= source.position()) {
       return;
     }
-    keep(source, recorded);
-    source.apply(event);
+    if (OwnType.isOwn(event.type())) {
+      ErasureNotice.of(event).ifPresent(notice -> forget(source, Set.copyOf(notice.positions())));
+    } else {
+      keep(source, recorded);
+      source.apply(event);
+    }
     cameBack(source, event);
     position(source, event.position());
+  }
+
+  /** Drops what is kept of erased events, and folds the rest anew. */
+  private void forget(SourceState<?> source, Set<Long> positions) {
+    List<String> erased = new ArrayList<>();
+    source.resetMerged();
+    store.states(
+        source.number(),
+        (key, json) -> {
+          Event event = EventJson.readRecorded(json);
+          if (positions.contains(event.position())) {
+            erased.add(key);
+          } else {
+            source.restore(event);
+          }
+        });
+    erased.forEach(key -> store.clearState(source.number(), key));
+    store.scrubAtClose();
+  }
+
+  /** Forgets what was pulled of one source, because events that followed it have expired. */
+  void reread(String name) {
+    SourceState<?> source = open.get(name);
+    if (source != null) {
+      store.clearStates(source.number());
+      store.scrubAtClose();
+      store.source(name, new Kept(source.number(), source.fold().kind(), 0));
+      source.reset();
+    }
   }
 
   private void latest(SourceState<?> source, Pulled.Latest latest) {

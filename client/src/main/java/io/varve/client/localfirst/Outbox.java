@@ -84,6 +84,29 @@ final class Outbox {
     return new PushRun(identity.bufferId(), identity.logIdentity(), first, events);
   }
 
+  /** A run is about to be sent; returns the highest number that may have been sent before. */
+  long sending(PushRun run) {
+    long before = store.sentNumber();
+    if (run.bufferId().equals(identity.bufferId()) && run.last() > before) {
+      store.sentNumber(run.last());
+    }
+    return before;
+  }
+
+  /**
+   * The log had another copy's events under some numbers of a run; the others of it have landed.
+   */
+  void landedBut(PushRun run, long first, long last) {
+    for (long number = run.first();
+        run.bufferId().equals(identity.bufferId()) && number <= run.last();
+        number++) {
+      if (number < first || number > last) {
+        // Position 0 keeps it from being held on top, from where a move would send it again.
+        landed(number, 0);
+      }
+    }
+  }
+
   /**
    * Everything up to a number is in the log.
    *

@@ -30,11 +30,36 @@ final class PulledPages {
 
   /** Reads all events behind a position; false: the log is another one, look again. */
   boolean events(String source, long from) throws GatewayException, InterruptedException {
+    return events(source, from, Optional.empty());
+  }
+
+  /** Forgets what was pulled of a source, and reads all that has not expired; answers alike. */
+  boolean anew(String source, boolean latestOnly) throws GatewayException, InterruptedException {
+    if (latestOnly) {
+      return latest(source);
+    }
+    sync.change(
+        ledger -> {
+          ledger.sources().reread(source);
+          return true;
+        });
+    // Only now: a gateway that has not spoken of missing events may not know the parameter.
+    return events(source, 0, Optional.of(true));
+  }
+
+  private boolean events(String source, long from, Optional<Boolean> missing)
+      throws GatewayException, InterruptedException {
     long after = from;
     boolean more = true;
     while (more) {
       Answers.Page page =
-          page("/v1/events", query().add("source", source).add("after", after).add("limit", limit));
+          page(
+              "/v1/events",
+              query()
+                  .add("source", source)
+                  .add("after", after)
+                  .add("missing", missing)
+                  .add("limit", limit));
       long next = page.fields().number("next");
       more = page.fields().truth("more");
       if (next < after || (more && next == after)) {

@@ -18,6 +18,8 @@ final class Pulling implements SyncLoop.Round {
   /** A stream that lasted so long was a good one: the next is not a repetition of a failure. */
   private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  private static final String MISSING = "EVENTS_MISSING";
+
   private final Sync sync;
   private final LoopState loop;
   private final Duration silence;
@@ -96,7 +98,7 @@ final class Pulling implements SyncLoop.Round {
     try {
       boolean anew =
           followed.latestOnly() && (followed.position() == 0 || followed.isTooFarBehind(newest));
-      return anew ? pages.latest(source) : pages.events(source, followed.position());
+      return anew ? pages.latest(source) : pull(source, followed);
     } catch (GatewayException e) {
       if (!refusesSource(e)) {
         return changedLog(e);
@@ -105,6 +107,18 @@ final class Pulling implements SyncLoop.Round {
       refusals.add(source, e.problem());
       loop.link(Link.upBut(e.problem()));
       return false;
+    }
+  }
+
+  private boolean pull(String source, Followed followed)
+      throws GatewayException, InterruptedException {
+    try {
+      return pages.events(source, followed.position());
+    } catch (GatewayException e) {
+      if (!e.code().equals(MISSING)) {
+        throw e;
+      }
+      return pages.anew(source, followed.latestOnly());
     }
   }
 
@@ -149,6 +163,15 @@ final class Pulling implements SyncLoop.Round {
       throws GatewayException, InterruptedException {
     if (e.code().equals("LOG_IDENTITY_MISMATCH")) {
       changedLog(e);
+      return;
+    }
+    if (e.code().equals(MISSING)) {
+      // Pages find out in which source.
+      for (Map.Entry<String, Followed> entry : sync.read(Pulling::open).entrySet()) {
+        if (open.containsKey(entry.getKey()) && !catchUp(entry.getKey(), entry.getValue(), 0)) {
+          break;
+        }
+      }
       return;
     }
     if (refusesSource(e)) {

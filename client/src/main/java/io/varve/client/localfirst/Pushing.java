@@ -37,6 +37,7 @@ final class Pushing implements SyncLoop.Round {
   }
 
   private void push(PushRun run) throws GatewayException, InterruptedException {
+    long sent = sync.changeForGood(ledger -> ledger.outbox().sending(run));
     Answers.Fields answer;
     try {
       answer = Answers.fields(post(body(run)));
@@ -56,7 +57,17 @@ final class Pushing implements SyncLoop.Round {
     }
     loop.link(Link.UP);
     limit = Math.min(MAX_EVENTS, limit * 2);
-    if (sync.change(ledger -> ledger.outbox().landed(run, through, positions))) {
+    long uncompared =
+        answer.byName().containsKey("uncomparedThrough") ? answer.number("uncomparedThrough") : 0;
+    if (uncompared > sent) {
+      // The log had numbers that never left this file: it is a copy of an older self.
+      sync.change(
+          ledger -> {
+            ledger.outbox().landedBut(run, sent + 1, uncompared);
+            return true;
+          });
+      sync.changeBuffer(run, "ORIGIN_DIVERGED", sent);
+    } else if (sync.change(ledger -> ledger.outbox().landed(run, through, positions))) {
       sync.changeBuffer(run, "ORIGIN_DIVERGED", run.last());
     }
   }

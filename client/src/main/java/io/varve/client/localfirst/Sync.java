@@ -57,6 +57,11 @@ final class Sync {
     return on(false, what);
   }
 
+  /** Changes something that is on disk when this returns. */
+  <T> T changeForGood(Function<Ledger, T> what) throws InterruptedException {
+    return on(true, what);
+  }
+
   /**
    * Takes over what came from the log.
    *

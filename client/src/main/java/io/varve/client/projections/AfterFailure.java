@@ -1,6 +1,7 @@
 package io.varve.client.projections;
 
 import io.varve.client.ClientClosedException;
+import io.varve.client.EventsGoneException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.LogNotFoundException;
@@ -65,6 +66,7 @@ enum AfterFailure {
     boolean lasts =
         failure instanceof LogIdentityMismatchException
             || failure instanceof OutOfRangeException
+            || failure instanceof EventsGoneException
             || failure instanceof InvalidArgumentException
             || failure instanceof LogNotFoundException
             || failure instanceof PermissionDeniedException

@@ -66,7 +66,7 @@ final class HandlerCalls<T> {
     begin(event);
     Throwable failure = null;
     try {
-      projection.handler().handle(event, transaction);
+      projection.apply(event, transaction);
     } catch (Throwable thrown) {
       // Also a lack of stack or heap: one event can ask for too much of either.
       failure = thrown;

@@ -72,11 +72,22 @@ final class LeaseLog {
             ReadOptions.builder()
                 .source(source(partition))
                 .backward()
+                .tellMissing()
                 .limit(1)
                 .consistency(consistency)
                 .deadline(deadline)
                 .build())
-        .thenApply(events -> events.isEmpty() ? State.never() : state(events.get(0)));
+        .thenCompose(
+            events -> {
+              if (events.isEmpty() || !events.get(0).isMissing()) {
+                return CompletableFuture.completedFuture(
+                    events.isEmpty() ? State.never() : state(events.get(0)));
+              }
+              // Its holder may live all the same, and gets the time to renew it.
+              return client
+                  .sourceAsync(source(partition), consistency)
+                  .thenApply(now -> new State(now.version(), "", false, lease));
+            });
   }
 
   private State state(Event event) {

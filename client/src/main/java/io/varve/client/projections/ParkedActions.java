@@ -113,6 +113,13 @@ final class ParkedActions<T> {
       if (event.position() > partition.position()) {
         break;
       }
+      if (event.isMissing()) {
+        projection.missing(event);
+        left = left.from(event.position() + 1, left.events(), left.error(), ParkedAction.RESUME);
+        partition.commit(new Park(left, ParkedAction.RESUME));
+        partition.park(left);
+        continue;
+      }
       Optional<Throwable> failure = replay(event, left);
       if (stop.isGiven()) {
         return;

@@ -30,6 +30,8 @@ final class ParkedEvents {
         ReadOptions.builder()
             .fromPosition(source.firstPosition())
             .limit(SLICE)
+            .tellMissing()
+            .tellErasures()
             .consistency(ReadConsistency.atLeast(position));
     if (filter.isEmpty()) {
       options.source(source.source());

@@ -54,7 +54,8 @@ final class PartitionFeed implements AutoCloseable {
     this.partition = partition;
     this.progress = progress;
     this.stop = stop;
-    SubscribeOptions.Builder options = SubscribeOptions.builder().afterPosition(afterPosition);
+    SubscribeOptions.Builder options =
+        SubscribeOptions.builder().afterPosition(afterPosition).tellMissing().tellErasures();
     projection.filter().ifPresent(options::filter);
     this.items = client.follow(options.build());
   }
@@ -88,7 +89,9 @@ final class PartitionFeed implements AutoCloseable {
     while (item.isPresent()) {
       if (item.get() instanceof Event event) {
         upTo = event.position();
-        if (isMine(event)) {
+        if (event.isMissing()) {
+          projection.missing(event);
+        } else if (isMine(event)) {
           events.add(event);
           bytes += event.data().size() + event.metadata().size();
         }
@@ -124,6 +127,8 @@ final class PartitionFeed implements AutoCloseable {
             .filter(projection.filter().orElseThrow())
             .fromPosition(position + 1)
             .limit(1)
+            .tellMissing()
+            .tellErasures()
             .consistency(ReadConsistency.local())
             .build();
     try (EventStream events = client.read(options)) {

@@ -1,12 +1,16 @@
 package io.varve.client.projections;
 
 import com.codahale.metrics.MetricRegistry;
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
 import io.varve.client.Filter;
 import io.varve.client.RetryPolicy;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * What is computed from the log: a name, a filter, a handler, and where its checkpoint is kept. A
@@ -44,6 +48,8 @@ public final class Projection<T> {
   private final int storeAttempts;
   private final Duration handlerTimeout;
   private final Optional<MetricRegistry> metrics;
+  private final ErasureHandler<? super T> onErased;
+  private final Optional<Consumer<Event>> onMissing;
 
   private Projection(Builder<T> builder, TransactionalHandler<? super T> handler) {
     this.name = builder.name;
@@ -62,6 +68,8 @@ public final class Projection<T> {
     this.storeAttempts = builder.storeAttempts;
     this.handlerTimeout = builder.handlerTimeout;
     this.metrics = builder.metrics;
+    this.onErased = builder.onErased;
+    this.onMissing = builder.onMissing;
   }
 
   /**
@@ -91,6 +99,8 @@ public final class Projection<T> {
     builder.storeAttempts = storeAttempts;
     builder.handlerTimeout = handlerTimeout;
     builder.metrics = metrics;
+    builder.onErased = onErased;
+    builder.onMissing = onMissing;
     return builder;
   }
 
@@ -124,8 +134,25 @@ public final class Projection<T> {
     return shared;
   }
 
-  TransactionalHandler<? super T> handler() {
-    return handler;
+  /** Applies an event, or does what was said for one that is gone. */
+  void apply(Event event, T transaction) throws Exception {
+    Optional<ErasureNotice> notice = ErasureNotice.of(event);
+    if (notice.isPresent()) {
+      onErased.onErased(notice.get(), transaction);
+    } else if (!event.isErased()) {
+      handler.handle(event, transaction);
+    }
+  }
+
+  /** Throws unless it was said what to do about expired events. */
+  void missing(Event missing) {
+    onMissing
+        .orElseThrow(
+            () ->
+                new EventsGoneException(
+                    missing,
+                    "projection " + this + " would be wrong without them, unless it has onMissing"))
+        .accept(missing);
   }
 
   Duration lease() {
@@ -197,6 +224,8 @@ public final class Projection<T> {
     private int storeAttempts = 30;
     private Duration handlerTimeout = Duration.ofMinutes(10);
     private Optional<MetricRegistry> metrics = Optional.empty();
+    private ErasureHandler<? super T> onErased = (notice, transaction) -> warn(notice);
+    private Optional<Consumer<Event>> onMissing = Optional.empty();
 
     private Builder(String name, CheckpointStore<T> store) {
       this.name = name;
@@ -219,6 +248,36 @@ public final class Projection<T> {
     public Builder<T> handler(TransactionalHandler<? super T> handler) {
       this.handler = Optional.of(handler);
       return this;
+    }
+
+    /**
+     * What drops the projection's copies of erased events, inside the transaction that stores the
+     * checkpoint. It gets the notices of all sources that the filter can select from, in their
+     * places, also of events that it never applied. If it throws, it is tried again, and the source
+     * is parked. The handler never gets an erased event. Default: a warning is logged.
+     */
+    public Builder<T> onErased(ErasureHandler<? super T> onErased) {
+      this.onErased = Objects.requireNonNull(onErased, "onErased");
+      return this;
+    }
+
+    /**
+     * Lets the projection go on where events have expired that it has not applied. The action hears
+     * of {@linkplain Event#isMissing which}, outside any transaction, at least once in each
+     * partition; if it throws, the projection ends. Default: it ends with {@link
+     * EventsGoneException}.
+     */
+    public Builder<T> onMissing(Consumer<Event> onMissing) {
+      this.onMissing = Optional.of(onMissing);
+      return this;
+    }
+
+    private void warn(ErasureNotice notice) {
+      LoggerFactory.getLogger(Projection.class)
+          .warn(
+              "projection {} has no onErased, and may keep what the notice at position {} says was erased",
+              name,
+              notice.event().position());
     }
 
     /**

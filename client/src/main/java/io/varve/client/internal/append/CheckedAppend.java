@@ -265,13 +265,13 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     if (after == Long.MAX_VALUE) {
       return CompletableFuture.completedFuture(null); // above every head, as the log will say
     }
-    ReadOptions.Builder first = ReadOptions.builder().filter(scope.filter()).limit(1);
+    ReadOptions.Builder first = ReadOptions.builder().filter(scope.filter());
     return read(first.fromPosition(after + 1))
         .thenCompose(
             page ->
                 page.events().isEmpty()
                     ? CompletableFuture.completedFuture(page)
-                    : read(ReadOptions.builder().filter(scope.filter()).limit(1).backward()))
+                    : read(ReadOptions.builder().filter(scope.filter()).backward()))
         .thenAccept(
             page -> {
               lookedUpTo.put(index, Math.max(after, page.head()));
@@ -285,12 +285,39 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
             });
   }
 
+  /** The first match, if there is one. As a scope does, it passes over what has expired. */
   private CompletableFuture<EventsPage> read(ReadOptions.Builder options) {
     long left = Math.max(1, deadlineNanos - System.nanoTime());
-    CompletableFuture<EventsPage> page =
-        read.apply(options.deadline(Duration.ofNanos(left)).build());
+    ReadOptions asked = options.tellMissing().limit(1).deadline(Duration.ofNanos(left)).build();
+    return readPastMissing(asked);
+  }
+
+  private CompletableFuture<EventsPage> readPastMissing(ReadOptions options) {
+    CompletableFuture<EventsPage> page = read.apply(options);
     lastRead = page;
-    return page;
+    return page.thenCompose(
+        found -> {
+          List<Event> first =
+              found.events().stream().filter(event -> !event.isMissing()).limit(1).toList();
+          if (!first.isEmpty() || found.next().isEmpty()) {
+            return CompletableFuture.completedFuture(
+                new EventsPage(first, found.head(), Optional.empty()));
+          }
+          // Each read says anew that some are missing, so the next has room for that and an event.
+          ReadOptions next = found.next().get();
+          return readPastMissing(
+              new ReadOptions(
+                  next.source(),
+                  next.filter(),
+                  next.fromPosition(),
+                  next.fromVersion(),
+                  next.backward(),
+                  2,
+                  next.consistency(),
+                  next.deadline(),
+                  true,
+                  false));
+        });
   }
 
   private static Throwable unfinished(ScopeTooWideException refused, Throwable failure) {

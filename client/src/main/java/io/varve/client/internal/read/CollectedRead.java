@@ -8,6 +8,7 @@ import io.varve.client.internal.transport.Completions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** Collects a short read into a page. */
@@ -66,18 +67,19 @@ public final class CollectedRead implements Sink {
       return Optional.empty();
     }
     int step = options.backward() ? -1 : 1;
-    ReadOptions.Builder next =
-        ReadOptions.builder()
-            .limit(options.limit())
-            .consistency(ReadConsistency.atLeast(head)); // no page is older than the one before
-    options.filter().ifPresent(next::filter);
-    options.deadline().ifPresent(next::deadline);
-    if (options.source().isPresent()) {
-      next.source(options.source().get()).fromVersion(last.version() + step);
-    } else {
-      next.fromPosition(last.position() + step);
-    }
-    return Optional.of(options.backward() ? next.backward().build() : next.build());
+    boolean bySource = options.source().isPresent();
+    return Optional.of(
+        new ReadOptions(
+            options.source(),
+            options.filter(),
+            bySource ? OptionalLong.empty() : OptionalLong.of(last.position() + step),
+            bySource ? OptionalLong.of(last.version() + step) : OptionalLong.empty(),
+            options.backward(),
+            options.limit(),
+            ReadConsistency.atLeast(head), // no page is older than the one before
+            options.deadline(),
+            options.tellMissing(),
+            options.tellErasures()));
   }
 
   @Override

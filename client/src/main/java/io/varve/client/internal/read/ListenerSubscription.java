@@ -1,6 +1,8 @@
 package io.varve.client.internal.read;
 
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
+import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
 import io.varve.client.SubscriptionItem;
 import io.varve.client.SubscriptionItem.CaughtUp;
@@ -36,11 +38,40 @@ public final class ListenerSubscription implements Subscription {
     return subscription;
   }
 
+  /** The options, asking also for what a listener has methods of its own for. */
+  public static SubscribeOptions optionsFor(
+      SubscribeOptions options, SubscriptionListener listener) {
+    return new SubscribeOptions(
+        options.source(),
+        options.filter(),
+        options.start(),
+        options.tellMissing() || overrides(listener, "onMissing", Event.class),
+        options.tellErasures() || overrides(listener, "onErased", ErasureNotice.class));
+  }
+
+  private static boolean overrides(
+      SubscriptionListener listener, String method, Class<?> parameter) {
+    try {
+      return listener.getClass().getMethod(method, parameter).getDeclaringClass()
+          != SubscriptionListener.class;
+    } catch (NoSuchMethodException cannotHappen) {
+      throw new IllegalStateException(cannotHappen);
+    }
+  }
+
+  private void deliver(Event event) {
+    if (event.isMissing()) {
+      listener.onMissing(event);
+    } else {
+      ErasureNotice.of(event).ifPresentOrElse(listener::onErased, () -> listener.onEvent(event));
+    }
+  }
+
   private void run() {
     try (items) {
       for (SubscriptionItem item : items) {
         if (item instanceof Event event) {
-          listener.onEvent(event);
+          deliver(event);
         } else if (item instanceof CaughtUp caughtUp) {
           listener.onCaughtUp(caughtUp.position());
         } else if (item instanceof Checkpoint checkpoint) {

@@ -65,7 +65,9 @@ public final class MergedPage {
               options.backward(),
               options.limit(),
               options.consistency(),
-              options.deadline()));
+              options.deadline(),
+              options.tellMissing(),
+              options.tellErasures()));
     }
     return parts;
   }

@@ -327,7 +327,12 @@ public final class PointCalls {
         response -> {
           log.learn(response.getLogIdentity(), response.getPosition());
           return new ChainHash(
-              response.getPosition(), Convert.bytes(response.getChainHash()), response.getNodeId());
+              response.getPosition(),
+              Convert.bytes(response.getChainHash()),
+              response.getNodeId(),
+              Math.max(1, response.getUnbrokenFrom()),
+              response.getExpired(),
+              response.getErased());
         },
         false,
         deadline);

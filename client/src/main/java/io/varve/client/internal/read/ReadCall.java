@@ -12,6 +12,7 @@ import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.OwnType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -74,6 +75,8 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
             .setLogIdentity(log.identity())
             .setBackward(options.backward())
             .setLimit(options.limit())
+            .setTellMissing(options.tellMissing())
+            .setTellErasures(options.tellErasures())
             .setConsistency(Convert.consistency(options.consistency()));
     options.source().ifPresent(request::setSource);
     options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));
@@ -124,6 +127,9 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
         within--;
       }
       pastHead = within < events.size();
+      if (pastHead && isMissing(events.get(within))) {
+        within++; // It may begin before the head.
+      }
       events = events.subList(0, within);
     }
     boolean buffered = false;
@@ -153,13 +159,17 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
       long position = event.getPosition();
       if (before != NONE) {
         long step = options.backward() ? before - position : position - before;
-        if (step < 1 || (gapless && step != 1)) {
+        if (step < 1 || (gapless && step != 1 && !isMissing(event))) {
           throw new InternalException(
               "the node sent position " + position + " after " + before, null);
         }
       }
       before = position;
     }
+  }
+
+  static boolean isMissing(RecordedEvent event) {
+    return event.getType().equals(OwnType.MISSING.type());
   }
 
   /** Changes whenever a node says that it has looked at more. */

@@ -137,7 +137,11 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeRes
   @Override
   SubscribeRequest request() {
     SubscribeRequest.Builder request =
-        SubscribeRequest.newBuilder().setLog(log.name()).setLogIdentity(log.identity());
+        SubscribeRequest.newBuilder()
+            .setLog(log.name())
+            .setLogIdentity(log.identity())
+            .setTellMissing(options.tellMissing())
+            .setTellErasures(options.tellErasures());
     options.source().ifPresent(request::setSource);
     options.filter().ifPresent(filter -> request.setFilter(Convert.filter(filter)));
     if (afterVersion != NONE) {
@@ -196,7 +200,9 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeRes
     long before = gapless ? afterPosition : lastPosition;
     for (RecordedEvent event : events) {
       long position = event.getPosition();
-      if (before != NONE && (position <= before || (gapless && position != before + 1))) {
+      if (before != NONE
+          && (position <= before
+              || (gapless && position != before + 1 && !ReadCall.isMissing(event)))) {
         throw new InternalException(
             "the node sent position " + position + " after " + before, null);
       }

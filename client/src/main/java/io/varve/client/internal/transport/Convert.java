@@ -178,7 +178,8 @@ public final class Convert {
         versions,
         instant(from.getRecorded()),
         from.getReplayed(),
-        from.getOriginPositionsList());
+        from.getOriginPositionsList(),
+        from.getUncompared());
   }
 
   public static AppendResult.Conflict conflict(Conflict from) {

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.varve.client.AppendIdReusedException;
 import io.varve.client.DeadlineExceededException;
+import io.varve.client.EventsGoneException;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.FateUnknownException;
 import io.varve.client.InternalException;
@@ -152,6 +153,7 @@ public record Failure(
       case ERROR_CODE_APPEND_ID_REUSED -> new AppendIdReusedException(message);
       case ERROR_CODE_FATE_UNKNOWN -> new FateUnknownException(message);
       case ERROR_CODE_OUT_OF_RANGE -> new OutOfRangeException(message, field);
+      case ERROR_CODE_EVENTS_MISSING -> new EventsGoneException(message);
       case ERROR_CODE_SCOPE_TOO_WIDE -> new ScopeTooWideException(message, field);
       case ERROR_CODE_OVERLOADED -> new OverloadedException(message, retryAfter);
       case ERROR_CODE_STORAGE_FULL -> new StorageFullException(message, retryAfter);

@@ -1,0 +1,113 @@
+package io.varve.client.internal;
+
+import io.varve.client.Rule;
+import io.varve.client.Rules;
+import io.varve.client.internal.transport.LogState;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.ListRulesRequest;
+import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.TrimRequest;
+import io.varve.proto.v1.TrimResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Sets and lists rules, and trims sources. */
+final class DefaultRules implements Rules {
+  private final LogState log;
+  private final WaitingCalls calls;
+
+  DefaultRules(LogState log, WaitingCalls calls) {
+    this.log = log;
+    this.calls = calls;
+  }
+
+  @Override
+  public List<Rule> list() {
+    return calls
+        .call(
+            ClusterServiceGrpc.getListRulesMethod(),
+            ListRulesRequest.newBuilder().setLog(log.name()).build())
+        .getRulesList()
+        .stream()
+        .map(
+            rule ->
+                new Rule(
+                    rule.getPrefix(),
+                    rule.hasMaxAge()
+                        ? Optional.of(Duration.ofSeconds(rule.getMaxAge().getSeconds()))
+                        : Optional.empty(),
+                    rule.getMaxCount(),
+                    rule.getNewestPerKey()))
+        .toList();
+  }
+
+  @Override
+  public void set(Rule rule) {
+    call(request(rule));
+  }
+
+  @Override
+  public long preview(Rule rule) {
+    return call(request(rule).setDryRun(true));
+  }
+
+  @Override
+  public void remove(String prefix) {
+    call(request(Rule.under(prefix)).setRemove(true));
+  }
+
+  @Override
+  public long previewRemove(String prefix) {
+    return call(request(Rule.under(prefix)).setRemove(true).setDryRun(true));
+  }
+
+  private SetRuleRequest.Builder request(Rule rule) {
+    SetRuleRequest.Builder request = SetRuleRequest.newBuilder().setLog(log.name());
+    request
+        .getRuleBuilder()
+        .setPrefix(rule.prefix())
+        .setMaxCount(rule.maxCount())
+        .setNewestPerKey(rule.newestPerKey());
+    rule.maxAge()
+        .ifPresent(
+            age ->
+                request
+                    .getRuleBuilder()
+                    .getMaxAgeBuilder()
+                    .setSeconds(age.getSeconds())
+                    .setNanos(age.getNano()));
+    return request;
+  }
+
+  private long call(SetRuleRequest.Builder request) {
+    return calls.call(ClusterServiceGrpc.getSetRuleMethod(), request.build()).getWouldExpire();
+  }
+
+  @Override
+  public long trim(String source, long upToVersion) {
+    long removed = 0;
+    TrimResponse step;
+    do {
+      step = trim(source, upToVersion, false);
+      removed += step.getRemoved();
+    } while (step.getMore());
+    return removed;
+  }
+
+  @Override
+  public long previewTrim(String source, long upToVersion) {
+    return trim(source, upToVersion, true).getRemoved();
+  }
+
+  private TrimResponse trim(String source, long upToVersion, boolean dryRun) {
+    return calls.call(
+        ClusterServiceGrpc.getTrimMethod(),
+        TrimRequest.newBuilder()
+            .setLog(log.name())
+            .setSource(source)
+            .setUpToVersion(upToVersion)
+            .setDryRun(dryRun)
+            .build());
+  }
+}

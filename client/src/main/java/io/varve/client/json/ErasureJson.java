@@ -1,0 +1,39 @@
+package io.varve.client.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.client.Erasures;
+import java.io.IOException;
+
+/** What erasing comes to, as the command line and the gateway say it. */
+public final class ErasureJson {
+  private ErasureJson() {}
+
+  /** Writes a report's fields into an object that is open. */
+  public static void writeFields(JsonGenerator out, Erasures.Report report, boolean dryRun)
+      throws IOException {
+    out.writeStringField("outcome", dryRun ? "would-erase" : "erased");
+    out.writeNumberField("events", report.events());
+    out.writeNumberField("unprovable", report.unprovable());
+    out.writeNumberField("sources", report.sources());
+    Json.writeTexts(out, "examples", report.examples());
+  }
+
+  /** The same for a status. */
+  public static void writeFields(JsonGenerator out, Erasures.Status status) throws IOException {
+    out.writeBooleanField("gone", status.gone());
+    if (status.newest().isPresent()) {
+      out.writeStringField("newest", Json.time(status.newest().get()));
+    }
+    out.writeArrayFieldStart("pending");
+    for (Erasures.Pending member : status.pending()) {
+      out.writeStartObject();
+      out.writeStringField("id", member.id());
+      out.writeBooleanField("reachable", member.reachable());
+      out.writeStringField("state", member.state());
+      out.writeEndObject();
+    }
+    out.writeEndArray();
+    Json.writeTexts(out, "removedMembers", status.removedMembers());
+    out.writeBooleanField("backedUp", status.backedUp());
+  }
+}
