@@ -65,6 +65,7 @@ class RunTaker {
 class BufferModel {
   bufferId = null;
   nextSeq = 1;
+  sent = null; // the highest number that may have been sent; null: any may
   logIdentity = null;
   entries = new Map();
   latest = new Map(); // source → {logIdentity, position, events: Map key → event}
@@ -87,6 +88,10 @@ class BufferModel {
   op_add(source, body, gateways) {
     const seq = this.nextSeq++;
     this.entries.set(seq, { seq, bufferId: this.bufferId, source, body, state: 'pending', ...(gateways && { gateways }) });
+  }
+
+  op_sent(seq) {
+    this.sent = seq;
   }
 
   op_identity(logIdentity) {
@@ -148,6 +153,7 @@ class BufferModel {
     this.entries.clear();
     this.bufferId = bufferId;
     this.nextSeq = 1;
+    this.sent = 0;
     this.logIdentity = logIdentity;
     for (const entry of moved) {
       const seq = this.nextSeq++;
@@ -195,6 +201,7 @@ class BufferModel {
   /** Ops that make the same model from an empty one. */
   *ops() {
     yield ['buffer', this.bufferId, this.nextSeq, this.logIdentity];
+    if (this.sent !== null) yield ['sent', this.sent];
     for (const entry of this.entries.values()) yield ['entry', entry];
     for (const [source, { logIdentity, position, events }] of this.latest) {
       const all = [...events.values()];

@@ -160,6 +160,7 @@ class FileStore extends MemoryStore {
   #number = 0;
   #size = 0;
   #sizeWhenWritten = 0;
+  #scrubbing = false;
   #queue = [];
   #writing = null;
   #broken = null;
@@ -272,6 +273,12 @@ class FileStore extends MemoryStore {
     });
   }
 
+  /** Writes the journal anew, without what was taken out of the model. */
+  async scrub() {
+    this.#scrubbing = true;
+    await this.commit([['identity', this.model.logIdentity]]);
+  }
+
   /** Nothing goes out that could still be lost here. */
   async unsent(limits) {
     const unsent = await super.unsent(limits);
@@ -319,7 +326,10 @@ class FileStore extends MemoryStore {
     }
     await this.#file.datasync();
     this.#size += line.length;
-    if (this.#size > FILE_LIMITS.compactBytes && this.#size > FILE_LIMITS.compactFactor * this.#sizeWhenWritten) await this.#compact();
+    if (this.#scrubbing) {
+      this.#scrubbing = false;
+      await this.#compact();
+    } else if (this.#size > FILE_LIMITS.compactBytes && this.#size > FILE_LIMITS.compactFactor * this.#sizeWhenWritten) await this.#compact();
   }
 
   /** What could not be written is taken back: the model becomes again what the journal says. */

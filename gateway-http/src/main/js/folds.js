@@ -83,6 +83,11 @@ class LatestFold {
     this.#show(key);
   }
 
+  /** The keys whose newest events stood at these positions have no value any more. */
+  erase(positions) {
+    for (const [key, event] of this.#base) if (positions.has(event.position)) this.apply({ key, tombstone: true });
+  }
+
   /** Takes over a Map of key → event. Pauses after each key that it has looked at. */
   *replace(events) {
     const before = this.#base;

@@ -51,7 +51,7 @@ class IndexedDbStore {
     const newId = await uuid();
     await this.#write(['meta'], async (tx) => {
       const meta = tx.objectStore('meta');
-      if ((await asPromise(meta.get('buffer'))) === undefined) meta.put({ bufferId: newId, nextSeq: 1, logIdentity: null }, 'buffer');
+      if ((await asPromise(meta.get('buffer'))) === undefined) meta.put({ bufferId: newId, nextSeq: 1, logIdentity: null, sent: 0 }, 'buffer');
     });
   }
 
@@ -249,6 +249,16 @@ class IndexedDbStore {
     });
   }
 
+  async sending(bufferId, seq) {
+    return this.#cache(['meta'], async (tx) => {
+      const meta = tx.objectStore('meta');
+      const buffer = await asPromise(meta.get('buffer'));
+      const before = buffer.sent ?? buffer.nextSeq - 1;
+      if (buffer.bufferId === bufferId) meta.put({ ...buffer, sent: Math.max(seq, before) }, 'buffer');
+      return before;
+    });
+  }
+
   async landed(bufferId, through, positions, head) {
     const known = new Map(positions);
     await this.#inBuffer(bufferId, this.#cache, (tx) =>
@@ -332,7 +342,7 @@ class IndexedDbStore {
       const moved = movable(all, landedThrough);
       entries.clear();
       moved.forEach(({ landedSource, ...entry }, i) => entries.put({ ...entry, seq: i + 1, bufferId: newId }));
-      meta.put({ bufferId: newId, nextSeq: moved.length + 1, logIdentity }, 'buffer');
+      meta.put({ bufferId: newId, nextSeq: moved.length + 1, logIdentity, sent: 0 }, 'buffer');
       if (forgetStates) for (const name of ['sources', 'latest', 'folds']) tx.objectStore(name).clear();
       return { bufferId: newId, moved: moved.length, lost };
     });

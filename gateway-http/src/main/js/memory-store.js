@@ -51,7 +51,7 @@ class MemoryStore {
 
   async open() {
     this.closed = false;
-    if (this.model.bufferId === null) await this.commit([['buffer', await uuid(), 1, null]]);
+    if (this.model.bufferId === null) await this.commit([['buffer', await uuid(), 1, null], ['sent', 0]]);
   }
 
   async close() {
@@ -90,6 +90,13 @@ class MemoryStore {
       if (!taker.offer({ ...entry })) break;
     }
     return { bufferId: this.model.bufferId, nextSeq: this.model.nextSeq, run: taker.run, foreign: taker.foreign };
+  }
+
+  /** Numbers up to one are about to be sent. Resolves to the highest that may have been sent before. */
+  async sending(bufferId, seq) {
+    const before = this.model.sent ?? this.model.nextSeq - 1;
+    if (bufferId === this.model.bufferId && (seq > before || this.model.sent === null)) await this.commit([['sent', Math.max(seq, before)]]);
+    return before;
   }
 
   async landed(bufferId, through, positions, head) {

@@ -167,7 +167,10 @@ class PushLoop {
     this.#reportLost(rotated.lost);
   }
 
-  async #push(bufferId, batch) {
+  async #push(bufferId, run) {
+    // What the log has already goes alone: if it is another copy's, nothing behind it has landed.
+    const batch = run[0].seq <= this.#through ? run.filter((entry) => entry.seq <= this.#through) : run;
+    const sent = await this.#host.store.sending(bufferId, batch.at(-1).seq);
     const { clientId, logIdentity } = this.#host;
     const events = batch.map(({ seq, state, body }) =>
       state !== 'pending' ? `{"clientSeq":${seq},"void":true}` : `{"clientSeq":${seq},${body.slice(1)}`,
@@ -176,7 +179,9 @@ class PushLoop {
     try {
       const body = `${envelope.slice(0, -1)},"events":[${events.join(',')}]}`;
       const reply = await this.#pace.send(utf8Length(body), (timeoutMs) => this.#host.request('POST', '/v1/push', { body, timeoutMs }));
-      await this.#landed(bufferId, reply, batch);
+      if (reply.uncomparedThrough > sent) {
+        await this.#rotate(bufferId, Math.max(sent, batch[0].seq - 1), `the log had number ${reply.uncomparedThrough} of this buffer before it was sent: the store was copied, or restored from a backup`);
+      } else await this.#landed(bufferId, reply, batch);
     } catch (error) {
       if (!(await this.#settle(bufferId, batch, error))) throw error;
     }

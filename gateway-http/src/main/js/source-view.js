@@ -3,6 +3,7 @@ import { asVarveError, plainError, VarveError } from './errors.js';
 import { LatestFold, ReduceFold } from './folds.js';
 import { LIMITS } from './limits.js';
 import { seenEvent } from './numbers.js';
+import { isOwnType, NOTICE } from './own-types.js';
 import { mayBeTooLarge } from './pace.js';
 import { inOwnTask, Wakeup } from './waiting.js';
 
@@ -37,6 +38,7 @@ class SourceView {
   #replacing = false; // the state is between two slices: nobody is told of it
   #begun = null; // what has come of the whole state, kept if a page fails
   #pageEvents = LIMITS.pageEvents;
+  #takesMissing = false; // a pull from the start passes over what has expired
 
   constructor(host, source, { reduce, initial, cacheAs }) {
     this.#host = host;
@@ -167,6 +169,21 @@ class SourceView {
     this.catchUp();
   }
 
+  /** Something in the state is gone from the log: drops the cached one, and pulls the source from its start. */
+  #loadAgain() {
+    this.#scrubAfter(this.#host.store.forgetSource(this.source));
+    this.#epoch++;
+    this.#begun = null;
+    this.#position = null;
+    this.#persisted = null;
+    this.caughtUp = false;
+    this.catchUp();
+  }
+
+  #scrubAfter(dropped) {
+    dropped.then(() => this.#host.store.scrub?.()).catch((error) => this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a cached state could not be dropped')));
+  }
+
   // --- own entries
 
   addOwn(event) {
@@ -236,13 +253,20 @@ class SourceView {
   #take(events, to) {
     for (const event of events) {
       if (event.position <= this.#position) continue;
-      this.#fold.apply(seenEvent(event));
+      if (event.type === NOTICE && !this.#isDefault) {
+        // What the application's function has made of an event cannot be taken out again.
+        this.#seenTo = Math.max(this.#seenTo, to);
+        return this.#loadAgain();
+      }
+      if (event.type === NOTICE) this.#fold.erase(new Set(event.data.positions));
+      else if (!isOwnType(event)) this.#fold.apply(seenEvent(event));
       this.#host.entries.echo(event);
       this.#position = event.position;
     }
     if (to > this.#position) this.#position = to;
     this.dropCovered();
-    this.#persistSoon();
+    if (events.some((event) => event.type === NOTICE)) this.#scrubAfter(this.persist());
+    else this.#persistSoon();
   }
 
   catchUp() {
@@ -278,6 +302,12 @@ class SourceView {
       } catch (error) {
         if (signal.aborted) return;
         if (epoch !== this.#epoch || error.code === 'ABORTED') continue;
+        if (error.code === 'EVENTS_MISSING') {
+          this.#loadAgain();
+          // Only now: a gateway that has not spoken of missing events may not know the parameter.
+          this.#takesMissing = true;
+          continue;
+        }
         if (mayBeTooLarge(error)) this.#pageEvents = Math.ceil(this.#pageEvents / 2);
         else this.#begun = null;
         this.error = plainError(error);
@@ -299,11 +329,14 @@ class SourceView {
     while (begun.more) {
       const page = this.#isDefault
         ? await this.#pull('/v1/latest', { asOf: begun.position, afterKey: begun.lastKey })
-        : await this.#page(begun.position ?? 0);
+        : await this.#pull('/v1/events', { after: begun.position ?? 0, missing: this.#takesMissing || undefined });
       if (epoch !== this.#epoch) return;
+      // An earlier page may have had what was erased since.
+      begun.head ??= page.head;
+      if (page.events.some((event) => event.type === NOTICE && event.position > begun.head)) return this.#loadAgain();
       // Folded aside, and shown when it is whole.
       if (this.#isDefault) for (const event of page.events) begun.state.set(event.key, seenEvent(event));
-      else begun.state = this.#fold.fold(begun.state, page.events.map(seenEvent));
+      else begun.state = this.#fold.fold(begun.state, page.events.filter((event) => !isOwnType(event)).map(seenEvent));
       begun.own.push(...page.events.filter((event) => event.clientId === this.#host.clientId));
       Object.assign(begun, { position: page.asOf ?? page.next, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });
       if (page.more) this.#notify();
@@ -323,16 +356,13 @@ class SourceView {
 
   async #pullPages(epoch) {
     for (let more = true; more; ) {
-      const page = await this.#page(this.#position);
+      const page = await this.#pull('/v1/events', { after: this.#position });
       if (epoch !== this.#epoch) return;
       this.#take(page.events, page.next);
+      if (epoch !== this.#epoch) return;
       this.#notify();
       more = page.more;
     }
-  }
-
-  #page(after) {
-    return this.#pull('/v1/events', { after });
   }
 
   async #pull(path, parameters) {

@@ -112,7 +112,7 @@ class StreamLoop {
 
   /** One source refuses the stream for all: each asks for itself, and is followed again if it may be read. False if that did not help. */
   #findRefused(sources, error) {
-    if (!refusesSource(error)) return false;
+    if (!refusesSource(error) && error.code !== 'EVENTS_MISSING') return false;
     const again = this.#refused === JSON.stringify(sources);
     this.#refused = JSON.stringify(sources);
     this.#host.publish({ t: 'refused', sources });

@@ -80,7 +80,14 @@ public final class Gateway implements AutoCloseable {
     }
     Router router = new Router(parts.authenticator(), config.limits().heldBodyBytes(), registry);
     Routes routes =
-        new Routes(logs, router, config.admin(), config.clusterTls(), config.limits(), registry);
+        new Routes(
+            logs,
+            router,
+            config.identity().administrators(),
+            config.admin(),
+            config.clusterTls(),
+            config.limits(),
+            registry);
     try {
       Server server = server(config, router, routes, parts);
       CertificateMetrics.register(registry, config);

@@ -48,7 +48,13 @@ final class EventEndpoint {
               byte[] body =
                   Answers.withIdentity(found.identity(), EventJson.write(found.event()))
                       .getBytes(StandardCharsets.UTF_8);
-              String tag = "\"" + found.identity() + "-" + found.event().position() + "\"";
+              String tag =
+                  "\""
+                      + found.identity()
+                      + "-"
+                      + found.event().position()
+                      + (found.event().isErased() ? "-erased" : "")
+                      + "\"";
               return answer(exchange, found, tag, MediaType.JSON, body, headers -> {});
             });
   }

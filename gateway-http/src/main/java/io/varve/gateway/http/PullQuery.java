@@ -22,6 +22,8 @@ import java.util.OptionalLong;
  * @param limit at most this many events
  * @param patience how long to wait for an event when there is none
  * @param consistency how fresh
+ * @param missing whether an event may stand for expired ones
+ * @param erasures whether a filter also selects notices of erasures
  */
 record PullQuery(
     Optional<String> source,
@@ -32,7 +34,9 @@ record PullQuery(
     boolean descending,
     int limit,
     Duration patience,
-    ReadConsistency consistency) {
+    ReadConsistency consistency,
+    boolean missing,
+    boolean erasures) {
 
   static final String[] PARAMETERS = {
     "source",
@@ -45,7 +49,9 @@ record PullQuery(
     "limit",
     "wait",
     "consistency",
-    "atLeast"
+    "atLeast",
+    "missing",
+    "erasures"
   };
 
   static final int MAX_LIMIT = 1_000;
@@ -92,7 +98,9 @@ record PullQuery(
         descending,
         (int) query.number("limit", 1, MAX_LIMIT).orElse(DEFAULT_LIMIT),
         Duration.ofSeconds(query.number("wait", 0, MAX_WAIT_SECONDS).orElse(0)),
-        query.consistency(true));
+        query.consistency(true),
+        query.flag("missing"),
+        query.flag("erasures"));
   }
 
   /** The read of one page, and one event more to see whether there is one. */
@@ -100,6 +108,12 @@ record PullQuery(
     ReadOptions.Builder options = ReadOptions.builder().limit(limit + 1L);
     source.ifPresent(options::source);
     filter.ifPresent(options::filter);
+    if (missing) {
+      options.tellMissing();
+    }
+    if (erasures) {
+      options.tellErasures();
+    }
     if (descending) {
       options.backward();
       before.ifPresent(position -> options.fromPosition(position - 1));
@@ -118,10 +132,8 @@ record PullQuery(
 
   /** What to follow while waiting for an event after a position. */
   SubscribeOptions follow(long position) {
-    SubscribeOptions.Builder options = SubscribeOptions.builder();
-    source.ifPresent(options::source);
-    filter.ifPresent(options::filter);
-    return options.afterPosition(position).build();
+    return new SubscribeOptions(
+        source, filter, new SubscribeOptions.AfterPosition(position), missing, erasures);
   }
 
   /** The same, after a position that must be shown. */
@@ -135,7 +147,9 @@ record PullQuery(
         descending,
         limit,
         Duration.ZERO,
-        ReadConsistency.atLeast(atLeast));
+        ReadConsistency.atLeast(atLeast),
+        missing,
+        erasures);
   }
 
   private static void exclude(Query query, String one, String other) {

@@ -15,6 +15,7 @@ import io.varve.gateway.web.FieldNames;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -113,6 +114,10 @@ final class PushEndpoint implements Endpoint {
               out.writeStringField("bufferId", body.bufferId());
               out.writeNumberField("landedThrough", body.lastSequence());
               out.writeNumberField("head", head);
+              if (appended.uncompared()) {
+                out.writeNumberField(
+                    "uncomparedThrough", body.firstSequence() + landedBefore(appended) - 1);
+              }
               out.writeArrayFieldStart("positions");
               long number = body.firstSequence();
               for (long position : appended.originPositions()) {
@@ -123,6 +128,19 @@ final class PushEndpoint implements Endpoint {
               }
               out.writeEndArray();
             }));
+  }
+
+  /** How many of a run's first numbers had landed before, up to the last that has an event. */
+  private static int landedBefore(Appended appended) {
+    List<Long> positions = appended.originPositions();
+    int count = positions.size();
+    while (count > 0
+        && (positions.get(count - 1) == 0
+            || (appended.firstPosition() > 0
+                && positions.get(count - 1) >= appended.firstPosition()))) {
+      count--;
+    }
+    return count;
   }
 
   /** What the log refused, in the words of this request: by its element and its number. */

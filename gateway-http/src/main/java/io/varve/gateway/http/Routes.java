@@ -42,6 +42,7 @@ public final class Routes implements AutoCloseable {
   private final Workers reading;
   private final Waiters waiters;
   private final ByteBudget pages;
+  private final ErasureEndpoint erasures;
   private final Health health;
   private final StatsEndpoint stats;
   private final MetricRegistry registry;
@@ -51,6 +52,7 @@ public final class Routes implements AutoCloseable {
    *
    * @param logs the logs that they serve
    * @param router makes them
+   * @param administrators the clients that may erase
    * @param admin the nodes' admin addresses, {@code HOST:PORT}, for their figures
    * @param limits what they hold at most
    * @param registry where they count
@@ -58,6 +60,7 @@ public final class Routes implements AutoCloseable {
   public Routes(
       ServedLogs logs,
       Router router,
+      Set<String> administrators,
       List<String> admin,
       Optional<TlsOptions> adminTls,
       Limits limits,
@@ -72,6 +75,7 @@ public final class Routes implements AutoCloseable {
         new Workers("varve-gateway-parse", "their bodies to be read", PARSERS, QUEUED_PARSES);
     this.reading =
         new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
+    this.erasures = new ErasureEndpoint(administrators, reading);
     this.waiters = new Waiters(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
@@ -186,6 +190,16 @@ public final class Routes implements AutoCloseable {
   private void operations(ServerBuilder server) {
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
     get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));
+    server.service(
+        "/v1/erasures",
+        router.post(
+            logs.onAny(
+                Operation.of("erase", erasures::erase, ErasureEndpoint.PARAMETERS)
+                    .withBodyBytes(1 << 20))));
+    read(server, "/v1/erasures/status", Operation.of("erasure-status", erasures::status));
+    server.service(
+        "/v1/erasures/purge",
+        router.post(logs.onAny(Operation.of("erasure-purge", erasures::purge))));
     get(server, "/v1/stats", Operation.of("stats", stats));
     get(server, "/v1/stats/history", Operation.of("stats-history", stats::history));
     get(server, "/live", Operation.open("live", health::live));

@@ -40,13 +40,12 @@ final class CatchUp {
    */
   static Page read(
       VarveClient client,
-      Selection selection,
+      List<ReadOptions.Builder> reads,
       long after,
       long atLeast,
       int bytes,
       int typicalBytes) {
     int limit = Math.max(1, Math.min(MAX_EVENTS, bytes / Math.max(1, typicalBytes)));
-    List<ReadOptions.Builder> reads = selection.reads();
     List<Frame> frames = new ArrayList<>();
     // What all reads have reached: each further one need not go beyond those before it.
     long upTo = Long.MAX_VALUE;

@@ -3,6 +3,7 @@ package io.varve.gateway.sse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpResponseWriter;
 import io.netty.channel.EventLoop;
+import io.varve.client.ReadOptions;
 import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +52,7 @@ final class ClientStream {
   private final Fetcher fetcher;
   private final LogHistory history;
   private final Selection selection;
+  private final boolean takesMissing;
   private final long head;
   private final EventLoop loop;
   private final HttpResponseWriter out;
@@ -89,6 +91,7 @@ final class ClientStream {
       Fetcher fetcher,
       LogHistory history,
       Selection selection,
+      boolean takesMissing,
       long after,
       long head,
       EventLoop loop,
@@ -98,6 +101,7 @@ final class ClientStream {
     this.queue = new FrameQueue(streams.memory());
     this.history = history;
     this.selection = selection;
+    this.takesMissing = takesMissing;
     this.upTo = after;
     this.told = after;
     this.head = head;
@@ -107,6 +111,13 @@ final class ClientStream {
 
   Selection selection() {
     return selection;
+  }
+
+  /** Reads that together give what it is about. */
+  List<ReadOptions.Builder> reads() {
+    return selection.reads().stream()
+        .map(read -> takesMissing ? read.tellMissing() : read)
+        .toList();
   }
 
   LogHistory history() {

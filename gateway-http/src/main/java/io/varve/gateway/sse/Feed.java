@@ -1,10 +1,12 @@
 package io.varve.gateway.sse;
 
 import io.varve.client.Event;
+import io.varve.client.EventsGoneException;
 import io.varve.client.Head;
 import io.varve.client.ReadConsistency;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionItem;
+import io.varve.client.UnavailableException;
 import io.varve.client.retry.Backoff;
 import io.varve.gateway.web.Problems;
 import java.time.Duration;
@@ -193,7 +195,8 @@ final class Feed {
     if (closed) {
       return;
     }
-    SubscribeOptions options = selection.subscription().orElseThrow().afterPosition(upTo).build();
+    SubscribeOptions options =
+        selection.subscription().orElseThrow().afterPosition(upTo).tellErasures().build();
     Upstream begun = new Upstream();
     upstream = begun;
     history.client.subscribe(options).subscribe(begun);
@@ -204,7 +207,9 @@ final class Feed {
     if (item instanceof Event event) {
       Ring.Recent recent = Objects.requireNonNull(ring, "ring").add(event);
       upTo = event.position();
-      members.offer(event, recent::frame);
+      if (!event.isErasureNotice() || selection.includes(event)) {
+        members.offer(event, recent::frame);
+      }
     } else if (item instanceof SubscriptionItem.CaughtUp caught) {
       upTo = Math.max(upTo, caught.position());
       caughtUp = true;
@@ -233,7 +238,12 @@ final class Feed {
       followers.addAll(waiting);
       waiting.clear();
       close();
-      followers.forEach(stream -> fetcher.fail(stream, failure));
+      // What has expired under the feed need not be theirs: each finds that out by reading.
+      Throwable told =
+          Problems.unwrap(failure) instanceof EventsGoneException
+              ? new UnavailableException("the feed fell behind", failure)
+              : failure;
+      followers.forEach(stream -> fetcher.fail(stream, told));
     }
   }
 

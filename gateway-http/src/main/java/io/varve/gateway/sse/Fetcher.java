@@ -75,7 +75,7 @@ final class Fetcher {
       stream.page(
           CatchUp.read(
               stream.history().client,
-              stream.selection(),
+              stream.reads(),
               stream.upTo(),
               atLeast,
               streams.memory().share(),

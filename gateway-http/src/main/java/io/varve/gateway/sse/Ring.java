@@ -44,6 +44,12 @@ final class Ring {
 
   /** Adds the next event, and drops the oldest while there is too much. */
   Recent add(Event event) {
+    if (event.isErasureNotice()) {
+      // Whoever lacks some of these reads them from the log, where the erased ones are stubs.
+      events.clear();
+      bytes = 0;
+      floor = event.position() - 1;
+    }
     Recent added = new Recent(event);
     events.addLast(added);
     bytes += added.size;

@@ -112,8 +112,15 @@ sealed interface Selection {
     }
   }
 
-  /** Those that a filter matches. */
-  record Matching(Filter filter) implements Selection {
+  /**
+   * Those that a filter matches, and perhaps the notices of erasures in the sources that it can
+   * select from.
+   */
+  record Matching(Filter filter, boolean notices) implements Selection {
+    Matching(Filter filter) {
+      this(filter, false);
+    }
+
     public Matching {
       filter =
           new Filter(
@@ -138,7 +145,16 @@ sealed interface Selection {
 
     @Override
     public boolean includes(Event event) {
-      return filter.matches(event);
+      return filter.matches(event)
+          || (notices && event.isErasureNotice() && canSelectFrom(event.source()));
+    }
+
+    private boolean canSelectFrom(String source) {
+      return (filter.sourcePrefixes().isEmpty()
+              || filter.sourcePrefixes().stream().anyMatch(source::startsWith))
+          && (filter.anyOf().isEmpty()
+              || filter.anyOf().stream()
+                  .anyMatch(item -> item.source().isEmpty() || item.source().equals(source)));
     }
 
     @Override
@@ -150,7 +166,8 @@ sealed interface Selection {
 
     @Override
     public List<ReadOptions.Builder> reads() {
-      return List.of(ReadOptions.builder().filter(filter));
+      ReadOptions.Builder read = ReadOptions.builder().filter(filter);
+      return List.of(notices ? read.tellErasures() : read);
     }
 
     @Override

@@ -22,13 +22,15 @@ import java.util.UUID;
  * @param after events behind this position; empty = behind the head
  * @param afterField the parameter or header that said so, for errors
  * @param logIdentity the log identity that the caller expects; empty = any
+ * @param missing whether an event may stand for expired ones
  */
 record StreamQuery(
     Selection selection,
     Optional<Filter> filter,
     OptionalLong after,
     String afterField,
-    Optional<UUID> logIdentity) {
+    Optional<UUID> logIdentity,
+    boolean missing) {
 
   /** How many sources one stream may name. */
   static final int MAX_SOURCES = 64;
@@ -44,7 +46,7 @@ record StreamQuery(
 
   /** The operation that takes such queries. */
   static Operation operation(Endpoint endpoint) {
-    return Operation.of("stream", endpoint, "filter", "prefix", "after")
+    return Operation.of("stream", endpoint, "filter", "prefix", "after", "missing", "erasures")
         // Some polyfills add each lastEventId behind the last one.
         .repeating("source", LAST_EVENT_ID_PARAMETER)
         .streaming();
@@ -84,7 +86,12 @@ record StreamQuery(
       after = OptionalLong.of(position(resumed, afterField, "a position, 0 or more"));
     }
     return new StreamQuery(
-        selection(sources, filter), filter, after, afterField, query.uuid("logIdentity"));
+        selection(sources, filter, query.flag("erasures")),
+        filter,
+        after,
+        afterField,
+        query.uuid("logIdentity"),
+        query.flag("missing"));
   }
 
   /** Whether a request's path, with its query, says that an {@code EventSource} asks. */
@@ -113,9 +120,10 @@ record StreamQuery(
     return sources;
   }
 
-  private static Selection selection(SortedSet<String> sources, Optional<Filter> filter) {
+  private static Selection selection(
+      SortedSet<String> sources, Optional<Filter> filter, boolean notices) {
     if (filter.isPresent()) {
-      return new Selection.Matching(filter.get());
+      return new Selection.Matching(filter.get(), notices);
     }
     return sources.isEmpty() ? new Selection.WholeLog() : new Selection.Sources(sources);
   }

@@ -179,6 +179,7 @@ public final class StreamService implements Endpoint {
             streams.fetcher(),
             start.history(),
             query.selection(),
+            query.missing(),
             start.after(),
             start.head(),
             exchange.context().eventLoop().withoutContext(),

@@ -108,6 +108,7 @@ record StreamStart(
                         .filter(asked)
                         .fromPosition(Math.max(1, head))
                         .limit(1)
+                        .tellMissing()
                         .consistency(ReadConsistency.local())
                         .build()))
         .orElseGet(() -> CompletableFuture.completedFuture(List.of()));

@@ -32,6 +32,8 @@ public enum ProblemCode {
   SEQUENCE_GAP(409, "Numbers are missing"),
   /** The idempotency key may have been used and forgotten. */
   FATE_UNKNOWN(409, "Too late to tell"),
+  /** Events that were asked for have expired, and the request does not take word of that. */
+  EVENTS_MISSING(410, "Events have expired"),
   /** A condition did not hold. */
   CONFLICT(412, "A condition did not hold"),
   /** The body or an event is larger than the limit. */

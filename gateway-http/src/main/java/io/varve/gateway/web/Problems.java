@@ -2,6 +2,7 @@ package io.varve.gateway.web;
 
 import com.linecorp.armeria.common.ShuttingDownException;
 import io.varve.client.ConflictException;
+import io.varve.client.EventsGoneException;
 import io.varve.client.OverloadedException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.SequenceGapException;
@@ -34,6 +35,9 @@ public final class Problems {
     }
     if (cause instanceof PermissionDeniedException || cause instanceof UnauthenticatedException) {
       return internal("the cluster refuses this gateway; it may lack its cluster.token", cause);
+    }
+    if (cause instanceof EventsGoneException gone) {
+      return Problem.of(ProblemCode.EVENTS_MISSING, gone.getMessage() + ": missing=true");
     }
     if (cause instanceof VarveException varve) {
       return of(varve);

@@ -147,6 +147,11 @@ public final class Query {
     return word;
   }
 
+  /** A parameter that is true or false; false if it is not there. */
+  public boolean flag(String name) {
+    return word(name, "false", "true", "false").equals("true");
+  }
+
   /** A filter, as JSON. */
   public Optional<Filter> filter(String name) {
     return text(name).map(json -> filter(name, json));

@@ -69,6 +69,9 @@ class OpenApiTest extends RouteTest {
   /** Everything that routes answer: results, conflicts, refusals. */
   private void exercise(Http client) {
     client.get("/v1/logs");
+    client.post("/v1/erasures", "{}");
+    client.get("/v1/erasures/status");
+    client.post("/v1/erasures/purge", "{}");
     client.get("/v1/head?log=nowhere");
     String source = fresh("mine/");
     String encoded = Http.encoded(source);

@@ -214,6 +214,54 @@ class ConsolePageTest {
     """)));
   }
 
+  /** Returns its client id. */
+  private static String letThisBrowserIn(
+      TestCluster at, VarveClient log, Path signingKeys, int port) {
+    try (Gateway keys = ConsoleGateways.keys(at, signingKeys, port)) {
+      ConsolePage there = new ConsolePage(browser, keys.uri()).open("/access", "Access");
+      there.awaitState("no access");
+      browser.await(() -> "the client id", () -> there.text("#view .client-id").length() == 43);
+      String own = there.text("#view .client-id");
+      ConsoleGateways.grantEverything(log, own);
+      return own;
+    }
+  }
+
+  @Test
+  void anAdministratorErasesAndSeesWhatIsGone() {
+    Path signingKeys = directory.resolve("signing-keys.json");
+    int port = Ports.reserve();
+    try (TestCluster node =
+            TestCluster.whole(directory.resolve("erasing"), 1).start().awaitReady();
+        VarveClient log =
+            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+        Gateway keys =
+            ConsoleGateways.keys(
+                node, signingKeys, port, letThisBrowserIn(node, log, signingKeys, port))) {
+      for (String data : List.of("1", "\"secret\"")) {
+        log.append(NewEvent.builder("leaving", "T").data(data).build());
+      }
+      log.rules().trim("leaving", 1);
+      erase(new ConsolePage(browser, keys.uri()));
+    }
+  }
+
+  private static void erase(ConsolePage there) {
+    there.open("/erase?source=leaving", "Erase");
+    there.type("Reason", "asked");
+    there.click("#view button", "Show what would be erased");
+    there.awaitText(".erasure", "This would erase 1 event of leaving");
+    browser.screenshot("console-erase");
+    there.click(".erasure button", "Erase for good");
+    there.awaitText(".erasure-state", "may still have");
+    there.click("#view button", "Rewrite the files now");
+    there.awaitText(".erasure-state", "No member’s files have");
+    there.open("/source?source=leaving", "leaving");
+    there.awaitText("#view .events", "Versions 1 to 1 have expired");
+    assertThat(there.text("#view")).contains("_varve/Erased").doesNotContain("secret");
+    browser.screenshot("console-gone");
+  }
+
   @Test
   void anAdministratorGrantsAndRevokes() {
     Device device = new Device();
@@ -224,14 +272,7 @@ class ConsolePageTest {
     String view = "/clients?id=" + device.clientId();
     Path signingKeys = directory.resolve("signing-keys.json");
     int port = Ports.reserve();
-    String own;
-    try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port)) {
-      ConsolePage there = new ConsolePage(browser, keys.uri()).open("/access", "Access");
-      there.awaitState("no access");
-      browser.await(() -> "the client id", () -> there.text("#view .client-id").length() == 43);
-      own = there.text("#view .client-id");
-      ConsoleGateways.grantEverything(client, own);
-    }
+    String own = letThisBrowserIn(nodes, client, signingKeys, port);
     try (Gateway keys = ConsoleGateways.keys(nodes, signingKeys, port, own)) {
       ConsolePage there = new ConsolePage(browser, keys.uri()).open(view, "Clients");
       there.click(".clients button", "Change");

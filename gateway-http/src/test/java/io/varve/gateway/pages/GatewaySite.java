@@ -4,6 +4,7 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
@@ -100,5 +101,10 @@ final class GatewaySite implements AutoCloseable {
             .withListen(Ports.awaitFree(port))
             .withDeadline(Duration.ofSeconds(20))
             .withDrain(Duration.ofSeconds(1)));
+  }
+
+  /** The log behind it. */
+  VarveClient log() {
+    return varve.client();
   }
 }

@@ -108,6 +108,11 @@ class TenantsGatewayTest extends WholeGatewayTest {
     }
     refused("403 PERMISSION_DENIED", "log", () -> ask(tenant, operation, ""));
     refused("404 LOG_NOT_FOUND", "log", () -> ask(serving.as(aliceToken), operation, mine));
+    if (operation.contains("/v1/erasures")) {
+      // For administrators alone.
+      refused("403 PERMISSION_DENIED", "", () -> ask(tenant, operation, mine));
+      return;
+    }
     Http.Answer own = nothingIsAppended(() -> ask(tenant, operation, mine));
     assertThat(own.status()).as(own.toString()).isBetween(200, 201);
     assertThat(own.header("varve-log-identity"))

@@ -72,7 +72,8 @@ export class Api extends EventTarget {
 
   /** GET with a query; answers the JSON. */
   async get(path, query, options) {
-    return (await this.exchange('GET', path, { query, ...options })).body;
+    // Every list of events shows where some have expired.
+    return (await this.exchange('GET', path, { query: { missing: path === 'events' || null, ...query }, ...options })).body;
   }
 
   /**
@@ -257,7 +258,7 @@ export class Api extends EventTarget {
     };
     try {
       alive();
-      const response = await fetch(this.#url('stream', { ...query, after }), {
+      const response = await fetch(this.#url('stream', { ...query, after, missing: true }), {
         cache: 'no-store',
         credentials: 'same-origin',
         signal: stop.signal,

@@ -37,6 +37,7 @@ export function systemSwitch(query, go, what = 'System events') {
 
 /** A payload in a few words. */
 export function preview(event) {
+  if (event.type === '_varve/Erased') return h('span', { class: 'fine' }, 'erased');
   if (event.tombstone) return h('span', { class: 'fine' }, 'tombstone');
   if (event.data !== undefined) return h('span', { class: 'mono' }, oneLine(event.data, PREVIEW));
   if (event.dataBase64 !== undefined) {
@@ -50,8 +51,14 @@ export function base64Size(text) {
   return (text.length / 4) * 3 - (text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0);
 }
 
+function expired({ firstVersion, lastVersion, firstPosition, lastPosition, perhaps }) {
+  if (firstVersion) return `Versions ${firstVersion} to ${lastVersion} have expired.`;
+  return perhaps ? `Matching events between positions ${firstPosition} and ${lastPosition} may have expired.` : `Positions ${firstPosition} to ${lastPosition} have expired.`;
+}
+
 /** One event as a list item. */
 export function eventRow(event, { showSource = true } = {}) {
+  if (event.type === '_varve/Missing') return h('li', { class: 'gap' }, expired(event.data));
   const row = h('li', { class: 'event', dataset: { position: event.position } },
     h('a', { class: 'event-position', href: `#/event/${event.position}`, 'aria-label': `Event ${event.position}: ${visible(event.type)} of ${visible(event.source)}` }, String(event.position)),
     time(event.recorded, 'event-time'),

@@ -8,6 +8,7 @@ import { isSource } from './sources.js';
 import * as access from './views/access.js';
 import * as append from './views/append.js';
 import * as clients from './views/clients.js';
+import * as erase from './views/erase.js';
 import * as event from './views/event.js';
 import * as health from './views/health.js';
 import * as log from './views/log.js';
@@ -17,7 +18,7 @@ import * as source from './views/source.js';
 import * as sources from './views/sources.js';
 import * as tail from './views/tail.js';
 
-const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, clients, access };
+const VIEWS = { overview, log, sources, source, event, tail, append, health, logs, clients, erase, access };
 // Which entry of the navigation a view belongs to.
 const ENTRY = { source: 'sources', event: 'log' };
 
@@ -154,7 +155,7 @@ $('jump').addEventListener('submit', async (submit) => {
 
 // ---- keys
 
-const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', c: 'clients', i: 'access' };
+const GO = { o: 'overview', l: 'log', s: 'sources', t: 'tail', a: 'append', h: 'health', w: 'logs', c: 'clients', e: 'erase', i: 'access' };
 let goPressedAt = -Infinity;
 
 addEventListener('keydown', (key) => {

@@ -17,9 +17,15 @@ export async function positionAt(api, ms, signal) {
   let high = head + 1;
   while (low < high) {
     const middle = Math.floor((low + high) / 2);
-    const event = await api.get(`events/${middle}`, {}, { signal });
-    if (Date.parse(event.recorded) >= ms) high = middle;
+    const event = await keptFrom(api, middle, signal);
+    if (!event || Date.parse(event.recorded) >= ms) high = middle;
     else low = middle + 1;
   }
-  return low > head ? null : low;
+  return low > head ? null : ((await keptFrom(api, low, signal))?.position ?? null);
+}
+
+/** The event at a position or, if that has expired, the next one. */
+async function keptFrom(api, position, signal) {
+  const { events } = await api.get('events', { after: position - 1, limit: 2 }, { signal });
+  return events.find((event) => event.type !== '_varve/Missing');
 }

@@ -181,12 +181,13 @@ function history(event, { api, signal }) {
         ask({ order: 'asc', after: event.position }),
       ]);
       if (signal.aborted) return;
-      const one = (found, name) => (found
+      const one = (found, name) => (found && found.type !== '_varve/Missing'
         ? h('a', { class: 'button', href: `#/event/${found.position}` }, `${name}: `, label(found.type), ` · version ${found.version}`)
         : null);
       replace(places, one(before.events[0], '← Before'), one(after.events[0], 'After →'),
         !before.events[0] && !after.events[0] ? h('span', { class: 'fine' }, 'This is the source’s only event.') : null,
-        h('a', { class: 'button quiet', href: link('source', { source: event.source }) }, 'Whole history'));
+        h('a', { class: 'button quiet', href: link('source', { source: event.source }) }, 'Whole history'),
+        h('a', { class: 'button quiet', href: link('erase', { positions: event.position }) }, 'Erase …'));
     } catch (error) {
       if (!signal.aborted) replace(places, h('span', { class: 'fine' }, error.message));
     }

@@ -64,6 +64,11 @@ export function show({ api, query, signal, go, fail }) {
     });
   }
 
+  function forget(erased) {
+    waiting = waiting.filter((event) => !erased.has(event.position));
+    for (const row of [...list.children]) if (erased.has(Number(row.dataset.position))) row.remove();
+  }
+
   function tell() {
     setText(pauseButton, paused ? 'Resume' : 'Pause');
     setText(held, paused ? `paused; ${grouped(waiting.length + dropped)} ${waiting.length + dropped === 1 ? 'event waits' : 'events wait'}` : '');
@@ -84,6 +89,7 @@ export function show({ api, query, signal, go, fail }) {
     event(event) {
       setText(at, digits(event.position));
       if (hides && isSystem(event.source)) return;
+      if (event.type === '_varve/ErasureNotice') forget(new Set(event.data.positions));
       seen++;
       const now = performance.now();
       const last = arrivals.at(-1);

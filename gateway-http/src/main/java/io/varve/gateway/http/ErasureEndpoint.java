@@ -1,0 +1,179 @@
+package io.varve.gateway.http;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.Erasures;
+import io.varve.client.FailedPreconditionException;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.json.ErasureJson;
+import io.varve.client.json.FilterJson;
+import io.varve.client.json.Json;
+import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.Bodies;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Query;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * {@code /v1/erasures}: erases events, and says whether their bytes are gone. For the gateway's
+ * administrators.
+ */
+final class ErasureEndpoint {
+  static final String[] PARAMETERS = {"dryRun"};
+
+  private static final List<String> SELECTIONS = List.of("source", "prefix", "filter", "positions");
+  private static final ObjectMapper JSON =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  private final Set<String> administrators;
+  private final Workers working;
+
+  ErasureEndpoint(Set<String> administrators, Workers working) {
+    this.administrators = administrators;
+    this.working = working;
+  }
+
+  /** The selection stands in the body: it may be personal, and addresses are logged. */
+  CompletableFuture<HttpResponse> erase(Exchange exchange) {
+    String by = administrator(exchange);
+    boolean dryRun = exchange.query().flag("dryRun");
+    return exchange
+        .json()
+        .thenCompose(
+            text -> {
+              JsonNode body = parse(text);
+              Erasures.Selection selection = selection(body);
+              String reason = dryRun ? "" : text(body, "reason");
+              return answer(
+                  exchange,
+                  erasures -> {
+                    Erasures.Report report =
+                        dryRun
+                            ? erasures.preview(selection)
+                            : erasures.erase(selection, reason, by);
+                    return out -> ErasureJson.writeFields(out, report, dryRun);
+                  });
+            });
+  }
+
+  CompletableFuture<HttpResponse> status(Exchange exchange) {
+    return status(exchange, Erasures::status);
+  }
+
+  CompletableFuture<HttpResponse> purge(Exchange exchange) {
+    return status(exchange, Erasures::purge);
+  }
+
+  private CompletableFuture<HttpResponse> status(
+      Exchange exchange, Function<Erasures, Erasures.Status> ask) {
+    administrator(exchange);
+    return answer(
+        exchange,
+        erasures -> {
+          Erasures.Status status = ask.apply(erasures);
+          return out -> ErasureJson.writeFields(out, status);
+        });
+  }
+
+  private CompletableFuture<HttpResponse> answer(
+      Exchange exchange, Function<Erasures, Json.Writing> work) {
+    return ServedLogs.of(exchange)
+        .call(
+            exchange.expectedIdentity(),
+            client ->
+                working.run(
+                    () -> {
+                      UUID identity = client.head().logIdentity();
+                      try {
+                        return Answers.json(
+                            identity, Answers.object(identity, work.apply(client.erasures())));
+                      } catch (PermissionDeniedException | FailedPreconditionException e) {
+                        // An administrator can mend these, so they are not hidden as the gateway's
+                        // own trouble.
+                        throw Access.denied(
+                            "the cluster refuses this gateway: " + e.getMessage(), "");
+                      }
+                    }));
+  }
+
+  private String administrator(Exchange exchange) {
+    return exchange
+        .caller()
+        .clientId()
+        .filter(administrators::contains)
+        .orElseThrow(
+            () ->
+                Access.denied(
+                    "only the clients in the gateway's identity.administrators may erase", ""));
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (JsonProcessingException e) {
+      throw ProblemException.invalid(Bodies.BODY, "the body is no JSON: " + e.getOriginalMessage());
+    }
+  }
+
+  private static Erasures.Selection selection(JsonNode body) {
+    body.fieldNames()
+        .forEachRemaining(
+            name -> {
+              if (!SELECTIONS.contains(name) && !name.equals("reason")) {
+                throw ProblemException.invalid(
+                    Query.shortened(name),
+                    "the body has a field that is none of reason, "
+                        + String.join(", ", SELECTIONS));
+              }
+            });
+    List<String> named = SELECTIONS.stream().filter(body::has).toList();
+    if (named.size() != 1) {
+      throw ProblemException.invalid(
+          Bodies.BODY, "the body names exactly one of " + String.join(", ", SELECTIONS));
+    }
+    return switch (named.get(0)) {
+      case "source" -> new Erasures.Selection.Source(text(body, "source"));
+      case "prefix" -> new Erasures.Selection.Prefix(text(body, "prefix"));
+      case "filter" ->
+          new Erasures.Selection.Matching(FilterJson.readFilter(body.get("filter").toString()));
+      default -> new Erasures.Selection.Positions(positions(body.get("positions")));
+    };
+  }
+
+  private static List<Long> positions(JsonNode array) {
+    List<Long> positions = new ArrayList<>();
+    array.forEach(
+        one -> positions.add(one.isIntegralNumber() && one.canConvertToLong() ? one.asLong() : 0));
+    if (!array.isArray()
+        || positions.isEmpty()
+        || positions.size() > 4_096
+        || positions.stream().anyMatch(one -> one < 1)) {
+      throw ProblemException.invalid(
+          "positions", "'positions' is an array of 1 to 4096 whole numbers from 1 on");
+    }
+    return positions;
+  }
+
+  private static String text(JsonNode body, String name) {
+    if (!body.path(name).isTextual() || body.get(name).asText().isEmpty()) {
+      throw ProblemException.invalid(name, "'" + name + "' must be a string that is not empty");
+    }
+    return body.get(name).asText();
+  }
+}

@@ -1,0 +1,14 @@
+// @ts-check
+
+/** The type of the event that follows an erasure in its source; its data has the erased `positions`. */
+const NOTICE = '_varve/ErasureNotice';
+
+const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);
+
+/**
+ * Whether an event is Varve's word of others that are gone, and nothing for an application's state.
+ * @param {{type: string}} event
+ */
+const isOwnType = (event) => OWN_TYPES.has(event.type);
+
+export { isOwnType, NOTICE };

@@ -1,0 +1,90 @@
+// @ts-check
+// Erases events after showing which, and says whether their bytes have left the disks. For administrators.
+import { field, grouped, h, label, replace, time } from '../dom.js';
+
+const EVERY_MS = 3000;
+const ERASING_MS = 600_000;
+
+/** @typedef {{outcome: string, events: number, unprovable: number, sources: number, examples: string[]}} Report */
+/** @typedef {{gone: boolean, newest?: string, pending: {id: string, state: string}[], removedMembers: string[], backedUp: boolean}} Status */
+
+/** @type {Record<string, [string, (text: string) => unknown]>} */
+const SELECTIONS = {
+  source: ['One source', (text) => text],
+  prefix: ['Sources that begin with', (text) => text],
+  positions: ['Positions, with commas between', (text) => text.split(',').map(Number)],
+  filter: ['A filter, as JSON', (text) => JSON.parse(text)],
+};
+
+/**
+ * @param {string} text
+ * @param {() => unknown} onclick
+ */
+const button = (text, onclick) => h('button', { type: 'button', class: 'button', onclick }, text);
+
+/** @param {Report} report */
+function inWords({ outcome, events, unprovable, sources, examples }) {
+  if (events === 0) return h('p', {}, 'There is no such event, or all are gone already.');
+  return [
+    h('p', {}, `${outcome === 'erased' ? 'Erased' : 'This would erase'} ${grouped(events)} ${events === 1 ? 'event' : 'events'} of `, label(examples.join(', ')), sources > examples.length && ` and ${grouped(sources - examples.length)} more sources`, '.'),
+    unprovable > 0 && h('p', {}, `From before format level 4: ${grouped(unprovable)}. The chain hash proves nothing across them afterwards.`),
+  ];
+}
+
+/** @param {Status} status */
+function whereTheBytesAre({ gone, newest, pending, removedMembers, backedUp }) {
+  if (!newest) return h('p', {}, 'Nothing was ever erased or dropped.');
+  return [
+    h('p', {}, gone ? 'No member’s files have' : 'Some members’ files may still have', ' what was erased or dropped up to ', time(newest), '.'),
+    h('ul', {}, pending.map(({ id, state }) => h('li', {}, label(`${id}: ${state}`)))),
+    h('p', { class: 'fine' }, 'Beyond reach: older backups and exports, devices that have not caught up', removedMembers.length > 0 && label(`, the disks of ${removedMembers.join(', ')}`), '. ',
+      backedUp ? 'A backup has recorded it, so a restore repeats it.' : 'Until a backup has recorded it, a restore brings it back.'),
+  ];
+}
+
+/** @param {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} context */
+export function show({ api, query, signal, fail }) {
+  const given = Object.keys(SELECTIONS).find((name) => query.has(name)) ?? 'source';
+  const kind = h('select', {}, Object.entries(SELECTIONS).map(([name, [words]]) => h('option', { value: name, selected: name === given }, words)));
+  const which = h('input', { type: 'text', name: 'which', value: query.get(given) ?? '', spellcheck: 'false', autocomplete: 'off' });
+  const reason = h('input', { type: 'text', name: 'reason', autocomplete: 'off' });
+  const result = h('div', { class: 'erasure', role: 'status' });
+  const state = h('div', { class: 'erasure-state' });
+  const purge = button('Rewrite the files now', () => api.exchange('POST', 'erasures/purge', { signal }).catch((error) => replace(state, fail(error))));
+
+  /** @param {boolean} dryRun */
+  async function erase(dryRun) {
+    try {
+      const body = JSON.stringify({ [kind.value]: SELECTIONS[kind.value][1](which.value), reason: reason.value });
+      /** @type {{body: Report}} */
+      const { body: report } = await api.exchange('POST', 'erasures', { query: { dryRun }, body, signal, timeoutMs: ERASING_MS });
+      replace(result, inWords(report), dryRun && report.events > 0 && button('Erase for good', () => erase(false)));
+    } catch (error) {
+      if (!signal.aborted) replace(result, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
+    }
+  }
+
+  async function look() {
+    try {
+      /** @type {Status} */
+      const status = await api.get('erasures/status', {}, { signal });
+      replace(state, whereTheBytesAre(status));
+      purge.hidden = status.gone;
+      setTimeout(look, EVERY_MS);
+    } catch (error) {
+      if (!signal.aborted) replace(state, fail(error, look));
+    }
+  }
+
+  // What was shown is not what another selection would erase.
+  for (const input of [kind, which]) input.addEventListener('input', () => replace(result));
+  purge.hidden = true;
+  look();
+  return {
+    title: 'Erase',
+    element: h('div', { class: 'client-list' },
+      h('div', { class: 'card pad' }, field('Select by', kind).element, field('Which', which).element,
+        field('Reason', reason, 'It stays in the log, so it must not be personal.').element, button('Show what would be erased', () => erase(true)), result),
+      h('h2', {}, 'On the disks'), h('div', { class: 'card pad' }, state, purge)),
+  };
+}

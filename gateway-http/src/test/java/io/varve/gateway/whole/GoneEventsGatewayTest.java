@@ -1,0 +1,180 @@
+package io.varve.gateway.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.client.Erasures;
+import io.varve.client.NewEvent;
+import io.varve.client.localfirst.LocalBuffer;
+import io.varve.client.localfirst.LocalSource;
+import io.varve.gateway.identity.IdentityOptions;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Erased and expired events through a whole gateway, and in the Java buffer. */
+@Timeout(120)
+class GoneEventsGatewayTest extends WholeGatewayTest {
+
+  @TempDir Path directory;
+
+  @Override
+  IdentityOptions identity() {
+    return super.identity().withAdministrators(Set.of(operator.clientId()));
+  }
+
+  private long paint(String source, String key, String colour) {
+    return log.append(NewEvent.builder(source, "Painted").key(key).data('"' + colour + '"').build())
+        .orThrow()
+        .firstPosition();
+  }
+
+  private void erase(long position) {
+    log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "asked");
+  }
+
+  private LocalBuffer open() {
+    return LocalBuffer.builder().gateway(gateway.uri()).directory(directory).open();
+  }
+
+  @Test
+  void anAdministratorErasesAndNobodyElse() {
+    String source = fresh("canvas/");
+    long position = paint(source, "k", "secret");
+    String body = "{\"source\":\"" + source + "\",\"reason\":\"asked\"}";
+    refused("403 PERMISSION_DENIED", "", () -> asAlice.post("/v1/erasures", body));
+    refused("403 PERMISSION_DENIED", "", () -> asAlice.post("/v1/erasures/purge", ""));
+    refused(
+        "400 INVALID_ARGUMENT",
+        "reason",
+        () -> asOperator.post("/v1/erasures", "{\"source\":\"s\"}"));
+    refused(
+        "400 INVALID_ARGUMENT",
+        "prefix",
+        () -> asOperator.post("/v1/erasures", "{\"prefix\":\"\",\"reason\":\"r\"}"));
+    refused(
+        "400 INVALID_ARGUMENT",
+        "positions",
+        () -> asOperator.post("/v1/erasures", "{\"positions\":[1.5],\"reason\":\"r\"}"));
+    assertThat(
+            nothingIsAppended(() -> asOperator.post("/v1/erasures?dryRun=true", body))
+                .json()
+                .path("events")
+                .asInt())
+        .isOne();
+    String tag = asAlice.get("/v1/events/" + position).header("etag");
+
+    assertThat(asOperator.post("/v1/erasures", body).json().path("outcome").asText())
+        .isEqualTo("erased");
+    assertThat(asAlice.get("/v1/events/" + position).header("etag"))
+        .as("what a cache has")
+        .isNotEqualTo(tag);
+    JsonNode events = asAlice.get("/v1/events?source=" + source).json().path("events");
+    assertThat(events.findValuesAsText("type"))
+        .containsExactly("_varve/Erased", "_varve/ErasureNotice");
+    assertThat(events.at("/1/data/by").asText()).contains(operator.clientId());
+    assertThat(asOperator.get("/v1/erasures/status").json().path("gone").asBoolean()).isFalse();
+    Eventually.value(
+        () -> asOperator.post("/v1/erasures/purge", "").json(),
+        status -> status.path("gone").asBoolean());
+  }
+
+  @Test
+  void aPushOfWhatIsGoneDoesNotLandAgain() {
+    String source = fresh("canvas/");
+    String run = run(fresh("buffer"), 1, source, "");
+    assertThat(asAlice.post("/v1/push", run).status()).isEqualTo(200);
+    log.erasures().erase(new Erasures.Selection.Source(source), "asked");
+    assertThat(
+            nothingIsAppended(() -> asAlice.post("/v1/push", run))
+                .json()
+                .path("uncomparedThrough")
+                .asInt())
+        .isOne();
+    log.rules().trim(source, 2);
+    assertThat(
+            nothingIsAppended(() -> asAlice.post("/v1/push", run))
+                .json()
+                .path("uncomparedThrough")
+                .asInt())
+        .isOne();
+  }
+
+  @Test
+  void aPageWithExpiredEventsIsRefusedUnlessItMaySaySo() {
+    String source = fresh("canvas/");
+    long first = paint(source, "k", "red");
+    paint(source, "k", "blue");
+    log.rules().trim(source, 1);
+    refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events?source=" + source));
+    refused("410 EVENTS_MISSING", "", () -> asAlice.get("/v1/events/" + first));
+    assertThat(
+            asAlice.get("/v1/events?missing=true&source=" + source).json().findValuesAsText("type"))
+        .containsExactly("_varve/Missing", "Painted");
+    assertThat(
+            asAlice
+                .get("/v1/events?source=" + source + "&after=" + first)
+                .json()
+                .findValuesAsText("type"))
+        .containsExactly("Painted");
+  }
+
+  @Test
+  void aBufferLetsGoOnlineAndAfterBeingOffline() throws IOException {
+    String name = fresh("canvas/");
+    long one = paint(name, "1", "first-secret");
+    long two = paint(name, "2", "second-secret");
+    paint(name, "3", "stays");
+    try (LocalBuffer buffer = open()) {
+      var source = buffer.source(name);
+      Eventually.value(() -> source.state().keySet(), Set.of("1", "2", "3")::equals);
+      erase(one);
+      Eventually.value(() -> source.state().keySet(), Set.of("2", "3")::equals);
+    }
+    assertThat(bufferFiles()).contains("second-secret");
+    erase(two);
+    try (LocalBuffer buffer = open()) {
+      LocalSource<String> source =
+          buffer.source(name, "", (state, event) -> state + event.data().toUtf8());
+      Eventually.value(source::state, "\"stays\""::equals);
+    }
+    assertThat(bufferFiles()).contains("stays").doesNotContain("secret");
+  }
+
+  private String bufferFiles() throws IOException {
+    StringBuilder all = new StringBuilder();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        all.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    return all.toString();
+  }
+
+  @Test
+  void aBufferThatHasMissedEventsLoadsAgain() {
+    String name = fresh("canvas/");
+    paint(name, "1", "old");
+    try (LocalBuffer buffer = open()) {
+      var source = buffer.source(name);
+      Eventually.value(() -> source.state().keySet(), Set.of("1")::equals);
+    }
+    log.append(NewEvent.builder(name, "Wiped").key("1").tombstone(true).build());
+    paint(name, "2", "new");
+    log.rules().trim(name, 2);
+    try (LocalBuffer buffer = open()) {
+      var source = buffer.source(name);
+      Eventually.value(() -> source.state().keySet(), Set.of("2")::equals);
+      paint(name, "3", "live");
+      Eventually.value(() -> source.state().keySet(), Set.of("2", "3")::equals);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+import test from 'node:test';
+import assert from 'node:assert/strict';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
+import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
+
+function scenario(name, run) {
+  test(name, { timeout: 120_000 }, async () => {
+    const gateway = await new FakeGateway().start();
+    const root = mkdtempSync(join(tmpdir(), 'varve-gone-'));
+    const opened = [];
+    const open = async (folder, options) => {
+      opened.push(await openVarve({ gateway: gateway.url, store: fileStore(join(root, folder)), timing: FAST, ...options }));
+      return opened.at(-1);
+    };
+    try {
+      await run(gateway, open, root);
+    } finally {
+      await Promise.all(opened.map((varve) => varve.close()));
+      await gateway.stop();
+      rmSync(root, { recursive: true, force: true });
+    }
+  });
+}
+
+scenario('an erased event leaves the journal', async (gateway, open, root) => {
+  const folder = join(root, 'a');
+  const journal = () => {
+    try {
+      return readdirSync(folder).filter((file) => file.startsWith('journal')).map((file) => readFileSync(join(folder, file), 'utf8')).join();
+    } catch (error) {
+      if (error.code !== 'ENOENT') throw error;
+      return '';
+    }
+  };
+  const source = (await open('a')).source('s');
+  const position = gateway.append({ source: 's', type: 'T', key: 'erased', data: 'secret' });
+  gateway.append({ source: 's', type: 'T', key: 'other', data: 'stays' });
+  await eventually('both are cached', () => journal().includes('secret') && journal().includes('stays'));
+
+  gateway.append({ source: 's', type: '_varve/ErasureNotice', data: { positions: [position] } });
+  await eventually('one is left', () => journal().includes('stays') && !journal().includes('secret'));
+  assert.deepEqual([...source.state.keys()], ['other']);
+});
+
+scenario('a copy of an older self does not take a number that is gone for its own', async (gateway, open, root) => {
+  await (await open('a')).close();
+  cpSync(join(root, 'a'), join(root, 'copy'), { recursive: true });
+  const original = await open('a');
+  await original.source('s').append({ type: 'T', data: 'erased since' });
+  await original.drained();
+  const { bufferId } = original;
+  await original.close();
+
+  // The log answers so for a number whose event it cannot compare any more.
+  const uncompared = (url, request) => {
+    const run = String(url).includes('/v1/push') && JSON.parse(request.body);
+    if (run?.bufferId !== bufferId) return fetch(url, request);
+    const body = { logIdentity: gateway.logIdentity, bufferId, landedThrough: 1, head: 1, positions: [{ clientSeq: 1, position: 1 }], uncomparedThrough: 1 };
+    return Promise.resolve(globalThis.Response.json(body));
+  };
+  const copy = await open('copy', { fetch: uncompared });
+  await copy.source('s').append({ type: 'T', data: 'new' });
+  await copy.drained();
+  assert.deepEqual(gateway.events.map((event) => event.data), ['erased since', 'new']);
+  assert.notEqual(copy.bufferId, bufferId);
+});
