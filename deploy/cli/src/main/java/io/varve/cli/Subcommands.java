@@ -39,6 +39,13 @@ import io.varve.cli.logs.LogDescribeCommand;
 import io.varve.cli.logs.LogDropCommand;
 import io.varve.cli.logs.LogLimitCommand;
 import io.varve.cli.logs.LogListCommand;
+import io.varve.cli.removal.EraseCommand;
+import io.varve.cli.removal.EraseStatusCommand;
+import io.varve.cli.removal.RuleCommand;
+import io.varve.cli.removal.RuleListCommand;
+import io.varve.cli.removal.RuleRemoveCommand;
+import io.varve.cli.removal.RuleSetCommand;
+import io.varve.cli.removal.TrimCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
@@ -77,6 +84,9 @@ final class Subcommands {
           HeadCommand.class,
           LatestCommand.class,
           LogCommand.class,
+          EraseCommand.class,
+          RuleCommand.class,
+          TrimCommand.class,
           ImportCommand.class,
           ExportCommand.class,
           VerifyCommand.class,
@@ -137,6 +147,15 @@ final class Subcommands {
               .addSubcommand(new LogLimitCommand(globals, console))
               .addSubcommand(new LogRestoreCommand(globals, console))
               .addSubcommand(new LogDropCommand(globals, console));
+      case "erase" ->
+          new CommandLine(new EraseCommand(globals, console))
+              .addSubcommand(new EraseStatusCommand(globals, console));
+      case "rule" ->
+          new CommandLine(new RuleCommand())
+              .addSubcommand(new RuleSetCommand(globals, console))
+              .addSubcommand(new RuleListCommand(globals, console))
+              .addSubcommand(new RuleRemoveCommand(globals, console));
+      case "trim" -> new TrimCommand(globals, console);
       case "import" -> new ImportCommand(globals, console);
       case "export" -> new ExportCommand(globals, console);
       case "verify" -> new VerifyCommand(globals, console);

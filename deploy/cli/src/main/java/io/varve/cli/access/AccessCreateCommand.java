@@ -6,12 +6,12 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
+import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
 import io.varve.client.VarveClient;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Grant;
 import io.varve.node.security.Right;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -44,7 +44,8 @@ public final class AccessCreateCommand extends ClientCommand {
       required = true,
       split = ",",
       paramLabel = "RIGHT",
-      description = "Of read, append, gateway, backup, create-logs, drop-logs, administer.")
+      description =
+          "Of read, append, gateway, backup, create-logs, drop-logs, erase, rules, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(
@@ -112,10 +113,7 @@ public final class AccessCreateCommand extends ClientCommand {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Instant end;
     try {
-      end =
-          text.matches("[0-9]{1,6}[smhd]")
-              ? now.plus(Duration.parse((text.endsWith("d") ? "P" : "PT") + text))
-              : Instant.parse(text);
+      end = Spans.parse(text).map(now::plus).orElseGet(() -> Instant.parse(text));
     } catch (DateTimeParseException e) {
       throw new UsageException("--expires must be like 12h, 90d or 2027-06-30T00:00:00Z: " + text);
     }

@@ -3,6 +3,7 @@ package io.varve.cli.backup;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
+import io.varve.backup.Revocations;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
@@ -12,9 +13,17 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.transfer.LogCopy;
+import io.varve.client.EventStream;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
+import io.varve.node.disk.NodeIdentity;
+import io.varve.node.removal.Repetition;
+import io.varve.node.restore.Restoration;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
@@ -23,7 +32,9 @@ import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -64,6 +75,11 @@ public final class LogRestoreCommand extends ClientCommand {
           "Where there is room for the backup. Default: the system's temporary directory.")
   private Path work = Path.of(System.getProperty("java.io.tmpdir"));
 
+  @Option(
+      names = "--spare",
+      description = "Restore the log, though it was dropped after the backup.")
+  private boolean spare;
+
   public LogRestoreCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -92,6 +108,11 @@ public final class LogRestoreCommand extends ClientCommand {
         backups.materialise(backup, directory, progress.ofBytes(backup.bytes()));
         progress.clear();
         try (StoreCore store = StoreCore.open(directory, StoreOptions.defaults())) {
+          LogReader unused = reader(store, backup);
+          letGoAgain(
+              store,
+              new Revocations(target).lackedBy(backup.logIdentity()).apply(store.reader().head()),
+              client);
           copy(reader(store, backup), client, output);
         }
       } finally {
@@ -100,6 +121,36 @@ public final class LogRestoreCommand extends ClientCommand {
       return ExitCode.DONE;
     } catch (IOException e) {
       throw at.failed(e);
+    }
+  }
+
+  /**
+   * Repeats the later erasures that the target knows of, and those of the cluster if it is the
+   * backup's.
+   */
+  private void letGoAgain(StoreCore store, List<RecordedEvent> beside, VarveClient client) {
+    String erasures = OwnSource.ERASURES.source();
+    List<NewEvent> records = new ArrayList<>();
+    beside.stream()
+        .filter(event -> event.getSource().equals(erasures))
+        .map(Restoration::repeated)
+        .forEach(records::add);
+    if (client.head().logIdentity().equals(NodeIdentity.uuid(store.reader().logIdentity()))) {
+      try (EventStream later =
+          client.read(
+              ReadOptions.builder()
+                  .source(erasures)
+                  .fromPosition(store.reader().head() + 1)
+                  .build())) {
+        later.forEach(event -> records.add(Convert.event(event.toNewEvent())));
+      }
+    }
+    Repetition repetition = new Repetition(store);
+    records.forEach(record -> repetition.repeat(record, log -> spare || !log.equals(from)));
+    if (!repetition.dropped().isEmpty()) {
+      throw CommandException.invalid(
+          "the log " + from + " was dropped after that backup; --spare restores it all the same",
+          "--from");
     }
   }
 

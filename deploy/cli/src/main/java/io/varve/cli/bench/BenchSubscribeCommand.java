@@ -59,7 +59,7 @@ public final class BenchSubscribeCommand extends BenchLoadCommand {
 
   @Override
   LoadResult measure(VarveClient client, Timing timing) throws InterruptedException {
-    SubscribeOptions.Builder options = SubscribeOptions.builder();
+    SubscribeOptions.Builder options = SubscribeOptions.builder().tellMissing();
     events.source().ifPresent(options::source);
     events.filter().ifPresent(options::filter);
     return SubscribeBench.run(client, options.build(), inFlight, timing);

@@ -1,5 +1,6 @@
 package io.varve.cli.command;
 
+import io.varve.client.Erasures;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.ReadOptions;
@@ -77,9 +78,9 @@ public final class EventSelection {
     }
   }
 
-  /** A read of these events. */
+  /** A read of these events, which is told of those that have expired. */
   public ReadOptions.Builder read() {
-    ReadOptions.Builder options = ReadOptions.builder();
+    ReadOptions.Builder options = ReadOptions.builder().tellMissing();
     source().ifPresent(options::source);
     filter().ifPresent(options::filter);
     return options;
@@ -94,5 +95,18 @@ public final class EventSelection {
     } catch (JsonSyntaxException e) {
       throw new UsageException("--filter: " + e.getMessage());
     }
+  }
+
+  /** Which events to erase; empty if no flag names any. */
+  public Optional<Erasures.Selection> toErase() {
+    if (source == null && prefix == null && filter == null) {
+      return Optional.empty();
+    }
+    if (prefix != null && filter == null && exceptTypes.isEmpty()) {
+      return Optional.of(new Erasures.Selection.Prefix(prefix));
+    }
+    return source()
+        .<Erasures.Selection>map(Erasures.Selection.Source::new)
+        .or(() -> filter().map(Erasures.Selection.Matching::new));
   }
 }

@@ -23,7 +23,10 @@ public final class Tenants {
 
   private Tenants() {}
 
-  /** Makes their logs where these are missing, each with a first invoice. */
+  /**
+   * Makes their logs where these are missing, each with a first invoice, and sets the default log's
+   * rules.
+   */
   public static void settle(DemoCluster cluster) {
     try (VarveClient client =
         VarveClient.builder()
@@ -31,6 +34,7 @@ public final class Tenants {
             .deadline(Duration.ofMinutes(1))
             .build()) {
       settle(client);
+      Housekeeping.begin(client);
     }
   }
 

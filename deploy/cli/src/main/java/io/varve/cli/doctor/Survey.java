@@ -157,10 +157,14 @@ public record Survey(
         ReadOptions.builder()
             .fromPosition(head / 2)
             .limit(1)
+            .tellMissing()
             .consistency(ReadConsistency.local())
             .build();
     try (VarveClient client = connect.apply(node.address())) {
-      return client.readAsync(one).join().stream().findFirst().map(Event::recorded);
+      return client.readAsync(one).join().stream()
+          .filter(event -> !event.isMissing())
+          .findFirst()
+          .map(Event::recorded);
     } catch (VarveException | CompletionException e) {
       return Optional.empty(); // Not everybody may read; it is only for a forecast.
     }

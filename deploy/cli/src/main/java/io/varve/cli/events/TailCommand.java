@@ -71,7 +71,7 @@ public final class TailCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    SubscribeOptions.Builder options = SubscribeOptions.builder();
+    SubscribeOptions.Builder options = SubscribeOptions.builder().tellMissing();
     selection.source().ifPresent(options::source);
     selection.filter().ifPresent(options::filter);
     start(options);

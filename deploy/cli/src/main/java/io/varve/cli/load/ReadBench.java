@@ -27,6 +27,7 @@ public final class ReadBench {
                     ReadOptions.builder()
                         .fromPosition(random.nextLong(1, head + 1))
                         .limit(1)
+                        .tellMissing()
                         .consistency(consistency)
                         .build())
                 .thenApply(events -> events.size() == 1));

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = {
       "End a log for good. Its events are gone, and its name is never used again.",
-      "Without --yes, only says what would be dropped."
+      "'varve erase status' says when they have left the disks. Without --yes, only says what would be dropped."
     },
     footer = {"", "Examples:", "  varve log drop tenant-acme --yes"})
 public final class LogDropCommand extends ClientCommand {

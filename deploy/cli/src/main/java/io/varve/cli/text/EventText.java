@@ -32,6 +32,11 @@ public final class EventText {
   private int typeWidth = 14;
 
   public String line(Event event) {
+    if (event.isMissing()) {
+      return "   ...  expired: "
+          + (event.source().isEmpty() ? "" : Printable.line(event.source()) + " ")
+          + event.data().toUtf8();
+    }
     String position = Long.toString(event.position());
     String source = Printable.line(event.source()) + " v" + event.version();
     String type = Printable.line(event.type());

@@ -7,6 +7,7 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.proto.v1.Append;
 import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Instant;
@@ -71,9 +72,12 @@ final class EntryCheck {
   }
 
   private Checked valid(Entry entry) {
-    // The copy of a log tells of the cluster it was copied from.
+    // The copy of a log tells of the cluster it was copied from, and of what that has let go.
     Optional<NewEvent> event =
-        entry.content().event().filter(one -> OwnSource.movesWithItsLog(one.source()));
+        entry
+            .content()
+            .event()
+            .filter(one -> OwnSource.movesWithItsLog(one.source()) && !OwnType.isOwn(one.type()));
     if (event.isEmpty()) {
       return Checked.NOTHING;
     }

@@ -11,6 +11,7 @@ import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.json.EventJson;
@@ -147,8 +148,9 @@ public final class ExportCommand extends EventsCommand {
         }
         return;
       }
-      boolean joined = before.isEmpty();
-      try (EventStream stream = client.read(selection.read().fromPosition(begin).build())) {
+      boolean joined = before.isEmpty() || isGone(client, begin);
+      try (EventStream stream =
+          client.read(selection.read().fromPosition(joined ? first : begin).build())) {
         for (Event event : stream) {
           String line = EventJson.writeExactly(event);
           if (!joined) {
@@ -184,6 +186,16 @@ public final class ExportCommand extends EventsCommand {
             "cannot write: " + e.getMessage() + "; the export is not complete", "");
       } finally {
         progress.clear();
+      }
+    }
+
+    /** What is erased or expired cannot be compared with the file. */
+    private static boolean isGone(VarveClient client, long position) {
+      try (EventStream one =
+          client.read(
+              ReadOptions.builder().fromPosition(position).limit(1).tellMissing().build())) {
+        Event event = one.iterator().next();
+        return event.isErased() || event.isMissing();
       }
     }
 

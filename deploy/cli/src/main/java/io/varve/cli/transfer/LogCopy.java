@@ -9,6 +9,7 @@ import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -54,7 +55,7 @@ public final class LogCopy implements Entries {
         new Entry.Content() {
           @Override
           public Optional<NewEvent> event() {
-            return OwnSource.isReserved(event.source())
+            return OwnSource.isReserved(event.source()) || OwnType.isOwn(event.type())
                 ? Optional.empty()
                 : Optional.of(event.toNewEvent());
           }

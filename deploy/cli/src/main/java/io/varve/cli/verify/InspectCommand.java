@@ -8,6 +8,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.statemachine.EmptyStoreException;
+import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.snapshot.LiveStore;
@@ -62,12 +63,14 @@ public final class InspectCommand implements Callable<Integer> {
     }
     Output output = new Output(console, globals.json());
     StoreAudit.Report report = audit(output);
+    Gone gone = report.gone();
     output.result(
         fields -> {
           fields.writeStringField("outcome", report.clean() ? "sound" : "damaged");
           fields.writeNumberField("head", report.head());
           fields.writeNumberField("position", report.chainPosition());
           fields.writeStringField("chainHash", report.chainHash());
+          GoneText.write(fields, gone.erased(), gone.expired(), gone.unbrokenFrom());
           fields.writeNumberField("appliedTerm", report.appliedTerm());
           fields.writeNumberField("appliedIndex", report.appliedIndex());
           fields.writeNumberField("problemCount", report.problemCount());
@@ -77,7 +80,7 @@ public final class InspectCommand implements Callable<Integer> {
           }
           fields.writeEndArray();
         },
-        people(report));
+        people(report) + GoneText.lines(gone.erased(), gone.expired(), gone.unbrokenFrom()));
     output.flush();
     return (report.clean() ? ExitCode.DONE : ExitCode.REFUSED).code();
   }

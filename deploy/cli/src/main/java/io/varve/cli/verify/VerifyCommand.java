@@ -15,6 +15,7 @@ import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -215,6 +216,8 @@ public final class VerifyCommand extends EventsCommand {
                 out.writeNumberField("behind", node.behind(newest));
               }
               out.writeStringField("chainHash", hash(node.common));
+              ChainHash head = node.head.orElseThrow();
+              GoneText.write(out, head.erased(), head.expired(), head.unbrokenFrom());
             }
             out.writeEndObject();
           }
@@ -226,7 +229,14 @@ public final class VerifyCommand extends EventsCommand {
                 ? verdict(
                     outcome, position, sameLog, firstDifference, compared.size(), asked.size())
                 : diverged)
-            + behind(compared, newest));
+            + behind(compared, newest)
+            + compared.stream()
+                .flatMap(node -> node.head.stream())
+                .max(
+                    Comparator.comparingLong(ChainHash::unbrokenFrom)
+                        .thenComparingLong(ChainHash::erased))
+                .map(head -> GoneText.lines(head.erased(), head.expired(), head.unbrokenFrom()))
+                .orElse(""));
     return switch (outcome) {
       case "equal" -> ExitCode.DONE;
       case "different" -> ExitCode.REFUSED;

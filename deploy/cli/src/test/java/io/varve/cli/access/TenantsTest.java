@@ -11,13 +11,17 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.varve.client.ErasureNotice;
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
+import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
+import io.varve.client.Rule;
 import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
@@ -36,6 +40,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -69,7 +74,8 @@ class TenantsTest {
     administrator = cluster.client(cluster.administrator).build();
     cluster.administer("log create " + MINE + " " + THEIRS);
     administrator.log(THEIRS).append(event("secret"));
-    tenant = holder("mine --rights gateway --log " + MINE);
+    administrator.log(MINE).append(event("own"));
+    tenant = holder("mine --rights gateway,erase,rules --log " + MINE);
   }
 
   @AfterAll
@@ -116,6 +122,10 @@ class TenantsTest {
                   + "' source: 'none' limit: 1}} reads {events {log: 'LOG' limit: 1}}";
           case "ListLogs", "WatchLogs" -> "prefix: 'LOG'";
           case "CreateLogs" -> "names: 'LOG'";
+          case "Erase" -> "log: 'LOG' reason: 'asked' dry_run: true";
+          case "SetRule" -> "log: 'LOG' rule {} dry_run: true";
+          case "ListRules" -> "log: 'LOG'";
+          case "Trim" -> "log: 'LOG' source: 'own' up_to_version: 1 dry_run: true";
           case "DropLog" -> "name: 'LOG'";
           default -> {
             assertThat(request.getDescriptorForType().findFieldByName("log"))
@@ -165,7 +175,9 @@ class TenantsTest {
         assertThat(told)
             .doesNotContain(THEIRS)
             .startsWith(
-                call.getBareMethodName().equals("Describe") ? "answered" : "PERMISSION_DENIED");
+                Set.of("Describe", "GetErasureStatus").contains(call.getBareMethodName())
+                    ? "answered"
+                    : "PERMISSION_DENIED");
       } else {
         assertThat(told).isEqualTo(answer(tenant, node, call, NOBODYS).replace(NOBODYS, THEIRS));
         if (request(call, MINE).getDescriptorForType().findFieldByName("log") != null) {
@@ -219,6 +231,30 @@ class TenantsTest {
           .extracting(LogDescription::name)
           .containsExactly("trial-1", "trial-2");
     }
+  }
+
+  @Test
+  void erasingAndRulesAreRightsOfTheirOwn() throws IOException {
+    administrator.logs().create("letting");
+    administrator.log("letting").append(event("person"));
+    Erasures.Selection person = new Erasures.Selection.Source("person");
+    try (VarveClient all = holder("busy --rights gateway,drop-logs --log letting");
+        VarveClient eraser = holder("eraser --rights read,erase --log letting")) {
+      assertThatThrownBy(() -> all.log("letting").erasures().erase(person, "asked"))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> all.log("letting").rules().trim("person", 1))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThatThrownBy(() -> eraser.log("letting").rules().set(Rule.under("")))
+          .isInstanceOf(PermissionDeniedException.class);
+      assertThat(eraser.log("letting").erasures().erase(person, "asked").events()).isOne();
+    }
+    Event notice =
+        administrator
+            .log("letting")
+            .readAsync(ReadOptions.builder().backward().limit(1).build())
+            .join()
+            .get(0);
+    assertThat(ErasureNotice.of(notice).orElseThrow().by()).isEqualTo("eraser");
   }
 
   @Test

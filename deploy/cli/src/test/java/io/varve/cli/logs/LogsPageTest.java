@@ -3,6 +3,7 @@ package io.varve.cli.logs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.cli.Cli;
+import io.varve.cli.PageCommands;
 import io.varve.cli.servers.GatewayConfigFile;
 import io.varve.gateway.GatewayConfig;
 import io.varve.node.memory.MemoryBudget;
@@ -12,7 +13,6 @@ import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,18 +26,7 @@ class LogsPageTest {
   @TempDir Path directory;
 
   private List<String> run(Cli cli, int block) throws IOException {
-    List<String> printed = new ArrayList<>();
-    for (String line : Markdown.blocks(PAGE, "sh").get(block).strip().split("\n", -1)) {
-      Cli.Result result =
-          cli.run(
-              line.substring("varve ".length())
-                  .replace("acme.jsonl", directory.resolve("acme.jsonl").toString())
-                  .replace("/mnt/backups/varve", directory.resolve("backups").toString())
-                  .split(" "));
-      assertThat(result.exit()).as("%s: %s", line, result).isZero();
-      printed.add(result.out());
-    }
-    return printed;
+    return new PageCommands("docs/logs.md", directory).run(cli, block);
   }
 
   @Test
@@ -80,9 +69,19 @@ class LogsPageTest {
       assertThat(cli.run("read", "--log", "tenant-acme-2").out()).isEqualTo(made.get(2));
       String backups = directory.resolve("backups").toString();
       assertThat(
-              cli.run("log", "restore", backups, "--from", "tenant-acme", "--as", "tenant-birch")
+              cli.run(
+                      "log",
+                      "restore",
+                      backups,
+                      "--from",
+                      "tenant-acme",
+                      "--as",
+                      "tenant-birch",
+                      "--spare")
                   .err())
           .contains("events of its own");
+      assertThat(cli.run("log", "restore", backups, "--from", "tenant-acme", "--as", "other").err())
+          .contains("was dropped after that backup; --spare");
       assertThat(cli.run("log", "restore", backups, "--from", "nobody", "--as", "other").err())
           .contains("has no log named nobody");
     }

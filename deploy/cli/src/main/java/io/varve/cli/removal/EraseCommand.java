@@ -1,0 +1,112 @@
+package io.varve.cli.removal;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventSelection;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.Erasures;
+import io.varve.client.VarveClient;
+import io.varve.client.json.ErasureJson;
+import io.varve.client.text.Printable;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code varve erase}: destroys what events said. */
+@Command(
+    name = "erase",
+    sortOptions = false,
+    description = {
+      "Destroy what events said, for good. Their positions, versions, times and sources stay.",
+      "With the newest event of a key go its older ones. Without --yes, only says what would be erased."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve erase --source customer-7 --reason 'request 2026-114' --yes",
+      "  varve erase --filter '{\"anyOf\":[{\"tags\":[\"user:7\"]}]}'",
+      "  varve erase status --wait"
+    })
+public final class EraseCommand extends EventsCommand {
+
+  @Mixin private EventSelection events = new EventSelection();
+
+  @Option(
+      names = "--position",
+      paramLabel = "P[,…]",
+      split = ",",
+      description = "The events at these positions. May be repeated.")
+  private List<Long> positions = new ArrayList<>();
+
+  @Option(
+      names = "--reason",
+      paramLabel = "TEXT",
+      description = "Why. It stays in the log, so it must not be personal.")
+  private String reason = "";
+
+  @Option(names = "--yes", description = "Do it.")
+  private boolean yes;
+
+  public EraseCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    events.check();
+    if (events.toErase().isPresent() == !positions.isEmpty()) {
+      throw new UsageException(
+          "name the events either with --position, or with --source, --prefix or --filter");
+    }
+    if (positions.stream().anyMatch(position -> position < 1)) {
+      throw new UsageException(
+          "--position: the first position is 1: " + Collections.min(positions));
+    }
+    if (yes && reason.isBlank()) {
+      throw new UsageException(
+          "--reason is missing: it says in the log why the events were erased");
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Erasures.Selection selection =
+        events.toErase().orElseGet(() -> new Erasures.Selection.Positions(positions));
+    Erasures.Report report =
+        yes ? client.erasures().erase(selection, reason) : client.erasures().preview(selection);
+    output.result(out -> ErasureJson.writeFields(out, report, !yes), text(report));
+    return ExitCode.DONE;
+  }
+
+  private String text(Erasures.Report report) {
+    if (report.events() == 0) {
+      return "there is no such event, or all are gone already";
+    }
+    StringBuilder text =
+        new StringBuilder(yes ? "erased " : "would erase ")
+            .append(Counts.of(report.events(), "event"))
+            .append(" of ")
+            .append(Counts.of(report.sources(), "source"))
+            .append(": ")
+            .append(
+                report.examples().stream().map(Printable::line).collect(Collectors.joining(", ")))
+            .append(report.sources() > report.examples().size() ? ", …" : "");
+    if (report.unprovable() > 0) {
+      text.append("\nFrom before format level 4: ")
+          .append(report.unprovable())
+          .append(". The chain hash proves nothing across them afterwards.");
+    }
+    return text.append(
+            yes
+                ? "\nNo read has them any more. 'varve erase status --wait' rids the disks of them now."
+                : "\nNothing was done: add --reason and --yes.")
+        .toString();
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.cli.removal;
+
+import io.varve.cli.command.ClientCommand;
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.Spans;
+import io.varve.cli.command.UsageException;
+import io.varve.client.Erasures;
+import io.varve.client.VarveClient;
+import io.varve.client.json.ErasureJson;
+import io.varve.client.json.Json;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve erase status}: whether erased bytes have left the disks. */
+@Command(
+    name = "status",
+    sortOptions = false,
+    description = {
+      "Say whether all that was erased or dropped, in any log, has left the members' files.",
+      "That happens by itself within a day."
+    },
+    footer = {
+      "",
+      "Ends with 0 if it has, and with 4 if not.",
+      "",
+      "Examples:",
+      "  varve erase status --wait"
+    })
+public final class EraseStatusCommand extends ClientCommand {
+
+  private static final long LOOK_MILLIS = 500;
+
+  @Option(
+      names = "--wait",
+      description = "Have the members rewrite their files now, and wait for them.")
+  private boolean waits;
+
+  @Option(
+      names = "--patience",
+      paramLabel = "TIME",
+      description = "How long to wait, as in 90s or 2h. Default: 1h.")
+  private String patience = "1h";
+
+  public EraseStatusCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    if (Spans.parse(patience).isEmpty()) {
+      throw new UsageException("--patience must be like 90s, 10m or 2h: " + patience);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
+    Erasures.Status status = waits ? await(client.erasures(), output) : client.erasures().status();
+    output.result(out -> ErasureJson.writeFields(out, status), text(status));
+    return status.gone() ? ExitCode.DONE : ExitCode.UNAVAILABLE;
+  }
+
+  private Erasures.Status await(Erasures erasures, Output output) throws InterruptedException {
+    Instant end = Instant.now().plus(Spans.parse(patience).orElseThrow());
+    Set<Erasures.Pending> told = new HashSet<>();
+    Erasures.Status status = erasures.purge();
+    while (!status.gone() && Instant.now().isBefore(end)) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      status = erasures.purge();
+      status.pending().stream().filter(told::add).forEach(member -> output.remark(line(member)));
+    }
+    return status;
+  }
+
+  private static String line(Erasures.Pending member) {
+    return member.id() + ": " + member.state();
+  }
+
+  private static String text(Erasures.Status status) {
+    if (status.newest().isEmpty()) {
+      return "gone: nothing was ever erased or dropped";
+    }
+    List<String> lines = new ArrayList<>();
+    String newest = Json.time(status.newest().get());
+    lines.add(
+        status.gone()
+            ? "gone: no member's files have what was erased or dropped up to " + newest
+            : "pending: these members may still have what was erased or dropped up to " + newest);
+    status.pending().forEach(member -> lines.add("  " + line(member)));
+    lines.add("Beyond the cluster's reach:");
+    lines.add("  older backups and exports, until they are deleted");
+    lines.add("  devices and projections, until they catch up");
+    if (!status.removedMembers().isEmpty()) {
+      lines.add("  the disks of former members: " + String.join(", ", status.removedMembers()));
+    }
+    lines.add(
+        status.backedUp()
+            ? "A backup has recorded it, so a restore from that target repeats it."
+            : "No backup has recorded it yet: until one has, a restore brings it back.");
+    return String.join("\n", lines);
+  }
+}

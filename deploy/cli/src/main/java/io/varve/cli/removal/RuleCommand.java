@@ -1,0 +1,22 @@
+package io.varve.cli.removal;
+
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code varve rule}: when events expire. */
+@Command(
+    name = "rule",
+    synopsisSubcommandLabel = "COMMAND",
+    description = "Set, list and remove the rules by which events expire.")
+public final class RuleCommand implements Callable<Integer> {
+
+  @Spec private CommandSpec spec = CommandSpec.create();
+
+  @Override
+  public Integer call() {
+    throw new ParameterException(spec.commandLine(), "a command is missing");
+  }
+}

@@ -1,0 +1,114 @@
+package io.varve.cli.removal;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.Spans;
+import io.varve.cli.command.UsageException;
+import io.varve.client.Rule;
+import io.varve.client.VarveClient;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code varve rule set}: lets events expire. */
+@Command(
+    name = "set",
+    sortOptions = false,
+    description = {
+      "Let the events of some sources expire as soon as one limit says so, but never in their first minute.",
+      "Of several rules, the one with the longest prefix counts. Without --yes, only counts."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  varve rule set --prefix presence/ --max-age 1h --newest-per-key --yes",
+      "  varve rule set --prefix presence/audited/ --keep --yes"
+    })
+public final class RuleSetCommand extends EventsCommand {
+
+  @Option(
+      names = "--prefix",
+      required = true,
+      paramLabel = "P",
+      description = "The sources that begin with this; '' = all.")
+  private String prefix = "";
+
+  @Option(
+      names = "--max-age",
+      paramLabel = "TIME",
+      description = "What was recorded longer ago, as in 12h or 90d.")
+  private @Nullable String maxAge;
+
+  @Option(
+      names = "--max-count",
+      paramLabel = "N",
+      description = "All but so many newest events of each source.")
+  private @Nullable Long maxCount;
+
+  @Option(names = "--newest-per-key", description = "What has a newer event of the same key.")
+  private boolean newestPerKey;
+
+  @Option(
+      names = "--keep",
+      description = "Nothing: an exception from a rule with a shorter prefix.")
+  private boolean keep;
+
+  @Option(names = "--yes", description = "Do it.")
+  private boolean yes;
+
+  public RuleSetCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    if (keep == (maxAge != null || maxCount != null || newestPerKey)) {
+      throw new UsageException(
+          "give either --keep, or some of --max-age, --max-count and --newest-per-key");
+    }
+    if (maxAge != null && Spans.parse(maxAge).isEmpty()) {
+      throw new UsageException("--max-age must be like 30m, 12h or 90d: " + maxAge);
+    }
+    if (maxCount != null && maxCount < 1) {
+      throw new UsageException("--max-count must be 1 or more: " + maxCount);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Rule rule =
+        new Rule(
+            prefix,
+            Optional.ofNullable(maxAge).flatMap(Spans::parse),
+            maxCount == null ? 0 : maxCount,
+            newestPerKey);
+    if (yes) {
+      client.rules().set(rule);
+      output.result(
+          out -> {
+            out.writeStringField("outcome", "set");
+            RuleText.write(out, rule);
+          },
+          RuleText.line(rule));
+    } else {
+      long due = client.rules().preview(rule);
+      output.result(
+          out -> {
+            out.writeStringField("outcome", "would-set");
+            RuleText.write(out, rule);
+            out.writeNumberField("wouldExpire", due);
+          },
+          RuleText.line(rule)
+              + "\n"
+              + Counts.of(due, "event")
+              + " would expire now. "
+              + RuleText.INVARIANTS
+              + "\nNothing was done: add --yes.");
+    }
+    return ExitCode.DONE;
+  }
+}

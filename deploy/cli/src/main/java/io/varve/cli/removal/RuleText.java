@@ -1,0 +1,48 @@
+package io.varve.cli.removal;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.cli.command.Spans;
+import io.varve.client.Rule;
+import io.varve.client.text.Printable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Rules, for people and as JSON. */
+final class RuleText {
+
+  static final String INVARIANTS =
+      "Conditions do not see what has expired, so no invariant may rest on these events.";
+
+  private RuleText() {}
+
+  static String line(Rule rule) {
+    List<String> limits = new ArrayList<>();
+    rule.maxAge().ifPresent(age -> limits.add("they are older than " + Spans.text(age)));
+    if (rule.maxCount() > 0) {
+      limits.add("their source has " + Counts.of(rule.maxCount(), "newer event"));
+    }
+    if (rule.newestPerKey()) {
+      limits.add("their key has a newer event");
+    }
+    return sources(rule.prefix())
+        + (limits.isEmpty()
+            ? ": events stay"
+            : ": events expire when " + String.join(", or ", limits));
+  }
+
+  static String sources(String prefix) {
+    return prefix.isEmpty() ? "all sources" : Printable.line(prefix) + "…";
+  }
+
+  static void write(JsonGenerator out, Rule rule) throws IOException {
+    out.writeStringField("prefix", rule.prefix());
+    if (rule.maxAge().isPresent()) {
+      out.writeNumberField("maxAgeSeconds", rule.maxAge().get().toSeconds());
+    }
+    if (rule.maxCount() > 0) {
+      out.writeNumberField("maxCount", rule.maxCount());
+    }
+    out.writeBooleanField("newestPerKey", rule.newestPerKey());
+  }
+}

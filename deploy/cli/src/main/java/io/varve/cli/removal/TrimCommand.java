@@ -1,0 +1,70 @@
+package io.varve.cli.removal;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.VarveClient;
+import io.varve.client.text.Printable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve trim}: lets a source's oldest events expire now. */
+@Command(
+    name = "trim",
+    sortOptions = false,
+    description = {
+      "Remove a source's events up to a version, for good. Its version stays.",
+      "Without --yes, only counts."
+    },
+    footer = {"", "Examples:", "  varve trim sensor-7 --up-to-version 100000 --yes"})
+public final class TrimCommand extends EventsCommand {
+
+  @Parameters(paramLabel = "SOURCE", description = "The source.")
+  private String source = "";
+
+  @Option(
+      names = "--up-to-version",
+      required = true,
+      paramLabel = "V",
+      description = "The last version to remove.")
+  private long version;
+
+  @Option(names = "--yes", description = "Do it.")
+  private boolean yes;
+
+  public TrimCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    if (version < 1) {
+      throw new UsageException("--up-to-version must be 1 or more: " + version);
+    }
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    long count =
+        yes ? client.rules().trim(source, version) : client.rules().previewTrim(source, version);
+    String events = Counts.of(count, "event") + " of " + Printable.line(source);
+    output.result(
+        out -> {
+          out.writeStringField("outcome", yes ? "trimmed" : "would-trim");
+          out.writeStringField("source", source);
+          out.writeNumberField("events", count);
+        },
+        yes
+            ? "removed " + events
+            : "would remove "
+                + events
+                + ". "
+                + RuleText.INVARIANTS
+                + "\nNothing was done: add --yes.");
+    return ExitCode.DONE;
+  }
+}

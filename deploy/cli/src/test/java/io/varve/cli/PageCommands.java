@@ -1,0 +1,43 @@
+package io.varve.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Checkout;
+import io.varve.testing.Markdown;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The blocks of {@code varve} commands of a page, run in this process. Arguments have no blanks.
+ */
+public final class PageCommands {
+  private final Path page;
+  private final Path directory;
+
+  /**
+   * The files that the page names come to lie in a directory; its backups in {@code backups} there.
+   */
+  public PageCommands(String page, Path directory) {
+    this.page = Checkout.file(page);
+    this.directory = directory;
+  }
+
+  /** Runs a block, each command of which must succeed, and returns what each printed. */
+  public List<String> run(Cli cli, int block) throws IOException {
+    List<String> printed = new ArrayList<>();
+    for (String line : Markdown.blocks(page, "sh").get(block).strip().split("\n", -1)) {
+      Cli.Result result =
+          cli.run(
+              line.substring("varve ".length())
+                  .replace("'", "")
+                  .replace("acme.jsonl", directory.resolve("acme.jsonl").toString())
+                  .replace("/mnt/backups/varve", directory.resolve("backups").toString())
+                  .split(" "));
+      assertThat(result.exit()).as("%s: %s", line, result).isZero();
+      printed.add(result.out());
+    }
+    return printed;
+  }
+}

@@ -1,0 +1,153 @@
+package io.varve.cli.removal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.cli.Cli;
+import io.varve.cli.PageCommands;
+import io.varve.cli.demo.Housekeeping;
+import io.varve.client.EventsGoneException;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs what docs/rules.md shows, on three nodes whose clocks can be put forward. */
+@Timeout(240)
+class RulesPageTest {
+
+  @TempDir Path directory;
+
+  private volatile Duration passed = Duration.ZERO;
+  private final InstantSource clock = () -> Instant.now().plus(passed);
+
+  private static List<String> read(Cli cli, String... flags) {
+    Cli.Result result =
+        cli.run(
+            Stream.concat(Stream.of("read", "--json"), Stream.of(flags)).toArray(String[]::new));
+    assertThat(result.exit()).as(result.err()).isZero();
+    return result.json().stream().map(event -> event.get("data").toString()).toList();
+  }
+
+  private static void append(Cli cli, String source, int count) {
+    for (int i = 1; i <= count; i++) {
+      cli.run(
+              "append",
+              "--source=" + source,
+              "--type=Measured",
+              "--key=k" + i % 2,
+              "--data=" + i,
+              "--json")
+          .done();
+    }
+  }
+
+  @Test
+  void eventsExpireAndReadersAreTold() throws IOException {
+    PageCommands page = new PageCommands("docs/rules.md", directory);
+    try (TestCluster cluster =
+            TestCluster.whole(
+                    directory.resolve("data"),
+                    3,
+                    config ->
+                        config.withPipeline(
+                            given -> given.withOutside(clock, given.nanoTime(), given.saltSeeds())))
+                .start()
+                .awaitReady();
+        VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
+      append(cli, "sensor/audited/1", 3);
+      append(cli, "presence/main", 3);
+      append(cli, "sensor/1", 1);
+      String file = directory.resolve("log.jsonl").toString();
+      cli.run("export", file, "--json").done();
+      append(cli, "sensor/1", 4);
+      assertThat(cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out())
+          .as("in their first minute")
+          .contains("\n0 events would expire");
+
+      passed = Duration.ofMinutes(2);
+      Eventually.value(
+          () -> cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out(),
+          text -> text.contains("4 events would expire now"));
+      List<String> printed = page.run(cli, 0);
+      assertThat(printed.get(1)).contains("3 events would expire now", "no invariant");
+      assertThat(printed.get(3))
+          .isEqualTo(
+              "sensor/…: events expire when their source has 2 newer events\nsensor/audited/…: events stay\n");
+      Eventually.value(
+          () -> read(cli, "--source=sensor/1"),
+          List.of("{\"firstVersion\":1,\"lastVersion\":3}", "3", "4")::equals);
+      assertThat(read(cli, "--source=sensor/audited/1")).containsExactly("1", "2", "3");
+      assertThat(cli.run("read").out())
+          .contains("expired: {\"firstPosition\":7,\"lastPosition\":9}");
+      assertThatThrownBy(() -> client.readAsync(ReadOptions.builder().limit(100).build()).join())
+          .hasCauseInstanceOf(EventsGoneException.class);
+
+      assertThat(page.run(cli, 1).get(1)).isEqualTo("removed 2 events of sensor/audited/1\n");
+      assertThat(cli.run("source", "sensor/audited/1").out()).contains("version 3");
+      assertThat(cli.run("verify").out())
+          .contains("equal", "expired: 5; the chain is unbroken from position 10");
+
+      cli.run("export", file, "--append", "--json").done();
+      cli.run("log", "create", "copy", "--json").done();
+      assertThat(cli.run("import", file, "--log=copy").exit()).isZero();
+      assertThat(read(cli, "--log=copy", "--source=sensor/1")).containsExactly("1", "3", "4");
+
+      page.run(cli, 2);
+      assertThat(client.rules().list()).containsAll(Housekeeping.RULES);
+      Eventually.value(
+          () -> read(cli, "--source=presence/main"),
+          List.of("{\"firstVersion\":1,\"lastVersion\":1}", "2", "3")::equals);
+      passed = Duration.ofHours(2);
+      Eventually.value(
+          () -> read(cli, "--source=presence/main"),
+          List.of("{\"firstVersion\":1,\"lastVersion\":3}")::equals);
+      assertThat(cluster.halts()).isEmpty();
+      cluster.stop();
+      for (String id : cluster.ids()) {
+        assertThat(
+                cli.run("inspect", cluster.config(id).dataDirectory().toString(), "--json")
+                    .done()
+                    .get("outcome")
+                    .asText())
+            .isEqualTo("sound");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+      erase --yes --reason=r                        | name the events
+      erase --except-type=T                         | name the events
+      erase --source=s --position=1                 | name the events
+      erase --source=s --yes                        | --reason is missing
+      erase --position=0                            | the first position is 1
+      erase status --patience=long                  | --patience must be like
+      rule set --prefix=p                           | give either --keep
+      rule set --prefix=p --keep --max-count=1      | give either --keep
+      rule set --prefix=p --max-age=1y              | --max-age must be like
+      rule set --prefix=p --max-count=0             | must be 1 or more
+      trim s --up-to-version=0                      | must be 1 or more
+      """)
+  void whatCouldBeMisreadIsRefused(String command, String says) {
+    Cli.Result result = new Cli().run(command.split(" "));
+    assertThat(result.exit()).isEqualTo(2);
+    assertThat(result.err()).contains(says);
+  }
+}

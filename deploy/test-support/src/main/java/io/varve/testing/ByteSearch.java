@@ -1,0 +1,92 @@
+package io.varve.testing;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
+
+/**
+ * Looks for markers in all files below a directory, and in the decompressed rows of RocksDB's
+ * tables.
+ */
+public final class ByteSearch {
+
+  private ByteSearch() {}
+
+  /** A text that nothing else has, and that no compression shortens. */
+  public static String marker(RandomGenerator random) {
+    byte[] bytes = new byte[18];
+    random.nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes).replaceAll("[+/]", "x");
+  }
+
+  /**
+   * The files that have the end of a marker; keys in a table lack what they share with the one
+   * before.
+   */
+  public static List<String> filesWith(Path directory, String marker) throws IOException {
+    String end = marker.substring(marker.length() - 12);
+    List<String> found = new ArrayList<>();
+    Files.walkFileTree(
+        directory,
+        new SimpleFileVisitor<>() {
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            try {
+              if (has(Files.readAllBytes(file), end)
+                  || (file.toString().endsWith(".sst") && rowHas(file, end))) {
+                found.add(directory.relativize(file).toString());
+              }
+            } catch (NoSuchFileException deleted) {
+              // By a node that runs.
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException failure)
+              throws IOException {
+            return failure instanceof NoSuchFileException
+                ? FileVisitResult.CONTINUE
+                : super.visitFileFailed(file, failure);
+          }
+        });
+    return found;
+  }
+
+  private static boolean rowHas(Path table, String text) throws IOException {
+    try (Options options = new Options();
+        ReadOptions reads = new ReadOptions();
+        SstFileReader reader = new SstFileReader(options)) {
+      reader.open(table.toString());
+      try (SstFileReaderIterator rows = reader.newIterator(reads)) {
+        for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+          if (has(rows.key(), text) || has(rows.value(), text)) {
+            return true;
+          }
+        }
+        return false;
+      }
+    } catch (RocksDBException e) {
+      throw Files.exists(table) ? new IOException(e) : new NoSuchFileException(table.toString());
+    }
+  }
+
+  private static boolean has(byte[] bytes, String text) {
+    return new String(bytes, StandardCharsets.ISO_8859_1).contains(text);
+  }
+}
