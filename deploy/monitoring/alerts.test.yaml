@@ -130,3 +130,19 @@ tests:
       - expr: count(ALERTS{alertname="VarveGatewayErrors",alertstate="firing"})
         eval_time: 3h
         exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_erasure_pending_seconds', values: 45000+0x59 86000+60x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveErasurePending, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveErasurePending",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_expiry_behind_seconds', values: 30+0x59 30+60x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveRulesFallBehind, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveRulesFallBehind",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]

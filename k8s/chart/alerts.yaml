@@ -86,6 +86,20 @@ groups:
         annotations:
           summary: "There is no backup of the last 26 hours."
           runbook: docs/backup.md#when-something-goes-wrong
+      - alert: VarveErasurePending
+        expr: varve_erasure_pending_seconds > 86400
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} may still have what was erased more than a day ago."
+          runbook: docs/personal-data.md#if-it-stays-pending
+      - alert: VarveRulesFallBehind
+        expr: varve_expiry_behind_seconds > 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "For an hour, events have been due that {{ $labels.instance }} has not let expire."
+          runbook: docs/rules.md#if-rules-fall-behind
       - alert: VarveCertificateEndsSoon
         expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
         for: 10m

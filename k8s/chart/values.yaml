@@ -110,6 +110,9 @@ backup:
     requests: {cpu: 100m, memory: 1Gi}
     limits: {memory: 1Gi}
 
+# Lets presence, the gateways' records of tokens and projections' leases expire: docs/rules.md.
+housekeeping: false
+
 restore:
   # A backup's target. "helm install" founds the cluster on its newest backup; upgrades ignore this.
   from: ""

@@ -14,6 +14,7 @@ import io.varve.node.config.MemberConfig;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
 import io.varve.testing.ProgramRun;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -45,7 +46,7 @@ class ChartTest {
   private static final String VOLUME =
       ",backup.volume.persistentVolumeClaim.claimName=varve-backups";
   private static final String EVERYTHING =
-      "monitoring.enabled=true,monitoring.labels.release=stack,monitoring.alertLabels.team=data,"
+      "housekeeping=true,monitoring.enabled=true,monitoring.labels.release=stack,monitoring.alertLabels.team=data,"
           + "ingress.host=varve.example.com,ingress.className=nginx,ingress.tlsSecret=public,"
           + "backup.target=s3://b/p,backup.secret=keys,backup.serviceAccountName=role,restore.from=s3://b/p,"
           + "imagePullSecrets={registry},nodes.storage.className=fast,nodes.nodeSelector.disk=ssd,"
@@ -69,6 +70,20 @@ class ChartTest {
         Arguments.of("production backup", GIVEN + ",backup.target=/backups/varve" + VOLUME),
         Arguments.of("production restore", GIVEN + ",restore.from=/backups/varve" + VOLUME),
         Arguments.of("monitoring", GIVEN + ",monitoring.enabled=true,monitoring.alerts=false"));
+  }
+
+  @Test
+  void housekeepingSetsTheManualsRulesOnlyWhenAsked() throws Exception {
+    String rendered =
+        Programs.run(
+            List.of(
+                template("varve", "housekeeping=true")
+                    .replace("k8s/chart", Checkout.file("k8s/chart").toString())
+                    .split(" ")));
+    assertThat(Markdown.blocks(Checkout.file("docs/rules.md"), "sh").get(2).lines())
+        .hasSize(3)
+        .allMatch(rendered::contains);
+    assertThat(Checkout.file("k8s/chart/values.yaml")).content().contains("housekeeping: false");
   }
 
   @ParameterizedTest
