@@ -58,7 +58,14 @@ class Cluster:
         return [n for n in self.NODES if f"leader n{n}" not in described]
 
     def start(self, n):
-        self.processes[n] = self.spawn(f"node --config node.yaml --node-id n{n} --data n{n}", f"n{n}")
+        command = f"node --config node.yaml --node-id n{n} --data n{n} --set adminListen=127.0.0.1:51{n}2"
+        self.processes[n] = self.spawn(command, f"n{n}")
+
+    @staticmethod
+    def metric(node, name):
+        """Its values on a node, by their labels."""
+        text = subprocess.check_output(["curl", "-sf", "--noproxy", "*", f"http://127.0.0.1:51{node}2/metrics"], text=True)
+        return {labels: float(value) for labels, value in re.findall(rf"(?m)^{name}(\{{.*\}}|) (\S+)$", text)}
 
     def restart(self, nodes):
         """Seconds from starting these nodes until the first of them has answered an append."""
