@@ -1,5 +1,6 @@
 package io.varve.node.membership;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.ClusterConfig;
@@ -28,6 +29,7 @@ public final class Activation {
   private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CONNECTING = Duration.ofMillis(200);
 
   private final ClusterConfig config;
   private final Members members;
@@ -70,7 +72,7 @@ public final class Activation {
   }
 
   private void requireEverybodyKnows(int level) {
-    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    Map<String, ProbeResponse> answers = askEverybody();
     List<String> missing = new ArrayList<>();
     for (MemberConfig member : members.refresh().others()) {
       ProbeResponse answer = answers.get(member.id());
@@ -90,6 +92,17 @@ public final class Activation {
                   + String.join("; ", missing))
           .asRuntimeException();
     }
+  }
+
+  /** The first question to a member that has just come back only begins the connection. */
+  private Map<String, ProbeResponse> askEverybody() {
+    long end = System.nanoTime() + PROBE_DEADLINE.toNanos();
+    Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
+    while (answers.size() < members.refresh().others().size() && System.nanoTime() - end < 0) {
+      Uninterruptibles.sleepUninterruptibly(CONNECTING);
+      answers = peers.probe(PROBE_DEADLINE);
+    }
+    return answers;
   }
 
   private static void replicate(int level, Replicator raft) {
