@@ -8,6 +8,7 @@ import io.varve.cli.CliNodes;
 import io.varve.cli.SharedCluster;
 import io.varve.gateway.identity.ClientKeyPair;
 import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,18 +73,22 @@ class RestoreCommandTest {
     nodes.start(1);
     nodes.awaitReads(1);
     Cli restored = nodes.cli();
-    Cli.Result early =
-        restored.run(
-            "append",
-            "--target",
-            nodes.address(1),
-            "--source",
-            source,
-            "--type",
-            "T",
-            "--deadline=2");
-    assertThat(early.exit()).as(early.toString()).isEqualTo(4);
-    assertThat(early.err()).contains("until a majority of the members votes: 1 of 3 do");
+    // An attempt that is under way at the deadline has an unknown outcome, and says less.
+    Eventually.value(
+        () -> {
+          Cli.Result early =
+              restored.run(
+                  "append",
+                  "--target=" + nodes.address(1),
+                  "--source=early",
+                  "--type=T",
+                  "--deadline=2");
+          assertThat(early.exit()).as(early.toString()).isIn(4, 5);
+          return early;
+        },
+        early ->
+            early.exit() == 4
+                && early.err().contains("until a majority of the members votes: 1 of 3 do"));
 
     nodes.startAll();
     JsonNode again = done(append(restored, source, id));
