@@ -150,6 +150,7 @@ class LettingGoUnderFaultsTest {
     for (NodeProcess node : cluster.nodes()) {
       for (String marker : markers) {
         assertThat(ByteSearch.filesWith(node.dataDirectory(), marker)).as("in %s", node).isEmpty();
+        assertThat(node.logHolds(marker)).as("in the log messages of %s", node).isFalse();
       }
       try (VarveClient one =
           VarveClient.builder()
