@@ -146,7 +146,10 @@ class ReleasedDataTest {
     nodes.set(2, start(ports, 2));
     awaitReady(nodes.get(2));
     assertThat(cli.run(activate).out()).isEqualTo("format level 4 is active\n");
-    assertThat(cli.run("cluster", "describe").lines()).contains("format level 4");
+    // Any node may answer, and a follower applies the activation after the leader.
+    Eventually.holds(
+        () -> "the description to say format level 4",
+        () -> cli.run("cluster", "describe").lines().contains("format level 4"));
   }
 
   private Cli.Running start(DemoPorts ports, int node) throws IOException {
