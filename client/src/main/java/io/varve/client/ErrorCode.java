@@ -43,5 +43,7 @@ public enum ErrorCode {
   /** No majority of the nodes has room on its disks; nothing was appended. */
   STORAGE_FULL,
   /** The cluster, as it is now, cannot do what was asked. */
-  FAILED_PRECONDITION
+  FAILED_PRECONDITION,
+  /** There is no consumer group of that name. */
+  GROUP_NOT_FOUND
 }

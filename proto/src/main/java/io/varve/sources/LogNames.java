@@ -8,6 +8,9 @@ public final class LogNames {
   /** The log that every cluster has. Requests name it by the empty text too. */
   public static final String DEFAULT = "default";
 
+  /** The log in which the cluster keeps its consumer groups. No call reaches it. */
+  public static final String GROUPS = "_groups";
+
   /** For people. */
   public static final String RULE = "1 to 128 characters of A-Za-z0-9._-";
 
@@ -17,6 +20,11 @@ public final class LogNames {
 
   public static boolean isName(String name) {
     return NAME.matcher(name).matches();
+  }
+
+  /** Whether a name is reserved for logs of Varve's own. */
+  public static boolean isOwn(String name) {
+    return name.startsWith("_");
   }
 
   public static boolean isDefault(String name) {

@@ -19,7 +19,7 @@ public sealed interface Applied {
   /** Logs were made or dropped; none if all was so already. */
   record LogsChanged(List<String> names) implements Applied {}
 
-  /** Events were erased or removed, or none was to be. */
+  /** Events were erased or removed, or marks; or none was to be. */
   record LetGo() implements Applied {}
 
   /** The store had the entry already. */

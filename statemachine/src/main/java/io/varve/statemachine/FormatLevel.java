@@ -9,7 +9,7 @@ public enum FormatLevel {
   FIRST(1, "what the first release writes"),
   RECORDED_TIMES(2, "recorded times of another log"),
   BLOCKS(3, "rows of lists that hold many positions"),
-  LOGS(4, "further logs, erasures and rules");
+  LOGS(4, "further logs, erasures, rules and groups");
 
   /** The number of the highest that this program knows. */
   public static final int NEWEST = values().length;

@@ -14,14 +14,14 @@ public interface Logs {
   Optional<LogEntry> find(String name);
 
   /**
-   * The logs that are not dropped, by name.
+   * The logs that are not dropped, by name; without Varve's own.
    *
    * @param prefix only names that begin with this
    * @param after only names greater than this
    */
   List<LogEntry> list(String prefix, String after, int most);
 
-  /** How many there are that are not dropped. */
+  /** How many there are that are not dropped, without Varve's own. */
   long count();
 
   /** About how many bytes a log's events take, in the store's files and memory. */

@@ -21,6 +21,7 @@ public sealed interface Outcome {
    * @param originPositions for an origin run, the position of each of its numbers, in order; 0 for
    *     a void. Else empty
    * @param uncompared whether something of it had landed before, and is erased or expired
+   * @param doneBefore whether it is a reaction whose mark was not below it: nothing was appended
    */
   record Appended(
       long firstPosition,
@@ -29,11 +30,23 @@ public sealed interface Outcome {
       long recordedMicros,
       boolean replayed,
       List<Long> originPositions,
-      boolean uncompared)
+      boolean uncompared,
+      boolean doneBefore)
       implements Outcome {
     public Appended {
       versions = List.copyOf(versions);
       originPositions = List.copyOf(originPositions);
+    }
+
+    /** The answer to a reaction that must not land again. */
+    public static Appended doneBefore(long recordedMicros) {
+      return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true);
+    }
+
+    /** One that was not done before. */
+    public Appended(long firstPosition, long lastPosition, List<SourceVersion> versions, long recordedMicros,
+        boolean replayed, List<Long> originPositions, boolean uncompared) {
+      this(firstPosition, lastPosition, versions, recordedMicros, replayed, originPositions, uncompared, false);
     }
 
     /** One of which nothing is gone. */

@@ -22,6 +22,7 @@ public enum ProblemCode {
   NOT_FOUND(404, "Not found"),
   /** There is no log of that name. */
   LOG_NOT_FOUND(404, "There is no such log"),
+  GROUP_NOT_FOUND(404, "There is no such group"),
   /** The address exists, the method does not. */
   METHOD_NOT_ALLOWED(405, "The method is not allowed"),
   /** The log has another identity than the request expects: a restored or replaced cluster. */

@@ -94,6 +94,7 @@ public final class Problems {
       case UNAVAILABLE, CLIENT_CLOSED -> ProblemCode.UNAVAILABLE;
       case OUTCOME_UNKNOWN -> ProblemCode.OUTCOME_UNKNOWN;
       case LOG_NOT_FOUND -> ProblemCode.LOG_NOT_FOUND;
+      case GROUP_NOT_FOUND -> ProblemCode.GROUP_NOT_FOUND;
       case LOG_IDENTITY_MISMATCH -> ProblemCode.LOG_IDENTITY_MISMATCH;
       case ORIGIN_DIVERGED -> ProblemCode.ORIGIN_DIVERGED;
       case SEQUENCE_GAP -> ProblemCode.SEQUENCE_GAP;

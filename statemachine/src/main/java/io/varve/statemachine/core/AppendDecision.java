@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides one append after the other: structure, then append id or origin, then conditions, and
+ * Decides one append after the other: structure, then append id or origin, then the mark of a reaction, then conditions, and
  * only then its events land. An append that does not land changes nothing.
  */
 final class AppendDecision {
@@ -75,6 +75,16 @@ final class AppendDecision {
         return recalled.get();
       }
     }
+    boolean reacts = append.hasReaction() && FormatLevel.LOGS.isIn(log.formatLevel());
+    if (reacts) {
+      Optional<Refused> malformed = AppendStructure.checkReaction(append);
+      if (malformed.isPresent()) {
+        return malformed.get();
+      }
+      if (log.hasReacted(append.getReaction())) {
+        return Appended.doneBefore(log.recordedMicros());
+      }
+    }
     Optional<Outcome> failed =
         conditions.check(append.getConditionsList(), settings.scopeStepLimit());
     if (failed.isPresent()) {
@@ -89,6 +99,9 @@ final class AppendDecision {
     Appended appended = log.append(append.getEventsList(), encoded, recorded.micros());
     if (append.hasAppendId()) {
       memory.remember(append.getAppendId(), appended, encoded);
+    }
+    if (reacts) {
+      log.reacted(append.getReaction());
     }
     return appended;
   }

@@ -1,5 +1,6 @@
 package io.varve.statemachine.core;
 
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
@@ -68,7 +69,10 @@ final class CoreLogs implements Logs {
 
   @Override
   public List<LogEntry> list(String prefix, String after, int most) {
-    return catalog.list(prefix, after, most);
+    return catalog.list(prefix, after, most == Integer.MAX_VALUE ? most : most + 1).stream()
+        .filter(log -> !LogNames.isOwn(log.name()))
+        .limit(most)
+        .toList();
   }
 
   @Override

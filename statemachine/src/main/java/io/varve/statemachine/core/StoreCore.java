@@ -163,6 +163,11 @@ public final class StoreCore implements AutoCloseable {
       }
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
+      case REMOVE_MARKS -> {
+        requireActive(FormatLevel.LOGS.number());
+        staged.removeMarks(command.getRemoveMarks().getGroupId());
+        yield new Applied.LetGo();
+      }
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
       case KIND_NOT_SET -> throw new UnknownCommandException("the command is of an unknown kind");

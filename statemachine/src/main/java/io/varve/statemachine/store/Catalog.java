@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import java.util.stream.Stream;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Logs;
 import java.util.List;
@@ -28,10 +30,17 @@ public final class Catalog {
     return list("", "", Integer.MAX_VALUE);
   }
 
+  /** The keys of those, and of the default log before them. */
+  List<LogColumns> columns() {
+    return Stream.concat(Stream.of(store.defaultLog()), all().stream().map(log -> store.log(log.number())))
+        .toList();
+  }
+
   /** See {@link Logs#count}. */
   public long count() {
     CatalogColumn.Counts counts = store.reading(store.catalog()::counts);
-    return (long) counts.made() - counts.dropped();
+    int own = find(LogNames.GROUPS).isPresent() ? 1 : 0;
+    return (long) counts.made() - counts.dropped() - own;
   }
 
   /** See {@link Logs#bytes}. */

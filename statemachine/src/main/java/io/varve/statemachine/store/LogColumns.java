@@ -25,6 +25,7 @@ public final class LogColumns {
   private final ByOriginColumn byOrigin;
   private final MetaColumn meta;
   private final GoneColumn gone;
+  private final MarksColumn marks;
   private final LandingsColumn landings;
 
   LogColumns(LogStore store, int number, Map<String, Family> families) {
@@ -39,6 +40,7 @@ public final class LogColumns {
     this.origins = new OriginsColumn(families.get(OriginsColumn.NAME), number);
     this.byOrigin = new ByOriginColumn(families.get(ByOriginColumn.NAME), number);
     this.gone = new GoneColumn(families.get(MetaColumn.NAME), number);
+    this.marks = new MarksColumn(families.get(MetaColumn.NAME), number);
     this.landings = new LandingsColumn(families.get(AppendsColumn.NAME), number);
     this.meta = new MetaColumn(families.get(MetaColumn.NAME), number);
   }
@@ -127,6 +129,10 @@ public final class LogColumns {
   GoneColumn gone() {
     return gone;
   }
+
+  MarksColumn marks() {
+ return marks;
+}
 
   LandingsColumn landings() {
     return landings;

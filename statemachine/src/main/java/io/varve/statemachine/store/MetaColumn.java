@@ -145,7 +145,7 @@ final class MetaColumn extends Column {
 
   /** Whether a key may be here, in a log with this head. */
   static boolean isExpected(byte[] key, long head) {
-    if (CatalogColumn.has(key) || GoneColumn.has(key)) {
+    if (CatalogColumn.has(key) || GoneColumn.has(key) || MarksColumn.has(key)) {
       return true;
     }
     if (key.length == 1) {

@@ -56,7 +56,8 @@ public final class RestoredStore {
           first
               .settings()
               .orElseThrow(() -> new RestoreException("there is no log in this backup"));
-      List<LogEntry> others = new Catalog(store).all();
+      List<LogEntry> others =
+          new Catalog(store).all().stream().filter(log -> !LogNames.isOwn(log.name())).toList();
       if (!others.isEmpty() && until.position() != Long.MAX_VALUE) {
         throw new RestoreException(
             "this backup has "
@@ -80,6 +81,12 @@ public final class RestoredStore {
             other.name(),
             begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
       }
+      // Its older records have expired, so it cannot go back. The node cuts the groups back.
+      new Catalog(store)
+          .find(LogNames.GROUPS)
+          .ifPresent(
+              own -> begin(store.log(own.number()), RestorePoint.NEWEST, settings.of(own.name(), logIdentity)));
+      lowerMarks(store);
       return taken;
     }
   }
@@ -103,6 +110,29 @@ public final class RestoredStore {
         log.idsForgottenUpTo(head, settings.dedupWindow()),
         remarks.unnoticed(),
         remarks.lackingKeys());
+  }
+
+  /** A mark above its source's version would hold back the reactions to that source's next events. */
+  private static void lowerMarks(LogStore store) {
+    Catalog catalog = new Catalog(store);
+    for (LogColumns log : catalog.columns()) {
+      Batch batch = new Batch();
+      log.marks()
+          .forEachMark(
+              store.wholeReads(),
+              mark -> {
+                Optional<LogColumns> read =
+                    LogNames.isDefault(mark.getLog())
+                        ? Optional.of(store.defaultLog())
+                        : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
+                long version =
+                    read.map(of -> new CommittedLog(of).newest(mark.getSource(), of.state().head()).version()).orElse(0L);
+                if (version < mark.getVersion()) {
+                  log.marks().put(batch, MarksColumn.key(mark), version);
+                }
+              });
+      store.write(batch);
+    }
   }
 
   private static long position(LogColumns log, RestorePoint until) {

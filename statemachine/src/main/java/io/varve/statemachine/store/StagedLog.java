@@ -1,5 +1,9 @@
 package io.varve.statemachine.store;
 
+import java.util.HashMap;
+import com.google.protobuf.ByteString;
+import java.util.Map;
+import io.varve.proto.v1.Reaction;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.FormatLevel;
@@ -38,6 +42,7 @@ public final class StagedLog implements LogView {
   private final Batch batch;
   private final StagedEvents stagedEvents = new StagedEvents();
   private final List<AppendRow> stagedAppends = new ArrayList<>();
+  private final Map<ByteString, Long> stagedMarks = new HashMap<>();
   private final LogIndex backward = new BackwardIndex();
 
   private Optional<LogSettings> settings;
@@ -226,6 +231,20 @@ public final class StagedLog implements LogView {
         : log.appends().find(firstPosition, log.store().listReads());
   }
 
+  /** Whether a reaction to this event, or to a later one of its source, has landed. */
+  public boolean hasReacted(Reaction reaction) {
+    ByteString key = MarksColumn.key(reaction);
+    Long mark = stagedMarks.get(key);
+    return (mark == null ? log.marks().version(key) : mark) >= reaction.getVersion();
+  }
+
+  /** Advances the mark of a reaction that has just landed. */
+  public void reacted(Reaction reaction) {
+    ByteString key = MarksColumn.key(reaction);
+    stagedMarks.put(key, reaction.getVersion());
+    log.marks().put(batch, key, reaction.getVersion());
+  }
+
   /** An origin, of which nothing may have landed. */
   public StagedOrigin origin(String client, String buffer) {
     return origins.find(new OriginName(client, buffer));
@@ -358,6 +377,7 @@ public final class StagedLog implements LogView {
     writtenHead = head;
     stagedEvents.clear(head);
     stagedAppends.clear();
+    stagedMarks.clear();
   }
 
   /** Closes what reading opened. */

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.validation.AppendStructure;
 import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
@@ -92,6 +93,15 @@ public final class StagedStore implements AutoCloseable {
           store.catalog().put(batch, new CatalogColumn.Counts(counts.made(), counts.dropped() + 1));
         });
     return found.isPresent();
+  }
+
+  /** Deletes a consumer group's marks in all logs. */
+  public void removeMarks(ByteString groupId) {
+    if (groupId.size() == AppendStructure.ID_BYTES) {
+      for (LogColumns one : new Catalog(store).columns()) {
+        one.marks().deleteGroup(batch, groupId, store.scanReads());
+      }
+    }
   }
 
   Batch batch() {

@@ -1,5 +1,7 @@
 package io.varve.statemachine.validation;
 
+import io.varve.sources.LogNames;
+import io.varve.proto.v1.Reaction;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -22,7 +24,7 @@ import java.util.Optional;
  */
 public final class AppendStructure {
 
-  private static final int ID_BYTES = 16;
+  public static final int ID_BYTES = 16;
 
   /** The longest client id and buffer id, in bytes of UTF-8. */
   private static final int ORIGIN_NAME_BYTES = 512;
@@ -91,6 +93,33 @@ public final class AppendStructure {
           "append.append_id.known_position", "an append id needs a known position (0 is one)");
     }
     return Optional.empty();
+  }
+
+  /**
+   * Why an append's reaction is malformed, if it is. Apart from the rest, since it counts only from
+   * format level 4 on.
+   */
+  public static Optional<Refused> checkReaction(Append append) {
+    Reaction reaction = append.getReaction();
+    if (append.hasOrigin()) {
+      return refused("append.reaction", "an append with an origin is no reaction");
+    }
+    if (reaction.getGroupId().size() != ID_BYTES) {
+      return refused(
+          "append.reaction.group_id",
+          "a group's id has " + ID_BYTES + " bytes, not " + reaction.getGroupId().size());
+    }
+    if (!reaction.getLog().isEmpty() && !LogNames.isName(reaction.getLog())) {
+      return refused("append.reaction.log", "a log's name has " + LogNames.RULE);
+    }
+    if (reaction.getSource().isEmpty()) {
+      return refused("append.reaction.source", "a reaction needs the delivered event's source");
+    }
+    return reaction.getVersion() < 1
+        ? refused(
+            "append.reaction.version",
+            "a version is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(reaction.getVersion()))
+        : Optional.empty();
   }
 
   private static Optional<Refused> checkRun(Append append) {

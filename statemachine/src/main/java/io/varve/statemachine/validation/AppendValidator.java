@@ -69,6 +69,12 @@ public final class AppendValidator {
                 ? position(
                     "append", ".append_id.known_position", append.getAppendId().getKnownPosition())
                 : Optional.empty());
+    if (append.hasReaction() && refused.isEmpty()) {
+      refused =
+          first(
+              AppendStructure.checkReaction(append),
+              name("append.reaction", ".source", append.getReaction().getSource()));
+    }
     if (append.hasOrigin() && refused.isEmpty()) {
       refused =
           first(

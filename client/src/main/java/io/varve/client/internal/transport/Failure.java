@@ -1,5 +1,6 @@
 package io.varve.client.internal.transport;
 
+import io.varve.client.GroupNotFoundException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
@@ -161,6 +162,7 @@ public record Failure(
       case ERROR_CODE_OUTCOME_UNKNOWN ->
           new OutcomeUnknownException(message, Optional.empty(), null);
       case ERROR_CODE_LOG_NOT_FOUND -> new LogNotFoundException(message);
+      case ERROR_CODE_GROUP_NOT_FOUND -> new GroupNotFoundException(message);
       case ERROR_CODE_LOG_IDENTITY_MISMATCH -> new LogIdentityMismatchException(message);
       case ERROR_CODE_DEADLINE_EXCEEDED -> new DeadlineExceededException(message, null);
       case ERROR_CODE_UNIMPLEMENTED -> new UnimplementedException(message);

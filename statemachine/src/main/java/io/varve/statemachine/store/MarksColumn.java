@@ -1,0 +1,83 @@
+package io.varve.statemachine.store;
+
+import com.google.protobuf.CodedInputStream;
+import io.varve.sources.LogNames;
+import org.rocksdb.ReadOptions;
+import io.varve.statemachine.StoreException;
+import com.google.protobuf.ByteString;
+import io.varve.statemachine.validation.AppendStructure;
+import java.io.IOException;
+import io.varve.proto.v1.Reaction;
+import java.util.function.Consumer;
+
+/**
+ * In {@code meta}: for each consumer group, log that it reads and source, the version that an
+ * append to this log has reacted to last.
+ */
+final class MarksColumn extends Column {
+  private static final byte MARK = 11;
+
+  /** Follows every key of a group: the length of a log's name never begins with this byte. */
+  private static final byte[] AFTER_ALL = {(byte) 0xFF};
+
+  MarksColumn(Family meta, int log) {
+    super(meta, KeyRange.prefixed(log));
+  }
+
+  /** Whether a key of a log's part is one of these. */
+  static boolean has(byte[] key) {
+    return key.length > 0 && key[0] == MARK;
+  }
+
+  /** The key of the mark that a reaction advances. */
+  static ByteString key(Reaction reaction) {
+    ByteWriter key = new ByteWriter(64);
+    key.writeByte(MARK);
+    key.write(reaction.getGroupId());
+    key.writeString(LogNames.isDefault(reaction.getLog()) ? "" : reaction.getLog());
+    key.write(reaction.getSourceBytes());
+    return ByteString.copyFrom(key.array(), 0, key.size());
+  }
+
+  /** 0 = there is no such mark. */
+  long version(ByteString key) {
+    return getLong(key.toByteArray());
+  }
+
+  void put(Batch batch, ByteString key, long version) {
+    put(batch, key.size()).write(key);
+    batch.value(Long.BYTES).writeLong(version);
+  }
+
+  /** Deletes those of a group, if there are any: a deleted range slows reads until it is compacted. */
+  void deleteGroup(Batch batch, ByteString groupId, ReadOptions options) {
+    ByteString first = ByteString.copyFrom(new byte[] {MARK}).concat(groupId);
+    try (Rows rows = rows(options)) {
+      rows.seek(first.toByteArray());
+      if (rows.isValid() && ByteString.copyFrom(rows.key()).startsWith(first)) {
+        deleteRange(
+            batch, first.toByteArray(), first.concat(ByteString.copyFrom(AFTER_ALL)).toByteArray());
+      }
+    }
+  }
+
+  /** Visits every mark, as the reaction that has set it. */
+  void forEachMark(ReadOptions options, Consumer<Reaction> mark) {
+    try (Rows rows = rows(options)) {
+      for (rows.seek(new byte[] {MARK}); rows.isValid() && has(rows.key()); rows.next()) {
+        CodedInputStream in = CodedInputStream.newInstance(rows.key());
+        in.skipRawBytes(1);
+        mark.accept(
+            Reaction.newBuilder()
+                .setGroupId(ByteString.copyFrom(in.readRawBytes(AppendStructure.ID_BYTES)))
+                .setLog(in.readString())
+                .setSourceBytes(
+                    ByteString.copyFrom(in.readRawBytes(rows.key().length - in.getTotalBytesRead())))
+                .setVersion(Keys.first(rows.value()))
+                .build());
+      }
+    } catch (IOException e) {
+      throw new StoreException("the key of a mark is malformed", e);
+    }
+  }
+}
