@@ -146,3 +146,19 @@ tests:
       - expr: count(ALERTS{alertname="VarveRulesFallBehind",alertstate="firing"})
         eval_time: 3h
         exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_group_oldest_waiting_seconds{group="mailer",log="default"}', values: 600+0x59 600+60x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveGroupLags, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveGroupLags",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]
+  - interval: 1m
+    input_series:
+      - {series: 'varve_group_parked_sources{group="mailer",log="default"}', values: 0+0x59 1+0x120}
+    alert_rule_test: [{eval_time: 59m, alertname: VarveGroupParkedSources, exp_alerts: []}]
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="VarveGroupParkedSources",alertstate="firing"})
+        eval_time: 3h
+        exp_samples: [{labels: '{}', value: 1}]

@@ -100,6 +100,20 @@ groups:
         annotations:
           summary: "For an hour, events have been due that {{ $labels.instance }} has not let expire."
           runbook: docs/rules.md#if-rules-fall-behind
+      - alert: VarveGroupLags
+        expr: varve_group_oldest_waiting_seconds > 900
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "An event has waited more than 15 minutes for the group {{ $labels.group }} of {{ $labels.log }}."
+          runbook: docs/groups.md#if-a-group-lags
+      - alert: VarveGroupParkedSources
+        expr: varve_group_parked_sources > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group {{ $labels.group }} of {{ $labels.log }} has parked sources, whose events wait for an operator."
+          runbook: docs/groups.md#when-an-event-fails
       - alert: VarveCertificateEndsSoon
         expr: (varve_certificate_expiry_time_seconds > 0 or varve_gateway_certificate_expiry_time_seconds > 0) - time() < 14 * 86400
         for: 10m

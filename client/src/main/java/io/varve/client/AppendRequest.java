@@ -23,13 +23,16 @@ import java.util.Optional;
  * @param recorded when the events were recorded in another log, in microseconds; empty = they are
  *     recorded now. Needs {@link ClusterDescription#formatLevel()} 2: where that is 1, older nodes
  *     read over it
+ * @param reaction the delivered event that the append reacts to, so that it lands once. Without
+ *     events, it only asks whether that was done before
  */
 public record AppendRequest(
     List<NewEvent> events,
     List<Condition> conditions,
     Identity identity,
     Optional<Duration> deadline,
-    Optional<Instant> recorded) {
+    Optional<Instant> recorded,
+    Optional<Reaction> reaction) {
 
   public AppendRequest {
     events = List.copyOf(events);
@@ -38,9 +41,20 @@ public record AppendRequest(
     Objects.requireNonNull(deadline, "deadline");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     Objects.requireNonNull(recorded, "recorded");
+    Objects.requireNonNull(reaction, "reaction");
     if (identity instanceof Origin && !conditions.isEmpty()) {
       throw new IllegalArgumentException("a run of an origin has no conditions");
     }
+  }
+
+  /** An append that is no reaction. */
+  public AppendRequest(
+      List<NewEvent> events,
+      List<Condition> conditions,
+      Identity identity,
+      Optional<Duration> deadline,
+      Optional<Instant> recorded) {
+    this(events, conditions, identity, deadline, recorded, Optional.empty());
   }
 
   /** An append that is recorded now. */
@@ -55,6 +69,11 @@ public record AppendRequest(
   /** Events and conditions, with the client's deadline and an automatic append id. */
   public static AppendRequest of(List<NewEvent> events, List<Condition> conditions) {
     return new AppendRequest(events, conditions, Automatic.INSTANCE, Optional.empty());
+  }
+
+  /** The same append, as a reaction to a delivered event. */
+  public AppendRequest reactingTo(Reaction to) {
+    return new AppendRequest(events, conditions, identity, deadline, recorded, Optional.of(to));
   }
 
   /** Starts a request without events. */

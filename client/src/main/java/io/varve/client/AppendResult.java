@@ -41,6 +41,8 @@ public sealed interface AppendResult {
    *     order, whether it landed now or earlier; 0 for a void. Otherwise empty
    * @param uncompared whether something of it had landed before and is erased or expired, so that
    *     it could not be compared. An expired number has a position at or after its own
+   * @param doneBefore whether it is a {@link Reaction} of which one had landed: nothing was
+   *     appended
    */
   record Appended(
       long firstPosition,
@@ -49,7 +51,8 @@ public sealed interface AppendResult {
       Instant recorded,
       boolean replayed,
       List<Long> originPositions,
-      boolean uncompared)
+      boolean uncompared,
+      boolean doneBefore)
       implements AppendResult {
     public Appended {
       versions =
@@ -58,6 +61,26 @@ public sealed interface AppendResult {
               : Collections.unmodifiableMap(new LinkedHashMap<>(versions));
       Objects.requireNonNull(recorded, "recorded");
       originPositions = List.copyOf(originPositions);
+    }
+
+    /** One that was not done before. */
+    public Appended(
+        long firstPosition,
+        long lastPosition,
+        Map<String, Long> versions,
+        Instant recorded,
+        boolean replayed,
+        List<Long> originPositions,
+        boolean uncompared) {
+      this(
+          firstPosition,
+          lastPosition,
+          versions,
+          recorded,
+          replayed,
+          originPositions,
+          uncompared,
+          false);
     }
 
     /** One of which nothing is gone. */

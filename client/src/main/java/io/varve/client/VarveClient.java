@@ -90,6 +90,17 @@ public interface VarveClient extends AutoCloseable {
     throw new UnsupportedOperationException(getClass().getName() + " has no rules");
   }
 
+  // ---- sharing the work ----
+
+  /**
+   * The consumer groups of this client's log.
+   *
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default Groups groups() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no groups");
+  }
+
   // ---- connecting ----
 
   /**

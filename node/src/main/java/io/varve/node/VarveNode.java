@@ -14,6 +14,9 @@ import io.varve.node.backup.StoreCopies;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.DataFiles;
 import io.varve.node.config.HostAndPort;
+import io.varve.node.groups.GroupRecords;
+import io.varve.node.groups.GroupRequests;
+import io.varve.node.groups.Groups;
 import io.varve.node.membership.NodeChannels;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.ops.LogMetrics;
@@ -58,6 +61,7 @@ public final class VarveNode implements AutoCloseable {
   private final AppendPipeline pipeline;
   private final AppendRouter router;
   private final LogReads reads;
+  private final Groups groups;
 
   /** What works on the store beside the calls. */
   private final List<AutoCloseable> background;
@@ -73,6 +77,7 @@ public final class VarveNode implements AutoCloseable {
       AppendPipeline pipeline,
       AppendRouter router,
       LogReads reads,
+      Groups groups,
       List<AutoCloseable> background,
       HealthMonitor health,
       ApiServer api,
@@ -82,6 +87,7 @@ public final class VarveNode implements AutoCloseable {
     this.pipeline = pipeline;
     this.router = router;
     this.reads = reads;
+    this.groups = groups;
     this.background = background;
     this.health = health;
     this.api = api;
@@ -175,8 +181,12 @@ public final class VarveNode implements AutoCloseable {
       opened.push(copies);
       BackupLog.measure(operations.metrics(), cluster.reader());
       Leading leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
-      RuleKeeper rules = RuleKeeper.start(leader, cluster::agreedTime, operations.metrics());
+      RuleKeeper rules =
+          RuleKeeper.start(leader, GroupRecords.RULES, cluster::agreedTime, operations.metrics());
       opened.push(rules);
+      Groups groups = Groups.start(leader, operations.metrics());
+      opened.push(groups);
+      cluster.onApplied(head -> groups.headMoved());
       Purge purge = Purge.start(cluster, config.cluster(), leader, operations.metrics());
       opened.push(purge);
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
@@ -188,10 +198,12 @@ public final class VarveNode implements AutoCloseable {
               new InetSocketAddress(config.listen().host(), config.listen().port()),
               gates,
               new Changes(
-                  new LogChanges(leader),
+                  new LogChanges(leader, groups::forget),
                   new Erasure(leader),
                   new PurgeStatus(cluster, config.nodeId(), leader, purge)::get,
-                  new RuleChanges(leader)),
+                  new RuleChanges(leader),
+                  groups,
+                  new GroupRequests(validator)),
               router,
               reads,
               cluster,
@@ -222,6 +234,7 @@ public final class VarveNode implements AutoCloseable {
           pipeline,
           router,
           reads,
+          groups,
           List.of(rules, purge, scrub, copies),
           health,
           api,
@@ -303,6 +316,7 @@ public final class VarveNode implements AutoCloseable {
     health.close();
     api.beginStop();
     reads.close();
+    groups.close();
     pipeline.close(config.api().drain());
     router.stop();
     api.close();

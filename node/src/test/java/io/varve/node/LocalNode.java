@@ -10,6 +10,8 @@ import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.LogChanges;
 import io.varve.node.api.LogGates;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.groups.GroupRequests;
+import io.varve.node.groups.Groups;
 import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
 import io.varve.node.metrics.Metrics;
@@ -73,6 +75,7 @@ public final class LocalNode implements AutoCloseable {
   public final AppendPipeline pipeline;
   public final AppendRouter router;
   public final LogReads reads;
+  private final Groups groups;
   public final ApiServer server;
   public final AtomicBoolean ready = new AtomicBoolean(true);
 
@@ -112,15 +115,19 @@ public final class LocalNode implements AutoCloseable {
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
     Leading leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
+    groups = Groups.start(leader, metrics);
+    raft.onHeadMoved(groups::headMoved);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             gate,
             new Changes(
-                new LogChanges(leader),
+                new LogChanges(leader, groups::forget),
                 new Erasure(leader),
                 request -> GetErasureStatusResponse.getDefaultInstance(),
-                new RuleChanges(leader)),
+                new RuleChanges(leader),
+                groups,
+                new GroupRequests(validator)),
             router,
             reads,
             new Alone(),
@@ -210,6 +217,7 @@ public final class LocalNode implements AutoCloseable {
     channel.shutdownNow();
     health.close();
     reads.close();
+    groups.close();
     pipeline.close();
     router.stop();
     server.close();

@@ -47,6 +47,16 @@ public final class LogNames {
     return false;
   }
 
+  /** Whether names and prefixes include some log that begins with a prefix. */
+  public static boolean overlap(List<String> named, String prefix) {
+    return covers(named, prefix) || named.stream().anyMatch(one -> one.startsWith(prefix));
+  }
+
+  /** Whether they include every log that does. */
+  public static boolean covers(List<String> named, String prefix) {
+    return named.stream().anyMatch(one -> isPrefix(one) && prefix.startsWith(one));
+  }
+
   /** The one answer for a log that never was, was dropped, or is not the caller's. */
   public static String notFound(String name) {
     return "there is no log named \"" + (isName(name) ? name : "…") + "\"";

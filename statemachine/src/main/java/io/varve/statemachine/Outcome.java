@@ -44,9 +44,23 @@ public sealed interface Outcome {
     }
 
     /** One that was not done before. */
-    public Appended(long firstPosition, long lastPosition, List<SourceVersion> versions, long recordedMicros,
-        boolean replayed, List<Long> originPositions, boolean uncompared) {
-      this(firstPosition, lastPosition, versions, recordedMicros, replayed, originPositions, uncompared, false);
+    public Appended(
+        long firstPosition,
+        long lastPosition,
+        List<SourceVersion> versions,
+        long recordedMicros,
+        boolean replayed,
+        List<Long> originPositions,
+        boolean uncompared) {
+      this(
+          firstPosition,
+          lastPosition,
+          versions,
+          recordedMicros,
+          replayed,
+          originPositions,
+          uncompared,
+          false);
     }
 
     /** One of which nothing is gone. */

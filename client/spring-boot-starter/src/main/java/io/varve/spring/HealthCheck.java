@@ -11,10 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.springframework.beans.factory.ObjectProvider;
 
 /**
  * What the health indicators of both Spring Boots tell: whether a majority of the cluster answers,
- * and whether projections have ended.
+ * and whether projections or consumers of groups have ended.
  */
 final class HealthCheck {
 
@@ -23,8 +24,13 @@ final class HealthCheck {
 
   private final VarveClient client;
   private final VarveProperties.Health options;
+  private final ObjectProvider<GroupConsumers> consumers;
 
-  HealthCheck(VarveClient client, VarveProperties.Health options) {
+  HealthCheck(
+      VarveClient client,
+      VarveProperties.Health options,
+      ObjectProvider<GroupConsumers> consumers) {
+    this.consumers = consumers;
     this.client = client;
     this.options = options;
   }
@@ -44,7 +50,13 @@ final class HealthCheck {
     if (!ended.isEmpty()) {
       details.put("endedProjections", ended);
     }
-    return new Result(ended.isEmpty() || !options.projections(), details);
+    Map<String, String> endedConsumers =
+        consumers.stream().findFirst().map(GroupConsumers::ended).orElse(Map.of());
+    if (!endedConsumers.isEmpty()) {
+      details.put("endedConsumers", endedConsumers);
+    }
+    return new Result(
+        endedConsumers.isEmpty() && (ended.isEmpty() || !options.projections()), details);
   }
 
   private Head head() throws Exception {

@@ -2,11 +2,13 @@ package io.varve.spring;
 
 import io.varve.client.VarveClient;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.Environment;
 
 /** One client for the application, by its properties, connected while the application starts. */
 @AutoConfiguration
@@ -27,5 +29,12 @@ public class VarveAutoConfiguration {
   @ConditionalOnSingleCandidate(VarveClient.class)
   VarveWarmUp varveWarmUp(VarveClient client, VarveProperties properties) {
     return new VarveWarmUp(client, properties.warmUp());
+  }
+
+  @Bean
+  @ConditionalOnSingleCandidate(VarveClient.class)
+  GroupConsumers varveGroupConsumers(
+      VarveClient client, ConfigurableListableBeanFactory beans, Environment environment) {
+    return new GroupConsumers(client, beans, environment);
   }
 }

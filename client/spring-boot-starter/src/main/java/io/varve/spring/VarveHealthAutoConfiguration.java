@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.VarveClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -20,8 +21,9 @@ public class VarveHealthAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(name = "varveHealthIndicator")
-  HealthIndicator varveHealthIndicator(VarveClient client, VarveProperties properties) {
-    return new Indicator(new HealthCheck(client, properties.health()));
+  HealthIndicator varveHealthIndicator(
+      VarveClient client, VarveProperties properties, ObjectProvider<GroupConsumers> consumers) {
+    return new Indicator(new HealthCheck(client, properties.health(), consumers));
   }
 
   private static final class Indicator extends AbstractHealthIndicator {

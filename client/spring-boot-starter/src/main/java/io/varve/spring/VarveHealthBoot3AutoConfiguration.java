@@ -1,6 +1,7 @@
 package io.varve.spring;
 
 import io.varve.client.VarveClient;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
@@ -20,8 +21,9 @@ public class VarveHealthBoot3AutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean(name = "varveHealthIndicator")
-  HealthIndicator varveHealthIndicator(VarveClient client, VarveProperties properties) {
-    return new Indicator(new HealthCheck(client, properties.health()));
+  HealthIndicator varveHealthIndicator(
+      VarveClient client, VarveProperties properties, ObjectProvider<GroupConsumers> consumers) {
+    return new Indicator(new HealthCheck(client, properties.health(), consumers));
   }
 
   private static final class Indicator extends AbstractHealthIndicator {

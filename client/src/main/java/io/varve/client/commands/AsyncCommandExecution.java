@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import io.varve.client.AppendId;
 import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
+import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
@@ -23,13 +24,16 @@ final class AsyncCommandExecution {
   private final DecisionMaker decisions;
   private final CommandThreads threads;
   private final RetryPolicy retry;
+  private final Optional<Reaction> reaction;
 
   AsyncCommandExecution(
       VarveClient client,
       BoundaryPosition boundary,
       DecisionMaker decisions,
       CommandThreads threads,
-      RetryPolicy retry) {
+      RetryPolicy retry,
+      Optional<Reaction> reaction) {
+    this.reaction = reaction;
     this.client = client;
     this.boundary = boundary;
     this.decisions = decisions;
@@ -72,7 +76,7 @@ final class AsyncCommandExecution {
               if (settled.isPresent()) {
                 return CompletableFuture.completedFuture(settled.get());
               }
-              AppendRequest request = CommandAppend.request(model, decided, appendId);
+              AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
               return append(decided, request, appendId, attempt)
                   .thenCompose(
                       result ->

@@ -5,6 +5,7 @@ import io.varve.client.AppendLookup;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.Condition;
+import io.varve.client.Reaction;
 import io.varve.client.commands.DecisionMaker.Decided;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,11 @@ final class CommandAppend {
    *
    * @throws CommandFailedException if the decision makes more checks than the log takes
    */
-  static AppendRequest request(CommandModel model, Decided decided, Optional<AppendId> appendId) {
+  static AppendRequest request(
+      CommandModel model,
+      Decided decided,
+      Optional<AppendId> appendId,
+      Optional<Reaction> reaction) {
     UnitOfWork unit = decided.unit();
     List<Condition> conditions = unit.checks().conditions();
     if (conditions.size() > Checks.MAX) {
@@ -50,7 +55,9 @@ final class CommandAppend {
         appendId
             .<AppendRequest.Identity>map(AppendRequest.Explicit::new)
             .orElse(AppendRequest.Automatic.INSTANCE),
-        Optional.empty());
+        Optional.empty(),
+        Optional.empty(),
+        reaction);
   }
 
   /** What the log's answer means. */
@@ -85,6 +92,6 @@ final class CommandAppend {
         appended.lastPosition(),
         appended.versions(),
         Optional.of(appended.recorded()),
-        appended.replayed());
+        appended.replayed() || appended.doneBefore());
   }
 }

@@ -3,6 +3,7 @@ package io.varve.client.commands;
 import io.varve.client.AppendId;
 import io.varve.client.AppendIdReusedException;
 import io.varve.client.AppendRequest;
+import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.commands.DecisionMaker.Decided;
@@ -20,9 +21,15 @@ final class CommandExecution {
   private final BoundaryPosition boundary;
   private final DecisionMaker decisions;
   private final RetryPolicy retry;
+  private final Optional<Reaction> reaction;
 
   CommandExecution(
-      VarveClient client, BoundaryPosition boundary, DecisionMaker decisions, RetryPolicy retry) {
+      VarveClient client,
+      BoundaryPosition boundary,
+      DecisionMaker decisions,
+      RetryPolicy retry,
+      Optional<Reaction> reaction) {
+    this.reaction = reaction;
     this.client = client;
     this.boundary = boundary;
     this.decisions = decisions;
@@ -45,7 +52,7 @@ final class CommandExecution {
       if (settled.isPresent()) {
         return settled.get();
       }
-      AppendRequest request = CommandAppend.request(model, decided, appendId);
+      AppendRequest request = CommandAppend.request(model, decided, appendId, reaction);
       try {
         CommandResult result =
             CommandAppend.result(decided, request, client.append(request), attempt);

@@ -36,7 +36,8 @@ public sealed interface CommandResult {
    * @param lastPosition position of the last event; 0 = there were none
    * @param versions each touched source's new version, in the order first touched
    * @param recorded when the log recorded them; empty = there were none
-   * @param replayed whether an earlier attempt of the same append id had landed already
+   * @param replayed whether an earlier attempt of the same append id had landed already, or a
+   *     reaction to the same event
    */
   record Appended(
       List<Condition> checks,

@@ -2,6 +2,7 @@ package io.varve.client.commands;
 
 import io.varve.client.AppendId;
 import io.varve.client.OverloadedException;
+import io.varve.client.Reaction;
 import io.varve.client.RetryPolicy;
 import io.varve.client.VarveClient;
 import io.varve.client.serialization.EventCodec;
@@ -56,6 +57,7 @@ public final class Commands {
   private final Core core;
   private final Boundary boundary;
   private final RetryPolicy retry;
+  private final Optional<Reaction> reaction;
   private final CommandExecution blocking;
   private final AsyncCommandExecution async;
 
@@ -85,15 +87,17 @@ public final class Commands {
     }
   }
 
-  private Commands(Core core, Boundary boundary, RetryPolicy retry) {
+  private Commands(Core core, Boundary boundary, RetryPolicy retry, Optional<Reaction> reaction) {
+    this.reaction = reaction;
     this.core = core;
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(core.client, boundary, core.threads);
     DecisionMaker decisions =
         new DecisionMaker(core.client, core.codec, core.newSource, position, core.committedOnly);
-    this.blocking = new CommandExecution(core.client, position, decisions, retry);
-    this.async = new AsyncCommandExecution(core.client, position, decisions, core.threads, retry);
+    this.blocking = new CommandExecution(core.client, position, decisions, retry, reaction);
+    this.async =
+        new AsyncCommandExecution(core.client, position, decisions, core.threads, retry, reaction);
   }
 
   /** Commands of a client's log, with the defaults stated at each setting of the builder. */
@@ -108,7 +112,7 @@ public final class Commands {
 
   /** The same, with another boundary. */
   public Commands withBoundary(Boundary boundary) {
-    return new Commands(core, Objects.requireNonNull(boundary, "boundary"), retry);
+    return new Commands(core, Objects.requireNonNull(boundary, "boundary"), retry, reaction);
   }
 
   /**
@@ -118,7 +122,20 @@ public final class Commands {
    * @param retry how often and how soon; at most 1,000 attempts, whatever it says
    */
   public Commands withRetry(RetryPolicy retry) {
-    return new Commands(core, boundary, Objects.requireNonNull(retry, "retry"));
+    return new Commands(core, boundary, Objects.requireNonNull(retry, "retry"), reaction);
+  }
+
+  /**
+   * The same for one command that reacts to a delivered event, and so lands once. If a reaction has
+   * landed before, the result is {@link CommandResult.Appended#replayed} and has no positions.
+   */
+  public Commands reactingTo(Reaction to) {
+    return new Commands(core, boundary, retry, Optional.of(to));
+  }
+
+  /** The client of the log that commands are appended to. */
+  public VarveClient client() {
+    return core.client;
   }
 
   /**
@@ -246,7 +263,7 @@ public final class Commands {
 
     /** The commands. */
     public Commands build() {
-      return new Commands(new Core(this), boundary, retry);
+      return new Commands(new Core(this), boundary, retry, Optional.empty());
     }
   }
 }

@@ -14,6 +14,7 @@ import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.EventsPage;
+import io.varve.client.Groups;
 import io.varve.client.Head;
 import io.varve.client.LatestOptions;
 import io.varve.client.LatestPage;
@@ -52,6 +53,7 @@ import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Transport;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.client.internal.transport.Waiting;
+import io.varve.proto.v1.GroupName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -153,6 +155,14 @@ public final class DefaultVarveClient implements VarveClient {
     return new DefaultRules(log, new WaitingCalls(shared, this::await));
   }
 
+  // ---- sharing the work ----
+
+  @Override
+  public Groups groups() {
+    return new DefaultGroups(
+        new WaitingCalls(shared, this::await), GroupName.newBuilder().setLog(log.name()).build());
+  }
+
   // ---- connecting ----
 
   @Override
@@ -192,7 +202,7 @@ public final class DefaultVarveClient implements VarveClient {
     return appender.append(
         new AppendOp(
             request.identity(),
-            AppendFrame.encodeBody(request.events(), request.conditions(), request.recorded()),
+            AppendFrame.encodeBody(request, request.events(), request.conditions()),
             deadlineNanos));
   }
 

@@ -54,21 +54,22 @@ public final class EventJson {
   }
 
   private static String write(Event event, boolean exactly) {
-    return Json.object(
-        out -> {
-          out.writeNumberField("position", event.position());
-          out.writeStringField("source", event.source());
-          out.writeNumberField("version", event.version());
-          out.writeStringField("type", event.type());
-          writeLabelsAndContent(out, event.toNewEvent(), exactly);
-          out.writeStringField("recorded", Json.time(event.recorded()));
-          Json.label(out, "id", event.id());
-          Json.label(out, "clientId", event.clientId());
-          Json.label(out, "bufferId", event.bufferId());
-          if (event.clientSequence() != 0) {
-            out.writeNumberField("clientSeq", event.clientSequence());
-          }
-        });
+    return Json.object(out -> writeFields(out, event, exactly));
+  }
+
+  static void writeFields(JsonGenerator out, Event event, boolean exactly) throws IOException {
+    out.writeNumberField("position", event.position());
+    out.writeStringField("source", event.source());
+    out.writeNumberField("version", event.version());
+    out.writeStringField("type", event.type());
+    writeLabelsAndContent(out, event.toNewEvent(), exactly);
+    out.writeStringField("recorded", Json.time(event.recorded()));
+    Json.label(out, "id", event.id());
+    Json.label(out, "clientId", event.clientId());
+    Json.label(out, "bufferId", event.bufferId());
+    if (event.clientSequence() != 0) {
+      out.writeNumberField("clientSeq", event.clientSequence());
+    }
   }
 
   /**

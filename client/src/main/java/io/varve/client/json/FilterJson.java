@@ -58,8 +58,33 @@ public final class FilterJson {
 
   static void write(JsonGenerator out, ConcurrencyScope scope) throws IOException {
     out.writeStartObject();
+    writeItems(out, scope.filter());
+    out.writeNumberField("after", scope.after());
+    out.writeEndObject();
+  }
+
+  /** A filter on one line, as {@link #readFilter} reads it. */
+  public static String text(Filter filter) {
+    return Json.text(out -> write(out, filter));
+  }
+
+  static void write(JsonGenerator out, Filter filter) throws IOException {
+    out.writeStartObject();
+    if (!filter.anyOf().isEmpty()) {
+      writeItems(out, filter);
+    }
+    if (filter.exceptTypes().isPresent()) {
+      out.writeFieldName(EXCEPT_TYPES);
+      out.writeArray(
+          filter.exceptTypes().get().toArray(String[]::new), 0, filter.exceptTypes().get().size());
+    }
+    Json.labels(out, SOURCE_PREFIXES, filter.sourcePrefixes());
+    out.writeEndObject();
+  }
+
+  private static void writeItems(JsonGenerator out, Filter filter) throws IOException {
     out.writeArrayFieldStart("anyOf");
-    for (FilterItem item : scope.filter().anyOf()) {
+    for (FilterItem item : filter.anyOf()) {
       out.writeStartObject();
       Json.label(out, "source", item.source());
       Json.label(out, "sourceType", item.sourceType());
@@ -70,8 +95,6 @@ public final class FilterJson {
       out.writeEndObject();
     }
     out.writeEndArray();
-    out.writeNumberField("after", scope.after());
-    out.writeEndObject();
   }
 
   private static Filter filter(JsonNode node, boolean scope) {

@@ -50,6 +50,9 @@ public final class ResultJson {
     out.writeEndObject();
     out.writeStringField("recorded", Json.time(appended.recorded()));
     out.writeBooleanField("replayed", appended.replayed());
+    if (appended.doneBefore()) {
+      out.writeBooleanField("doneBefore", true);
+    }
   }
 
   private static void conflict(JsonGenerator out, Conflict conflict) throws IOException {

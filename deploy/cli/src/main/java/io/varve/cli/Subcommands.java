@@ -12,6 +12,7 @@ import io.varve.cli.backup.LogRestoreCommand;
 import io.varve.cli.backup.RestoreCommand;
 import io.varve.cli.bench.BenchAppendCommand;
 import io.varve.cli.bench.BenchCommand;
+import io.varve.cli.bench.BenchDrainCommand;
 import io.varve.cli.bench.BenchGatewayCommand;
 import io.varve.cli.bench.BenchReadCommand;
 import io.varve.cli.bench.BenchSubscribeCommand;
@@ -33,6 +34,15 @@ import io.varve.cli.events.LatestCommand;
 import io.varve.cli.events.ReadCommand;
 import io.varve.cli.events.SourceCommand;
 import io.varve.cli.events.TailCommand;
+import io.varve.cli.groups.GroupCommand;
+import io.varve.cli.groups.GroupConsumeCommand;
+import io.varve.cli.groups.GroupCreateCommand;
+import io.varve.cli.groups.GroupDeleteCommand;
+import io.varve.cli.groups.GroupDescribeCommand;
+import io.varve.cli.groups.GroupListCommand;
+import io.varve.cli.groups.GroupResumeCommand;
+import io.varve.cli.groups.GroupRewindCommand;
+import io.varve.cli.groups.GroupSkipCommand;
 import io.varve.cli.logs.LogCommand;
 import io.varve.cli.logs.LogCreateCommand;
 import io.varve.cli.logs.LogDescribeCommand;
@@ -84,6 +94,7 @@ final class Subcommands {
           HeadCommand.class,
           LatestCommand.class,
           LogCommand.class,
+          GroupCommand.class,
           EraseCommand.class,
           RuleCommand.class,
           TrimCommand.class,
@@ -147,6 +158,16 @@ final class Subcommands {
               .addSubcommand(new LogLimitCommand(globals, console))
               .addSubcommand(new LogRestoreCommand(globals, console))
               .addSubcommand(new LogDropCommand(globals, console));
+      case "group" ->
+          new CommandLine(new GroupCommand())
+              .addSubcommand(new GroupCreateCommand(globals, console))
+              .addSubcommand(new GroupListCommand(globals, console))
+              .addSubcommand(new GroupDescribeCommand(globals, console))
+              .addSubcommand(new GroupConsumeCommand(globals, console))
+              .addSubcommand(new GroupResumeCommand(globals, console))
+              .addSubcommand(new GroupSkipCommand(globals, console))
+              .addSubcommand(new GroupRewindCommand(globals, console))
+              .addSubcommand(new GroupDeleteCommand(globals, console));
       case "erase" ->
           new CommandLine(new EraseCommand(globals, console))
               .addSubcommand(new EraseStatusCommand(globals, console));
@@ -195,6 +216,7 @@ final class Subcommands {
               .addSubcommand(new BenchAppendCommand(globals, console))
               .addSubcommand(new BenchReadCommand(globals, console))
               .addSubcommand(new BenchSubscribeCommand(globals, console))
+              .addSubcommand(new BenchDrainCommand(globals, console))
               .addSubcommand(new BenchGatewayCommand(globals, console));
       case "completion" -> new CompletionCommand(console);
 

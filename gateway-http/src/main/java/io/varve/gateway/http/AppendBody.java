@@ -3,6 +3,7 @@ package io.varve.gateway.http;
 import io.varve.client.Condition;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
+import io.varve.client.Reaction;
 import io.varve.client.json.FilterJson;
 import io.varve.client.json.JsonSyntaxException;
 import io.varve.gateway.web.ProblemException;
@@ -20,8 +21,13 @@ import java.util.UUID;
  * @param logIdentity the log identity the client expects
  * @param events the events
  * @param conditions the body's own conditions
+ * @param reaction the delivered event that it reacts to
  */
-record AppendBody(Optional<UUID> logIdentity, List<NewEvent> events, List<Condition> conditions) {
+record AppendBody(
+    Optional<UUID> logIdentity,
+    List<NewEvent> events,
+    List<Condition> conditions,
+    Optional<Reaction> reaction) {
 
   private static final int MAX_EVENTS = 4_096;
   private static final int MAX_CONDITIONS = 64;
@@ -40,12 +46,14 @@ record AppendBody(Optional<UUID> logIdentity, List<NewEvent> events, List<Condit
   static AppendBody read(String json, Optional<String> source) {
     Reading reading = new Reading(source);
     JsonReader.object(json, reading::field);
-    return new AppendBody(reading.logIdentity, reading.events, reading.conditions);
+    return new AppendBody(
+        reading.logIdentity, reading.events, reading.conditions, reading.reaction);
   }
 
   private static final class Reading {
     private final Optional<String> source;
     private Optional<UUID> logIdentity = Optional.empty();
+    private Optional<Reaction> reaction = Optional.empty();
     private final List<NewEvent> events = new ArrayList<>();
     private final List<Condition> conditions = new ArrayList<>();
 
@@ -56,9 +64,18 @@ record AppendBody(Optional<UUID> logIdentity, List<NewEvent> events, List<Condit
     void field(String name, JsonReader value) {
       switch (name) {
         case "logIdentity" -> logIdentity = Optional.of(Query.uuid(name, value.text(name)));
+        case "reaction" -> reaction = Optional.of(reaction(value.text(name)));
         case "events" -> value.array(name, index -> event(index, value));
         case "conditions" -> value.array(name, index -> condition(index, value));
         default -> throw ProblemException.invalid(name, "an append has no field '" + name + "'");
+      }
+    }
+
+    private static Reaction reaction(String text) {
+      try {
+        return Reaction.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw ProblemException.invalid("reaction", String.valueOf(e.getMessage()));
       }
     }
 

@@ -114,7 +114,8 @@ final class AppendEndpoint implements Endpoint {
                       new AppendBody(
                           Optional.empty(),
                           List.of(event.data(Bytes.wrap(bytes)).build()),
-                          List.of()));
+                          List.of(),
+                          Optional.empty()));
     }
     return body.thenApply(read -> authorized(exchange.caller(), read));
   }
@@ -153,6 +154,8 @@ final class AppendEndpoint implements Endpoint {
   }
 
   private static AppendBody authorized(Caller caller, AppendBody body) {
+    // A reaction holds back those to earlier events of its source.
+    body.reaction().ifPresent(any -> Access.requireService(caller, "to react to a delivery"));
     for (int i = 0; i < body.events().size(); i++) {
       Access.requireAppend(caller, body.events().get(i), "events[" + i + "]");
     }
@@ -183,14 +186,15 @@ final class AppendEndpoint implements Endpoint {
                     .thenCompose(
                         position ->
                             client.appendAsync(
-                                AppendRequest.builder()
-                                    .events(
-                                        body.events().stream()
-                                            .map(exchange.caller()::attributed)
-                                            .toList())
-                                    .conditions(conditions)
-                                    .appendId(new AppendId(id, position))
-                                    .build()))
+                                new AppendRequest(
+                                    body.events().stream()
+                                        .map(exchange.caller()::attributed)
+                                        .toList(),
+                                    conditions,
+                                    new AppendRequest.Explicit(new AppendId(id, position)),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    body.reaction())))
                     .thenApply(result -> answer(client, source, result)));
   }
 

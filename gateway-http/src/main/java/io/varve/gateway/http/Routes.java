@@ -43,6 +43,7 @@ public final class Routes implements AutoCloseable {
   private final Waiters waiters;
   private final ByteBudget pages;
   private final ErasureEndpoint erasures;
+  private final GroupsEndpoint groups;
   private final Health health;
   private final StatsEndpoint stats;
   private final MetricRegistry registry;
@@ -52,7 +53,7 @@ public final class Routes implements AutoCloseable {
    *
    * @param logs the logs that they serve
    * @param router makes them
-   * @param administrators the clients that may erase
+   * @param administrators the clients that may erase, and resume and skip what groups have parked
    * @param admin the nodes' admin addresses, {@code HOST:PORT}, for their figures
    * @param limits what they hold at most
    * @param registry where they count
@@ -76,6 +77,7 @@ public final class Routes implements AutoCloseable {
     this.reading =
         new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
     this.erasures = new ErasureEndpoint(administrators, reading);
+    this.groups = new GroupsEndpoint(administrators, reading);
     this.waiters = new Waiters(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
@@ -104,6 +106,7 @@ public final class Routes implements AutoCloseable {
         .rejectedRouteHandler(RejectedRouteHandler.FAIL);
 
     log(server);
+    groups(server);
     operations(server);
     pages(server);
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
@@ -125,9 +128,7 @@ public final class Routes implements AutoCloseable {
 
   /** The log itself. */
   private void log(ServerBuilder server) {
-    server.service(
-        "/v1/push",
-        router.post(logs.onAny(Operation.of("push", new PushEndpoint(parsing, appends)))));
+    post(server, "/v1/push", Operation.of("push", new PushEndpoint(parsing, appends)));
     read(
         server,
         "/v1/origin",
@@ -186,20 +187,42 @@ public final class Routes implements AutoCloseable {
     read(server, "/v1/head", Operation.of("head", new HeadEndpoint(), "consistency", "atLeast"));
   }
 
+  private void groups(ServerBuilder server) {
+    String prefix = GroupsEndpoint.PREFIX;
+    DeliveriesEndpoint deliveries = new DeliveriesEndpoint(limits.waiters(), reading, pages);
+    read(server, "/v1/groups", Operation.of("groups", groups::list));
+    read(
+        server,
+        "/v1/groups/{name}",
+        Operation.of("group", groups::describe, prefix, "parkedOffset"));
+    post(
+        server,
+        "/v1/groups/{name}/fetch",
+        Operation.of("group-fetch", deliveries::fetch, DeliveriesEndpoint.FETCH_PARAMETERS));
+    post(
+        server,
+        "/v1/groups/{name}/answers",
+        Operation.of("group-answers", deliveries::answer, prefix).withBodyBytes(1 << 20));
+    post(
+        server,
+        "/v1/groups/{name}/resume",
+        Operation.of("group-resume", groups::resume, prefix, "source"));
+    post(
+        server,
+        "/v1/groups/{name}/skip",
+        Operation.of("group-skip", groups::skip, prefix, "source", "upToVersion"));
+  }
+
   /** What those who run it look at. */
   private void operations(ServerBuilder server) {
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
     get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));
-    server.service(
+    post(
+        server,
         "/v1/erasures",
-        router.post(
-            logs.onAny(
-                Operation.of("erase", erasures::erase, ErasureEndpoint.PARAMETERS)
-                    .withBodyBytes(1 << 20))));
+        Operation.of("erase", erasures::erase, ErasureEndpoint.PARAMETERS).withBodyBytes(1 << 20));
     read(server, "/v1/erasures/status", Operation.of("erasure-status", erasures::status));
-    server.service(
-        "/v1/erasures/purge",
-        router.post(logs.onAny(Operation.of("erasure-purge", erasures::purge))));
+    post(server, "/v1/erasures/purge", Operation.of("erasure-purge", erasures::purge));
     get(server, "/v1/stats", Operation.of("stats", stats));
     get(server, "/v1/stats/history", Operation.of("stats-history", stats::history));
     get(server, "/live", Operation.open("live", health::live));
@@ -236,5 +259,9 @@ public final class Routes implements AutoCloseable {
 
   private void read(ServerBuilder server, String path, Operation operation) {
     get(server, path, logs.onAny(operation));
+  }
+
+  private void post(ServerBuilder server, String path, Operation operation) {
+    server.service(path, router.post(logs.onAny(operation)));
   }
 }

@@ -30,6 +30,15 @@ public final class Access {
     requireLog(caller, LogNames.DEFAULT);
   }
 
+  /**
+   * Passes for those who may read and append to every source: a reader must not take others' work.
+   */
+  public static void requireService(Caller caller, String what) {
+    if (!caller.grants().mayReadEverything() || !caller.grants().mayAppend("")) {
+      throw denied(what + " needs the grants to read and to append to every source ('*')", "");
+    }
+  }
+
   /** Passes if a source may be read. */
   public static void requireRead(Caller caller, String source, String field) {
     if (OwnSource.isReserved(source)) {

@@ -14,12 +14,15 @@ import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
+import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
+import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
 import io.varve.sources.OwnSource;
@@ -41,6 +44,9 @@ final class AdministrativeActs implements AppendSession.Sink {
           ActivateRequest.class,
           CreateLogsRequest.class,
           DropLogRequest.class,
+          CreateGroupRequest.class,
+          RewindGroupRequest.class,
+          DeleteGroupRequest.class,
           NoteBackupRequest.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** The one gRPC server of a node: the log, the cluster, its peers' calls, health and reflection. */
+/**
+ * The one gRPC server of a node: the log, groups, the cluster, its peers' calls, health and
+ * reflection.
+ */
 public final class ApiServer implements AutoCloseable {
 
   private static final int MAX_WAITING_BLOCKING_CALLS = 256;
@@ -33,11 +36,17 @@ public final class ApiServer implements AutoCloseable {
 
   private final Server server;
   private final ExecutorService blocking;
+  private final ForwardedConsumers consumers;
   private final ApiOptions options;
   private final Optional<Admission> admission;
 
   private ApiServer(
-      Server server, ExecutorService blocking, ApiOptions options, Optional<Admission> admission) {
+      Server server,
+      ExecutorService blocking,
+      ForwardedConsumers consumers,
+      ApiOptions options,
+      Optional<Admission> admission) {
+    this.consumers = consumers;
     this.admission = admission;
     this.server = server;
     this.blocking = blocking;
@@ -77,6 +86,7 @@ public final class ApiServer implements AutoCloseable {
     ClusterHeaders headers = new ClusterHeaders(router, cluster, addresses);
     ConnectionOptions connections = options.connections();
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
+    ForwardedConsumers consumers = new ForwardedConsumers();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(listen);
     admission.ifPresent(present -> present.guard(builder));
     builder
@@ -111,6 +121,20 @@ public final class ApiServer implements AutoCloseable {
                 headers,
                 new GatewayCallers(options.gateways()),
                 new ForwardedCalls()))
+        .addService(
+            ServerInterceptors.intercept(
+                WellFormed.of(
+                    new GroupService(
+                            changes.groups(),
+                            changes.groupRequests(),
+                            new ToLeader(router, cluster),
+                            consumers)
+                        .bindService()),
+                GroupService.offloading(offload),
+                headers,
+                new GatewayCallers(options.gateways()),
+                new ForwardedCalls(),
+                new VisibleLogs()))
         .addService(health)
         .addService(ProtoReflectionServiceV1.newInstance());
     for (BindableService service : peerServices) {
@@ -118,7 +142,7 @@ public final class ApiServer implements AutoCloseable {
           ServerInterceptors.intercept(WellFormed.of(service.bindService()), offload));
     }
     try {
-      return new ApiServer(builder.build().start(), blocking, options, admission);
+      return new ApiServer(builder.build().start(), blocking, consumers, options, admission);
     } catch (IOException e) {
       blocking.shutdownNow();
       throw new UncheckedIOException("cannot listen on " + listen + ": " + e.getMessage(), e);
@@ -130,9 +154,10 @@ public final class ApiServer implements AutoCloseable {
     return server.getPort();
   }
 
-  /** Takes no new calls; open ones go on. */
+  /** Takes no new calls; open ones go on, but for those of consumers that are forwarded. */
   public void beginStop() {
     server.shutdown();
+    consumers.close();
   }
 
   /** Stops; open calls may go on for as long as the options say. */

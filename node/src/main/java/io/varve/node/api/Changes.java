@@ -1,5 +1,7 @@
 package io.varve.node.api;
 
+import io.varve.node.groups.GroupRequests;
+import io.varve.node.groups.Groups;
 import io.varve.node.removal.Erasure;
 import io.varve.node.removal.RuleChanges;
 import io.varve.proto.v1.GetErasureStatusRequest;
@@ -11,4 +13,6 @@ public record Changes(
     LogChanges logs,
     Erasure erasure,
     Function<GetErasureStatusRequest, GetErasureStatusResponse> status,
-    RuleChanges rules) {}
+    RuleChanges rules,
+    Groups groups,
+    GroupRequests groupRequests) {}

@@ -1,7 +1,7 @@
 package io.varve.node.api;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import static io.varve.node.api.UnaryAnswers.answer;
+
 import io.grpc.stub.StreamObserver;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.config.MemberConfig;
@@ -23,7 +23,6 @@ import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
-import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
@@ -284,7 +283,7 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
   // ---- what is asked ----
 
   /** Who belongs to the cluster stands in the log, in a source that others may not write to. */
-  private static void requireRight() {
+  static void requireRight() {
     if (!GatewayCallers.isGateway()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_PERMISSION_DENIED,
@@ -318,40 +317,5 @@ final class ClusterService extends ClusterServiceGrpc.ClusterServiceImplBase {
 
   private static ErrorException invalid(String field, String why) {
     return new ErrorException(Errors.invalid(field, field + " " + why));
-  }
-
-  // ---- what is answered ----
-
-  private static <A> void answer(StreamObserver<A> responses, Supplier<A> work) {
-    A response;
-    try {
-      response = work.get();
-    } catch (StatusRuntimeException e) {
-      responses.onError(isAnswer(e) ? e : Statuses.of(error(e.getStatus())));
-      return;
-    } catch (RuntimeException e) {
-      responses.onError(Statuses.of(Errors.of(e)));
-      return;
-    }
-    responses.onNext(response);
-    responses.onCompleted();
-  }
-
-  /** Whether the leader has answered it, details and all. */
-  private static boolean isAnswer(StatusRuntimeException e) {
-    return e.getTrailers() != null && e.getTrailers().containsKey(Statuses.DETAILS);
-  }
-
-  private static Error error(Status status) {
-    String why = String.valueOf(status.getDescription());
-    return switch (status.getCode()) {
-      case FAILED_PRECONDITION -> Errors.of(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, why);
-      case UNIMPLEMENTED ->
-          Errors.of(
-              ErrorCode.ERROR_CODE_UNIMPLEMENTED,
-              "the leader runs an older release, which cannot change the cluster");
-      case DEADLINE_EXCEEDED -> Errors.of(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, why);
-      default -> Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, why);
-    };
   }
 }

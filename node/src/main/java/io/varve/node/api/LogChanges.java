@@ -15,6 +15,7 @@ import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Logs;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Makes and drops logs, on the leader. Thread-safe; blocks its caller. */
 public final class LogChanges {
@@ -22,8 +23,15 @@ public final class LogChanges {
 
   private final Leading leader;
   private final Logs logs;
+  private final Consumer<String> dropped;
 
-  public LogChanges(Leading leader) {
+  /**
+   * Changes nothing yet.
+   *
+   * @param dropped told the name of a log after each call that drops it; may block
+   */
+  public LogChanges(Leading leader, Consumer<String> dropped) {
+    this.dropped = dropped;
     this.leader = leader;
     this.logs = leader.logs();
   }
@@ -49,7 +57,7 @@ public final class LogChanges {
   }
 
   private static void requireName(String field, String name) {
-    if (!LogNames.isName(name) || name.startsWith("_")) {
+    if (!LogNames.isName(name) || LogNames.isOwn(name)) {
       throw invalid(field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
     }
   }
@@ -100,6 +108,7 @@ public final class LogChanges {
     if (!log.dropped()) {
       leader.replicate(Stamps.drop(log.name(), ErasureRecord.ofDrop(log.name()), leader.now()));
     }
+    dropped.accept(log.name());
     return DropLogResponse.getDefaultInstance();
   }
 }

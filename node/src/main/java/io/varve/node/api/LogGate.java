@@ -69,7 +69,16 @@ final class LogGate {
   Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
         .or(() -> checkOwnSources(log, append))
-        .or(() -> append.hasRecorded() ? checkTimes() : Optional.empty())
+        .or(
+            () ->
+                append.hasRecorded()
+                    ? checkLevel("append.recorded", FormatLevel.RECORDED_TIMES)
+                    : Optional.empty())
+        .or(
+            () ->
+                append.hasReaction()
+                    ? checkLevel("append.reaction", FormatLevel.LOGS)
+                    : Optional.empty())
         .or(() -> validator.check(append).map(Errors::of));
   }
 
@@ -157,19 +166,18 @@ final class LogGate {
   }
 
   /**
-   * Whether the log takes times from another one. What is active here is so for every entry that
+   * Whether the log takes a field of a format level. What is active here is so for every entry that
    * the leader writes from now on.
    */
-  private Optional<Error> checkTimes() {
-    if (FormatLevel.RECORDED_TIMES.isIn(reader.formatLevel())) {
+  private Optional<Error> checkLevel(String field, FormatLevel level) {
+    if (level.isIn(reader.formatLevel())) {
       return Optional.empty();
     }
     return Optional.of(
         Errors.of(
             ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-            "append.recorded",
-            "append.recorded is set; "
-                + FormatLevel.RECORDED_TIMES.lackedAt(reader.formatLevel())));
+            field,
+            field + " is set; " + level.lackedAt(reader.formatLevel())));
   }
 
   private static Error denied(String field, String message) {

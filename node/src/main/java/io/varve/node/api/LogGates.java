@@ -81,7 +81,9 @@ public final class LogGates {
   }
 
   private boolean canExist(String name) {
-    return LogNames.isName(name) && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
+    return LogNames.isName(name)
+        && !LogNames.isOwn(name)
+        && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
   }
 
   /** Whether a log may exist though this node does not know it. */

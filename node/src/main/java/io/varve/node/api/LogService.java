@@ -8,7 +8,6 @@ import io.grpc.stub.StreamObserver;
 import io.varve.node.read.LogReads;
 import io.varve.node.read.MessageSink;
 import io.varve.node.routing.AppendRouter;
-import io.varve.node.security.Grant;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AppendRequest;
@@ -152,7 +151,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> responses) {
-    List<String> visible = visibleLogs();
+    List<String> visible = VisibleLogs.ofToken();
     answer(
         "",
         gate -> gate.checkRead(ByteString.EMPTY),
@@ -162,18 +161,12 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void watchLogs(WatchLogsRequest request, StreamObserver<WatchLogsResponse> responses) {
-    List<String> visible = visibleLogs();
+    List<String> visible = VisibleLogs.ofToken();
     stream(
         "",
         ByteString.EMPTY,
         (sink, deadline) -> reads.watch(request, visible, sink, deadline),
         responses);
-  }
-
-  private static List<String> visibleLogs() {
-    return AdmittedCall.current()
-        .map(caller -> caller.grant().visibleLogs())
-        .orElse(Grant.EVERY_LOG);
   }
 
   @Override

@@ -1,7 +1,13 @@
 package io.varve.node.api;
 
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
@@ -9,7 +15,6 @@ import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Forwarding;
-import io.varve.node.routing.Leader;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
@@ -18,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Has the leader change the cluster, whichever node was asked: not every caller reaches every node.
@@ -50,6 +56,13 @@ final class ToLeader {
    * @param there asks the leader
    */
   <A> A change(Function<MembershipChanges, A> here, Function<ClusterServiceBlockingStub, A> there) {
+    return call(
+        () -> here.apply(cluster.membership()),
+        channel -> there.apply(ClusterServiceGrpc.newBlockingStub(channel)));
+  }
+
+  /** The same for a call of any service. */
+  <A> A call(Supplier<A> here, Function<Channel, A> there) {
     if (!room.tryAcquire()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_OVERLOADED, "other changes of the cluster are under way");
@@ -58,7 +71,8 @@ final class ToLeader {
       long deadline = System.nanoTime() + PATIENCE_NANOS;
       while (true) {
         try {
-          return attempt(here, there, deadline - System.nanoTime());
+          // Refused by name where this node does not lead.
+          return elsewhere().map(leader -> there.apply(until(deadline, leader))).orElseGet(here);
         } catch (StatusRuntimeException e) {
           if (e.getStatus().getCode() != Status.Code.UNAVAILABLE
               || ForwardedCalls.isForwarded()
@@ -77,21 +91,33 @@ final class ToLeader {
     }
   }
 
-  private <A> A attempt(
-      Function<MembershipChanges, A> here,
-      Function<ClusterServiceBlockingStub, A> there,
-      long nanos) {
-    Optional<Leader> leader = router.leader();
-    boolean elsewhere = leader.filter(known -> !known.id().equals(router.nodeId())).isPresent();
-    if (!elsewhere || ForwardedCalls.isForwarded()) {
-      // Refused by name where this node does not lead.
-      return here.apply(cluster.membership());
-    }
-    Metadata headers = new Metadata();
-    headers.put(Forwarding.FORWARDED, router.nodeId());
-    return there.apply(
-        ClusterServiceGrpc.newBlockingStub(router.channelTo(leader.orElseThrow()))
-            .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
-            .withDeadlineAfter(Math.max(nanos, 1), TimeUnit.NANOSECONDS));
+  /** Where the call that is being handled on this thread is forwarded, if it is. Never blocks. */
+  Optional<Channel> elsewhere() {
+    return router
+        .leader()
+        .filter(leader -> !leader.id().equals(router.nodeId()) && !ForwardedCalls.isForwarded())
+        .map(
+            leader -> {
+              Metadata headers = new Metadata();
+              headers.put(Forwarding.FORWARDED, router.nodeId());
+              VisibleLogs.tell(headers);
+              return ClientInterceptors.intercept(
+                  router.channelTo(leader), MetadataUtils.newAttachHeadersInterceptor(headers));
+            });
+  }
+
+  private static Channel until(long deadlineNanos, Channel channel) {
+    return ClientInterceptors.intercept(
+        channel,
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return next.newCall(
+                method,
+                options.withDeadlineAfter(
+                    Math.max(deadlineNanos - System.nanoTime(), 1), TimeUnit.NANOSECONDS));
+          }
+        });
   }
 }

@@ -77,7 +77,9 @@ final class LogLists {
 
   /** The log of a name; empty if there is none, or none any more. */
   Optional<LogInfo> info(String name) {
-    return LogNames.isDefault(name) ? info(DEFAULT) : logs.find(name).flatMap(this::info);
+    return LogNames.isDefault(name)
+        ? info(DEFAULT)
+        : logs.find(name).filter(log -> !LogNames.isOwn(name)).flatMap(this::info);
   }
 
   /** Whether a log was there, and is dropped. */

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /** Which events a stream is about. */
-sealed interface Selection {
+public sealed interface Selection {
 
   /**
    * Walks them in the store, from a position on (inclusive); those that are {@linkplain #leavesOut

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Makes selections of requests, and refuses those that are malformed or over a limit. */
-final class Selections {
+public final class Selections {
 
   private final AppendValidator validator;
 
@@ -28,7 +28,7 @@ final class Selections {
   Selection of(ReadRequest request, LogReader reader) {
     return switch (request.getSelectorCase()) {
       case SOURCE -> new Selection.OneSource(source(request.getSource()), 0);
-      case FILTER -> matching(request.getFilter(), request.getTellErasures(), reader);
+      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures(), reader);
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
@@ -37,7 +37,7 @@ final class Selections {
     return switch (request.getSelectorCase()) {
       case SOURCE ->
           new Selection.OneSource(source(request.getSource()), request.getAfterVersion() + 1);
-      case FILTER -> matching(request.getFilter(), request.getTellErasures(), reader);
+      case FILTER -> matching(checked(request.getFilter()), request.getTellErasures(), reader);
       case SELECTOR_NOT_SET -> new Selection.WholeLog();
     };
   }
@@ -54,8 +54,13 @@ final class Selections {
     return name;
   }
 
-  private Selection matching(Filter filter, boolean notices, LogReader reader) {
+  private Filter checked(Filter filter) {
     throwIfPresent(validator.check(filter, "filter"));
+    return filter;
+  }
+
+  /** What a well-formed filter selects, with the notices of erasures or without. */
+  public static Selection matching(Filter filter, boolean notices, LogReader reader) {
     if (filter.hasPrefixed()) {
       List<String> prefixes = filter.getPrefixed().getSourcePrefixesList();
       return new Selection.Under(

@@ -3,6 +3,7 @@ package io.varve.node.removal;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.node.wire.Fields;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;

@@ -13,8 +13,10 @@ import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
+import io.varve.statemachine.Outcome;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -88,18 +90,31 @@ public final class Leading {
 
   /** The log of a name; LOG_NOT_FOUND if there is none. */
   LogReader log(String name) {
-    return find(name, defaultLog, logs).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+    return find(name, defaultLog, logs)
+        .filter(any -> !LogNames.isOwn(name))
+        .orElseThrow(() -> new ErrorException(Errors.noLog(name)));
   }
 
-  static Optional<LogReader> find(String name, LogReader defaultLog, Logs logs) {
+  /** The same, or empty. */
+  public static Optional<LogReader> find(String name, LogReader defaultLog, Logs logs) {
     return LogNames.isDefault(name)
         ? Optional.of(defaultLog)
         : logs.find(name).filter(log -> !log.dropped()).map(logs::reader);
   }
 
-  /** Replicates a command of format level 4, and returns once it is applied here. */
-  public void replicate(Command.Builder command) {
-    await(raft.replicate(command.setFormat(FormatLevel.LOGS.number()).build()));
+  /**
+   * Replicates a command of format level 4, and returns its appends' outcomes once it is applied
+   * here.
+   */
+  public List<Outcome> replicate(Command.Builder command) {
+    return await(raft.replicate(command.setFormat(FormatLevel.LOGS.number()).build()));
+  }
+
+  /**
+   * Tells the followers what is committed, which their reads would otherwise wait a heartbeat for.
+   */
+  public void announceCommit() {
+    raft.announceCommit();
   }
 
   /** The same for an event of the cluster's own. */
@@ -107,9 +122,9 @@ public final class Leading {
     replicate(RosterLog.command(Append.newBuilder().addEvents(event), now()).toBuilder());
   }
 
-  private static void await(CompletableFuture<?> step) {
+  private static <T> T await(CompletableFuture<T> step) {
     try {
-      step.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      return step.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw Status.UNAVAILABLE
           .withDescription("the change may or may not be made; repeat it: " + e)

@@ -167,7 +167,8 @@ public final class Repetition {
             .setErase(erase.setLog(log).setReason(REASON).setStamped(Stamps.at(Instant.now()))));
   }
 
-  private void apply(Command.Builder command) {
+  /** Applies a command of format level 4. */
+  public void apply(Command.Builder command) {
     core.apply(
         core.appliedTerm(),
         core.appliedIndex() + 1,

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.node.wire.Fields;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;

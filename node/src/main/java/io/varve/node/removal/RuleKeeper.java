@@ -8,6 +8,7 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Rule;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
@@ -16,6 +17,7 @@ import io.varve.statemachine.expiry.ExpiryPass;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +53,7 @@ public final class RuleKeeper implements AutoCloseable {
   }
 
   private final Leading leader;
+  private final List<Rule> groupRules;
   private final Supplier<Optional<Instant>> agreedTime;
   private final Counter expired;
   private final Thread thread = new Thread(this::run, "varve-expiry");
@@ -64,7 +67,12 @@ public final class RuleKeeper implements AutoCloseable {
   private long seenIndex;
   private long workedNanos;
 
-  private RuleKeeper(Leading leader, Supplier<Optional<Instant>> agreedTime, Metrics metrics) {
+  private RuleKeeper(
+      Leading leader,
+      List<Rule> groupRules,
+      Supplier<Optional<Instant>> agreedTime,
+      Metrics metrics) {
+    this.groupRules = groupRules;
     this.leader = leader;
     this.agreedTime = agreedTime;
     this.expired =
@@ -80,11 +88,15 @@ public final class RuleKeeper implements AutoCloseable {
   /**
    * Begins.
    *
+   * @param groupRules those of the log in which groups are kept
    * @param agreedTime a time that the clocks of a majority have reached; empty = too few have told
    */
   public static RuleKeeper start(
-      Leading leader, Supplier<Optional<Instant>> agreedTime, Metrics metrics) {
-    RuleKeeper expiry = new RuleKeeper(leader, agreedTime, metrics);
+      Leading leader,
+      List<Rule> groupRules,
+      Supplier<Optional<Instant>> agreedTime,
+      Metrics metrics) {
+    RuleKeeper expiry = new RuleKeeper(leader, groupRules, agreedTime, metrics);
     expiry.thread.setDaemon(true);
     expiry.thread.start();
     return expiry;
@@ -122,7 +134,7 @@ public final class RuleKeeper implements AutoCloseable {
     try {
       rulesVersion = leader.defaultLog().version(RuleLog.SOURCE);
       Duration looking = Duration.ZERO;
-      if (leader.leads() && rulesVersion > 0) {
+      if (leader.leads() && (rulesVersion > 0 || leader.logs().find(LogNames.GROUPS).isPresent())) {
         behindSince = OptionalLong.of(behindSince.orElse(System.nanoTime()));
         looking = round(agreedTime.get().orElseThrow(Outdated::new));
       }
@@ -147,7 +159,9 @@ public final class RuleKeeper implements AutoCloseable {
     workedNanos = 0;
     long before = expired.getCount();
     long applyingNanos = 0;
-    for (Map.Entry<String, List<Rule>> rules : RuleLog.all(leader.defaultLog()).entrySet()) {
+    Map<String, List<Rule>> all = new LinkedHashMap<>(RuleLog.all(leader.defaultLog()));
+    all.put(LogNames.GROUPS, groupRules);
+    for (Map.Entry<String, List<Rule>> rules : all.entrySet()) {
       Optional<LogReader> log = Leading.find(rules.getKey(), leader.defaultLog(), leader.logs());
       try {
         if (log.isPresent()) {

@@ -41,7 +41,8 @@ public final class Stamps {
     return ChronoUnit.MICROS.between(Instant.EPOCH, time);
   }
 
-  private static ByteString seed() {
+  /** 16 random bytes. */
+  public static ByteString seed() {
     byte[] seed = new byte[16];
     RANDOM.nextBytes(seed);
     return ByteString.copyFrom(seed);

@@ -1,10 +1,12 @@
 package io.varve.node.restore;
 
+import com.google.common.collect.Maps;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
+import io.varve.node.groups.RestoredGroups;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterLog;
 import io.varve.node.raft.RaftStorageFiles;
@@ -237,8 +239,11 @@ public final class Restoration {
       }
     }
     Repetition repetition = new Repetition(core);
+    RestoredGroups.cutBack(
+        core, Maps.transformValues(logs, TakenOver::position), repetition::apply);
     logs.forEach((name, log) -> repetition.notice(name, log.unnoticed()));
     records.forEach(record -> repetition.repeat(record, spared::contains));
+    RestoredGroups.forgetDropped(core, repetition::apply);
     // Also without those: the backup's node may not have purged its files yet.
     if (core.reader().version(OwnSource.ERASURES.source()) > 0) {
       try (Rewriting files = core.rewriting()) {

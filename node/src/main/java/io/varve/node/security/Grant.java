@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.varve.sources.LogNames;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the holder of a token may do.
@@ -61,9 +62,11 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     if (!prefixes.isEmpty() && rights.stream().anyMatch(right -> right.includes(Right.GATEWAY))) {
       throw new IllegalArgumentException("the rights gateway and administer take no prefixes");
     }
-    if (!prefixes.isEmpty() && (rights.contains(Right.ERASE) || rights.contains(Right.RULES))) {
+    if (!prefixes.isEmpty()
+        && Stream.of(Right.ERASE, Right.RULES, Right.CONSUME, Right.GROUPS)
+            .anyMatch(rights::contains)) {
       throw new IllegalArgumentException(
-          "the rights erase and rules are for whole logs, and take no prefixes");
+          "the rights erase, rules, consume and groups are for whole logs, and take no prefixes");
     }
     if (!prefixes.isEmpty() && rights.contains(Right.BACKUP)) {
       throw new IllegalArgumentException(

@@ -60,6 +60,9 @@ public final class Permissions {
         request instanceof Message message
             ? message.getDescriptorForType().findFieldByName("log")
             : null;
+    if (request instanceof Message message && GroupPermissions.isAboutGroups(message)) {
+      return GroupPermissions.check(grant, message);
+    }
     Optional<Error> elsewhere =
         field == null ? Optional.empty() : log(grant, (String) ((Message) request).getField(field));
     return elsewhere.or(() -> withinLog(grant, request));
@@ -71,7 +74,7 @@ public final class Permissions {
   }
 
   /** A caller cannot tell a log that is not its own from one that does not exist. */
-  private static Optional<Error> log(Grant grant, String log) {
+  static Optional<Error> log(Grant grant, String log) {
     if (grant.mayUse(log)) {
       return Optional.empty();
     }
@@ -226,13 +229,13 @@ public final class Permissions {
                     : ", not for '" + Ascii.truncate(source, 512, "…") + "'"));
   }
 
-  private static Optional<Error> right(Grant grant, Right right, String field) {
+  static Optional<Error> right(Grant grant, Right right, String field) {
     return grant.has(right)
         ? Optional.empty()
         : denied(grant, field, "lacks the right '" + right.word() + "'");
   }
 
-  private static Optional<Error> denied(Grant grant, String field, String why) {
+  static Optional<Error> denied(Grant grant, String field, String why) {
     return Optional.of(
         Errors.of(
             ErrorCode.ERROR_CODE_PERMISSION_DENIED,

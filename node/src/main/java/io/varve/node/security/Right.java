@@ -9,7 +9,9 @@ public enum Right {
   READ,
   /** To append events. */
   APPEND,
-  /** To read, to append, to set origins, and to keep the records of gateways' clients. */
+  /**
+   * To read, to append, to consume, to set origins, and to keep the records of gateways' clients.
+   */
   GATEWAY,
   /** To copy the store, and to read Varve's own sources. Released nodes refuse a token with it. */
   BACKUP,
@@ -21,6 +23,16 @@ public enum Right {
   ERASE,
   /** To set the rules by which events of those logs expire, and to trim their sources. */
   RULES,
+  /**
+   * To take and answer the deliveries of groups, and so to read their events; to see how they
+   * stand.
+   */
+  CONSUME,
+  /**
+   * To make, change and delete the groups of the logs that the token names, and to see how they
+   * stand.
+   */
+  GROUPS,
   /** Everything: also tokens, members and backups. */
   ADMINISTER;
 
@@ -43,12 +55,12 @@ public enum Right {
                 new IllegalArgumentException(
                     "'"
                         + word
-                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, administer"));
+                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, administer"));
   }
 
   boolean includes(Right other) {
     return this == other
         || this == ADMINISTER
-        || (this == GATEWAY && (other == READ || other == APPEND));
+        || (this == GATEWAY && (other == READ || other == APPEND || other == CONSUME));
   }
 }

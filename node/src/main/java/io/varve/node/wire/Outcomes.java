@@ -21,7 +21,7 @@ public final class Outcomes {
             .setRecorded(Timestamps.ofMicros(appended.recordedMicros()))
             .setReplayed(appended.replayed())
             .setUncompared(appended.uncompared())
-.setDoneBefore(appended.doneBefore())
+            .setDoneBefore(appended.doneBefore())
             .addAllOriginPositions(appended.originPositions());
     for (Outcome.SourceVersion version : appended.versions()) {
       message.addVersions(

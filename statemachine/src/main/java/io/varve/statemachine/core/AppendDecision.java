@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides one append after the other: structure, then append id or origin, then the mark of a reaction, then conditions, and
- * only then its events land. An append that does not land changes nothing.
+ * Decides one append after the other: structure, then append id or origin, then the mark of a
+ * reaction, then conditions, and only then its events land. An append that does not land changes
+ * nothing.
  */
 final class AppendDecision {
 

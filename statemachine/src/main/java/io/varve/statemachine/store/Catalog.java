@@ -1,11 +1,11 @@
 package io.varve.statemachine.store;
 
-import java.util.stream.Stream;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Logs;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The list of a store's logs beside the default one. Thread-safe. */
 public final class Catalog {
@@ -32,7 +32,8 @@ public final class Catalog {
 
   /** The keys of those, and of the default log before them. */
   List<LogColumns> columns() {
-    return Stream.concat(Stream.of(store.defaultLog()), all().stream().map(log -> store.log(log.number())))
+    return Stream.concat(
+            Stream.of(store.defaultLog()), all().stream().map(log -> store.log(log.number())))
         .toList();
   }
 

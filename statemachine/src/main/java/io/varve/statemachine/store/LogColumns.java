@@ -131,8 +131,8 @@ public final class LogColumns {
   }
 
   MarksColumn marks() {
- return marks;
-}
+    return marks;
+  }
 
   LandingsColumn landings() {
     return landings;

@@ -1,14 +1,14 @@
 package io.varve.statemachine.store;
 
-import com.google.protobuf.CodedInputStream;
-import io.varve.sources.LogNames;
-import org.rocksdb.ReadOptions;
-import io.varve.statemachine.StoreException;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import io.varve.proto.v1.Reaction;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.StoreException;
 import io.varve.statemachine.validation.AppendStructure;
 import java.io.IOException;
-import io.varve.proto.v1.Reaction;
 import java.util.function.Consumer;
+import org.rocksdb.ReadOptions;
 
 /**
  * In {@code meta}: for each consumer group, log that it reads and source, the version that an
@@ -49,7 +49,9 @@ final class MarksColumn extends Column {
     batch.value(Long.BYTES).writeLong(version);
   }
 
-  /** Deletes those of a group, if there are any: a deleted range slows reads until it is compacted. */
+  /**
+   * Deletes those of a group, if there are any: a deleted range slows reads until it is compacted.
+   */
   void deleteGroup(Batch batch, ByteString groupId, ReadOptions options) {
     ByteString first = ByteString.copyFrom(new byte[] {MARK}).concat(groupId);
     try (Rows rows = rows(options)) {
@@ -72,7 +74,8 @@ final class MarksColumn extends Column {
                 .setGroupId(ByteString.copyFrom(in.readRawBytes(AppendStructure.ID_BYTES)))
                 .setLog(in.readString())
                 .setSourceBytes(
-                    ByteString.copyFrom(in.readRawBytes(rows.key().length - in.getTotalBytesRead())))
+                    ByteString.copyFrom(
+                        in.readRawBytes(rows.key().length - in.getTotalBytesRead())))
                 .setVersion(Keys.first(rows.value()))
                 .build());
       }

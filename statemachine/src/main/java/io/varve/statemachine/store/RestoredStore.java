@@ -85,7 +85,11 @@ public final class RestoredStore {
       new Catalog(store)
           .find(LogNames.GROUPS)
           .ifPresent(
-              own -> begin(store.log(own.number()), RestorePoint.NEWEST, settings.of(own.name(), logIdentity)));
+              own ->
+                  begin(
+                      store.log(own.number()),
+                      RestorePoint.NEWEST,
+                      settings.of(own.name(), logIdentity)));
       lowerMarks(store);
       return taken;
     }
@@ -112,7 +116,9 @@ public final class RestoredStore {
         remarks.lackingKeys());
   }
 
-  /** A mark above its source's version would hold back the reactions to that source's next events. */
+  /**
+   * A mark above its source's version would hold back the reactions to that source's next events.
+   */
   private static void lowerMarks(LogStore store) {
     Catalog catalog = new Catalog(store);
     for (LogColumns log : catalog.columns()) {
@@ -126,7 +132,12 @@ public final class RestoredStore {
                         ? Optional.of(store.defaultLog())
                         : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
                 long version =
-                    read.map(of -> new CommittedLog(of).newest(mark.getSource(), of.state().head()).version()).orElse(0L);
+                    read.map(
+                            of ->
+                                new CommittedLog(of)
+                                    .newest(mark.getSource(), of.state().head())
+                                    .version())
+                        .orElse(0L);
                 if (version < mark.getVersion()) {
                   log.marks().put(batch, MarksColumn.key(mark), version);
                 }

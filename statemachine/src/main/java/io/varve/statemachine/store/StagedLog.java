@@ -1,10 +1,8 @@
 package io.varve.statemachine.store;
 
-import java.util.HashMap;
 import com.google.protobuf.ByteString;
-import java.util.Map;
-import io.varve.proto.v1.Reaction;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Reaction;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
@@ -17,7 +15,9 @@ import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;
 import io.varve.statemachine.condition.Walk;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**

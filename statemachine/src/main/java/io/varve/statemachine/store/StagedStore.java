@@ -1,11 +1,11 @@
 package io.varve.statemachine.store;
 
-import io.varve.statemachine.validation.AppendStructure;
 import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.validation.AppendStructure;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.varve.statemachine.validation;
 
-import io.varve.sources.LogNames;
-import io.varve.proto.v1.Reaction;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -12,6 +10,8 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.proto.v1.Reaction;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.condition.FilterItems;
@@ -39,7 +39,9 @@ public final class AppendStructure {
     Optional<Refused> refused = Optional.empty();
     if (append.hasOrigin()) {
       refused = checkRun(append);
-    } else if (append.getEventsCount() == 0 && append.getConditionsCount() == 0) {
+    } else if (append.getEventsCount() == 0
+        && append.getConditionsCount() == 0
+        && !append.hasReaction()) {
       return refused("append", "neither events nor conditions");
     } else if (append.hasAppendId()) {
       refused = check(append.getAppendId());
@@ -118,7 +120,10 @@ public final class AppendStructure {
     return reaction.getVersion() < 1
         ? refused(
             "append.reaction.version",
-            "a version is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(reaction.getVersion()))
+            "a version is 1 to "
+                + Long.MAX_VALUE
+                + ", not "
+                + Long.toUnsignedString(reaction.getVersion()))
         : Optional.empty();
   }
 

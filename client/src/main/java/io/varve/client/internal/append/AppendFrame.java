@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
+import io.varve.client.AppendRequest;
 import io.varve.client.Condition;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
@@ -20,10 +21,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,11 +100,15 @@ public final class AppendFrame {
         .toByteArray();
   }
 
-  /** Encodes the parts that are the same for every attempt. */
+  /**
+   * Encodes the parts that are the same for every attempt, with events and conditions in place of
+   * the request's.
+   */
   public static byte[] encodeBody(
-      List<NewEvent> events, List<Condition> conditions, Optional<Instant> recorded) {
+      AppendRequest request, List<NewEvent> events, List<Condition> conditions) {
     Append.Builder append = Append.newBuilder();
-    recorded.ifPresent(time -> append.setRecorded(Convert.timestamp(time)));
+    request.recorded().ifPresent(time -> append.setRecorded(Convert.timestamp(time)));
+    request.reaction().ifPresent(to -> append.setReaction(Convert.reaction(to)));
     for (NewEvent event : events) {
       append.addEvents(Convert.event(event));
     }

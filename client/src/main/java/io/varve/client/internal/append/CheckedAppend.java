@@ -116,7 +116,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     return new AppendOp(
         request.identity(),
         AppendFrame.encodeBody(
-            withEvents ? request.events() : List.of(), conditions.sent(), request.recorded()),
+            request, withEvents ? request.events() : List.of(), conditions.sent()),
         deadlineNanos);
   }
 
@@ -160,7 +160,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   private void answered(SentConditions conditions, AppendResult result) {
     if (result instanceof AppendResult.Conflict conflict) {
       conflict(conditions.failed(conflict.failed()));
-    } else if (found.isEmpty()) {
+    } else if (found.isEmpty() || ((AppendResult.Appended) result).doneBefore()) {
       complete(result);
     } else {
       conflict(new TreeMap<>());

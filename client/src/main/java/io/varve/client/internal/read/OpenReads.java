@@ -16,17 +16,17 @@ public final class OpenReads {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Throws {@link ClientClosedException} after {@link #refuseNew}. */
-  void requireClientOpen() {
+  public void requireClientOpen() {
     if (closed.get()) {
       throw new ClientClosedException("the client is closed");
     }
   }
 
-  void add(AutoCloseable read) {
+  public void add(AutoCloseable read) {
     open.add(read);
   }
 
-  void remove(AutoCloseable read) {
+  public void remove(AutoCloseable read) {
     open.remove(read);
   }
 

@@ -17,6 +17,7 @@ import io.varve.client.LogDescription;
 import io.varve.client.NewEvent;
 import io.varve.client.NodeReport;
 import io.varve.client.Origin;
+import io.varve.client.Reaction;
 import io.varve.client.ReadConsistency;
 import io.varve.proto.v1.Appended;
 import io.varve.proto.v1.BroadFilter;
@@ -125,6 +126,15 @@ public final class Convert {
         .build();
   }
 
+  public static io.varve.proto.v1.Reaction reaction(Reaction reaction) {
+    return io.varve.proto.v1.Reaction.newBuilder()
+        .setGroupId(Uuids.toBytes(reaction.group()))
+        .setLog(reaction.log())
+        .setSource(reaction.source())
+        .setVersion(reaction.version())
+        .build();
+  }
+
   private static ByteString bytes(Bytes bytes) {
     return bytes.isEmpty() ? ByteString.EMPTY : ByteString.copyFrom(bytes.asByteBuffer());
   }
@@ -179,7 +189,8 @@ public final class Convert {
         instant(from.getRecorded()),
         from.getReplayed(),
         from.getOriginPositionsList(),
-        from.getUncompared());
+        from.getUncompared(),
+        from.getDoneBefore());
   }
 
   public static AppendResult.Conflict conflict(Conflict from) {
@@ -221,9 +232,20 @@ public final class Convert {
     throw new IllegalStateException("the server reports a condition of no kind this client knows");
   }
 
-  private static Filter filter(io.varve.proto.v1.Filter from) {
-    List<FilterItem> items = new ArrayList<>(from.getAnyOfCount());
-    for (io.varve.proto.v1.FilterItem item : from.getAnyOfList()) {
+  public static Filter filter(io.varve.proto.v1.Filter from) {
+    if (!from.hasBroad() && !from.hasPrefixed()) {
+      return new Filter(items(from.getAnyOfList()));
+    }
+    BroadFilter broad = from.hasBroad() ? from.getBroad() : from.getPrefixed().getOf();
+    return new Filter(
+        items(broad.getAnyOfList()),
+        Optional.of(broad.getExceptTypesList()),
+        from.getPrefixed().getSourcePrefixesList());
+  }
+
+  private static List<FilterItem> items(List<io.varve.proto.v1.FilterItem> from) {
+    List<FilterItem> items = new ArrayList<>(from.size());
+    for (io.varve.proto.v1.FilterItem item : from) {
       items.add(
           new FilterItem(
               item.getSource(),
@@ -233,7 +255,7 @@ public final class Convert {
               item.getTypesList(),
               item.getTagsList()));
     }
-    return new Filter(items);
+    return items;
   }
 
   public static ClusterDescription description(DescribeResponse from) {

@@ -1,6 +1,5 @@
 package io.varve.client.internal.transport;
 
-import io.varve.client.GroupNotFoundException;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
@@ -11,6 +10,7 @@ import io.varve.client.DeadlineExceededException;
 import io.varve.client.EventsGoneException;
 import io.varve.client.FailedPreconditionException;
 import io.varve.client.FateUnknownException;
+import io.varve.client.GroupNotFoundException;
 import io.varve.client.InternalException;
 import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogIdentityMismatchException;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
+import io.varve.client.AppendRequest;
 import io.varve.client.ExpectedVersion;
 import io.varve.client.NewEvent;
 import io.varve.client.internal.transport.Convert;
@@ -15,7 +16,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,7 +96,8 @@ class AppendFrameTest {
 
     Append append =
         Append.parseFrom(
-            AppendFrame.encodeBody(List.of(event), List.of(condition), Optional.empty()));
+            AppendFrame.encodeBody(
+                AppendRequest.builder().build(), List.of(event), List.of(condition)));
 
     assertThat(append.getEventsList()).containsExactly(Convert.event(event));
     assertThat(append.getConditionsList()).containsExactly(Convert.condition(condition));

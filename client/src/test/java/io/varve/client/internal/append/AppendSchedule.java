@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -134,7 +133,7 @@ final class AppendSchedule {
     AppendOp op =
         new AppendOp(
             identity,
-            AppendFrame.encodeBody(List.of(event), List.of(), Optional.empty()),
+            AppendFrame.encodeBody(AppendRequest.builder().build(), List.of(event), List.of()),
             time.nanoTime() + deadline.toNanos());
     Handed append = new Handed(name, op);
     appends.add(append);

@@ -268,7 +268,8 @@ class CheckedAppendTest {
             log.append(
                     new AppendOp(
                         request.identity(),
-                        AppendFrame.encodeBody(List.of(EVENT), List.of(), Optional.empty()),
+                        AppendFrame.encodeBody(
+                            AppendRequest.builder().build(), List.of(EVENT), List.of()),
                         0))
                 .join());
     assertThat(log.head()).isEqualTo(31);

@@ -1,5 +1,6 @@
 package io.varve.cli.command;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -25,5 +26,10 @@ public abstract class EventsCommand extends ClientCommand {
       throw new UsageException("--log is empty: name a log, or default");
     }
     return log != null ? log : console.environment().getOrDefault("VARVE_LOG", "");
+  }
+
+  /** The log that the flag names, whatever the environment says. */
+  protected final Optional<String> logFlag() {
+    return Optional.ofNullable(log);
   }
 }

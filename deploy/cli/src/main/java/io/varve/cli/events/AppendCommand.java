@@ -18,6 +18,7 @@ import io.varve.client.ExpectedVersion;
 import io.varve.client.FateUnknownException;
 import io.varve.client.NewEvent;
 import io.varve.client.OutcomeUnknownException;
+import io.varve.client.Reaction;
 import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.FilterJson;
@@ -30,6 +31,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +131,13 @@ public final class AppendCommand extends EventsCommand {
               + " JSON if it is JSON, else application/octet-stream.")
   private String contentType = "";
 
+  @Option(
+      names = "--reaction",
+      paramLabel = "R",
+      description =
+          "Land once for a delivered event: the VARVE_REACTION that 'group consume' sets.")
+  private @Nullable String reaction;
+
   private final Console console;
 
   public AppendCommand(GlobalOptions globals, Console console) {
@@ -148,6 +157,15 @@ public final class AppendCommand extends EventsCommand {
       throw new UsageException("--known-position: a position is 0 or more: " + knownPosition);
     }
     conditions();
+    reaction();
+  }
+
+  private Optional<Reaction> reaction() {
+    try {
+      return Optional.ofNullable(reaction).map(Reaction::parse);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException("--reaction: " + e.getMessage());
+    }
   }
 
   @Override
@@ -158,7 +176,7 @@ public final class AppendCommand extends EventsCommand {
     }
     AppendResult result;
     try {
-      result = client.append(append.build());
+      result = client.append(reaction().map(append.build()::reactingTo).orElseGet(append::build));
     } catch (FateUnknownException e) {
       throw new CommandException(
           ExitCode.REFUSED,

@@ -7,6 +7,7 @@ import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.VarveClient;
 import java.util.Optional;

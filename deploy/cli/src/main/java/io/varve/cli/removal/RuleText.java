@@ -2,6 +2,7 @@ package io.varve.cli.removal;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.cli.command.Spans;
+import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.text.Printable;
 import java.io.IOException;

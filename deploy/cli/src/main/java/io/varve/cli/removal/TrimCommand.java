@@ -6,6 +6,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.cli.text.Counts;
 import io.varve.client.VarveClient;
 import io.varve.client.text.Printable;
 import picocli.CommandLine.Command;

@@ -44,6 +44,9 @@ public final class ResultText {
   }
 
   private static String appended(Appended appended) {
+    if (appended.doneBefore()) {
+      return "done before, nothing appended: a reaction to that event has landed";
+    }
     String versions =
         appended.versions().entrySet().stream()
             .map(version -> name(version.getKey()) + " v" + version.getValue())

@@ -1,13 +1,13 @@
-package io.varve.cli.removal;
+package io.varve.cli.text;
 
 import java.util.Locale;
 
 /** Numbers of things, for people. */
-final class Counts {
+public final class Counts {
 
   private Counts() {}
 
-  static String of(long count, String thing) {
+  public static String of(long count, String thing) {
     return String.format(Locale.ROOT, "%,d %s%s", count, thing, count == 1 ? "" : "s");
   }
 }

@@ -1,0 +1,121 @@
+package io.varve.client.groups;
+
+import io.varve.client.Answer;
+import io.varve.client.Delivery;
+import io.varve.client.DeliveryStream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deliveries that wait for a consumer's handlers, and the credit that brings more. Thread-safe.
+ */
+final class Inbox {
+  /** A delivery that no handler has begun within this time is better off with another consumer. */
+  private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A delivery, with the stream by which it is answered. */
+  record Item(Delivery delivery, DeliveryStream stream, long arrivedNanos, long answerNanos) {
+    boolean isStale(long nowNanos) {
+      return nowNanos - arrivedNanos > Math.min(LONGEST_WAIT_NANOS, answerNanos / 2);
+    }
+  }
+
+  private final Window window;
+  private final Deque<Item> waiting = new ArrayDeque<>();
+
+  private volatile @Nullable DeliveryStream current;
+  private volatile boolean closed;
+  private long answerNanos;
+  private int unusedCredit;
+  private int running;
+
+  Inbox(int concurrency) {
+    this.window = new Window(concurrency);
+  }
+
+  synchronized void joined(DeliveryStream stream, Duration timeToAnswer) {
+    current = stream;
+    answerNanos = timeToAnswer.toNanos();
+    unusedCredit = 0;
+    grant();
+  }
+
+  /** The stream has ended, and its deliveries with it. */
+  synchronized void ended() {
+    current = null;
+    waiting.clear();
+  }
+
+  synchronized void add(DeliveryStream stream, List<Delivery> deliveries) {
+    long now = System.nanoTime();
+    unusedCredit -= deliveries.size();
+    deliveries.forEach(delivery -> waiting.add(new Item(delivery, stream, now, answerNanos)));
+    handBackStale();
+    if (!waiting.isEmpty()) {
+      notifyAll();
+    }
+  }
+
+  private void handBackStale() {
+    long now = System.nanoTime();
+    while (!waiting.isEmpty() && waiting.element().isStale(now)) {
+      Item stale = waiting.remove();
+      stale.stream().answer(Answer.handBack(stale.delivery().number(), 0));
+      window.shrink();
+    }
+    grant();
+  }
+
+  /** The next delivery to handle; empty once this is closed. */
+  synchronized Optional<Item> take() throws InterruptedException {
+    for (handBackStale(); waiting.isEmpty() && !closed; handBackStale()) {
+      wait();
+    }
+    if (closed) {
+      return Optional.empty();
+    }
+    running++;
+    return Optional.of(waiting.remove());
+  }
+
+  /** A delivery that was taken is handled. The next {@link #take} grants credit for it. */
+  synchronized void finished(Item item, Answer answer, long tookNanos) {
+    item.stream().answer(answer);
+    running--;
+    window.handled(tookNanos);
+  }
+
+  private void grant() {
+    DeliveryStream stream = current;
+    int credit = window.size() - unusedCredit - waiting.size() - running;
+    if (credit > 0 && stream != null && !closed) {
+      unusedCredit += credit;
+      stream.grant(credit);
+    }
+  }
+
+  /** Whether further events of a delivery may be begun. */
+  boolean isWanted(Item item) {
+    return !closed && item.stream().equals(current);
+  }
+
+  /** Hands out no more. */
+  synchronized void close() {
+    closed = true;
+    notifyAll();
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Whether it is closed, and no handler runs. */
+  synchronized boolean isDrained() {
+    return closed && running == 0;
+  }
+}

@@ -1,0 +1,273 @@
+package io.varve.client.internal;
+
+import io.varve.client.Answer;
+import io.varve.client.Delivery;
+import io.varve.client.DeliveryStream;
+import io.varve.client.Group;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
+import io.varve.client.GroupStatus;
+import io.varve.client.Groups;
+import io.varve.client.internal.groups.ConsumeCall;
+import io.varve.client.internal.groups.GroupMessages;
+import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.DeleteGroupRequest;
+import io.varve.proto.v1.DescribeGroupRequest;
+import io.varve.proto.v1.FetchRequest;
+import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.GroupServiceGrpc;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.ListGroupsRequest;
+import io.varve.proto.v1.ListGroupsResponse;
+import io.varve.proto.v1.ResumeSourcesRequest;
+import io.varve.proto.v1.RewindGroupRequest;
+import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.sources.LogNames;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Makes the calls about consumer groups. */
+final class DefaultGroups implements Groups {
+  /** A long wait is made of short ones, so that a lost node or caller is noticed soon. */
+  private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
+
+  private final WaitingCalls calls;
+  private final SharedParts shared;
+
+  /** Without a group's own name. */
+  private final GroupName logs;
+
+  DefaultGroups(WaitingCalls calls, GroupName logs) {
+    this.calls = calls;
+    this.shared = calls.shared();
+    this.logs = logs;
+  }
+
+  @Override
+  public Groups ofPrefix(String logPrefix) {
+    if (logPrefix.isEmpty()) {
+      throw new IllegalArgumentException("a prefix of logs is not empty");
+    }
+    return new DefaultGroups(calls, GroupName.newBuilder().setLogPrefix(logPrefix).build());
+  }
+
+  @Override
+  public Groups inLog(String log) {
+    if (logs.getLogPrefix().isEmpty()) {
+      throw new IllegalStateException(
+          "these are the groups of one log: use client.log(name).groups()");
+    }
+    return new DefaultGroups(calls, logs.toBuilder().setLog(log).build());
+  }
+
+  private GroupName named(String name) {
+    return logs.toBuilder().setName(name).build();
+  }
+
+  private boolean isAboutOneLog() {
+    return logs.getLogPrefix().isEmpty() || !logs.getLog().isEmpty();
+  }
+
+  @Override
+  public boolean create(String name, GroupSettings settings, GroupStart start) {
+    return create(name, settings, start, false);
+  }
+
+  @Override
+  public boolean createOrUpdate(String name, GroupSettings settings, GroupStart start) {
+    return create(name, settings, start, true);
+  }
+
+  private boolean create(String name, GroupSettings settings, GroupStart start, boolean update) {
+    return calls
+        .call(
+            GroupServiceGrpc.getCreateGroupMethod(),
+            CreateGroupRequest.newBuilder()
+                .setGroup(GroupMessages.group(named(name), settings))
+                .setStart(GroupMessages.start(start))
+                .setUpdate(update)
+                .build())
+        .getCreated();
+  }
+
+  @Override
+  public List<Group> list() {
+    if (logs.getLogPrefix().isEmpty()) {
+      return list(LogNames.isDefault(logs.getLog()) ? LogNames.DEFAULT : logs.getLog());
+    }
+    return list(logs.getLog()).stream()
+        .filter(group -> group.isPrefix() && group.logs().equals(logs.getLogPrefix()))
+        .toList();
+  }
+
+  @Override
+  public List<Group> listAll() {
+    return list("");
+  }
+
+  private List<Group> list(String ofLog) {
+    List<Group> groups = new ArrayList<>();
+    String after = "";
+    do {
+      ListGroupsResponse page =
+          calls.call(
+              GroupServiceGrpc.getListGroupsMethod(),
+              ListGroupsRequest.newBuilder().setOfLog(ofLog).setAfter(after).build());
+      page.getGroupsList().forEach(group -> groups.add(GroupMessages.group(group)));
+      after = page.getNext();
+    } while (!after.isEmpty());
+    return List.copyOf(groups);
+  }
+
+  @Override
+  public GroupStatus describe(String name, int parkedOffset) {
+    return GroupMessages.status(
+        calls.call(
+            GroupServiceGrpc.getDescribeGroupMethod(),
+            DescribeGroupRequest.newBuilder()
+                .setGroup(named(name))
+                .setParkedOffset(parkedOffset)
+                .build()),
+        isAboutOneLog());
+  }
+
+  @Override
+  public void rewind(String name, GroupStart start) {
+    var unused =
+        calls.call(
+            GroupServiceGrpc.getRewindGroupMethod(),
+            RewindGroupRequest.newBuilder()
+                .setGroup(named(name))
+                .setStart(GroupMessages.start(start))
+                .build());
+  }
+
+  @Override
+  public long resume(String name, String source) {
+    return resume(ResumeSourcesRequest.newBuilder().setGroup(named(name)).setSource(source));
+  }
+
+  @Override
+  public long resumeAll(String name) {
+    return resume(ResumeSourcesRequest.newBuilder().setGroup(named(name)));
+  }
+
+  private long resume(ResumeSourcesRequest.Builder request) {
+    return calls.call(GroupServiceGrpc.getResumeSourcesMethod(), request.build()).getResumed();
+  }
+
+  @Override
+  public boolean skip(String name, String source, long upToVersion) {
+    return calls
+        .call(
+            GroupServiceGrpc.getSkipEventsMethod(),
+            SkipEventsRequest.newBuilder()
+                .setGroup(named(name))
+                .setSource(source)
+                .setUpToVersion(upToVersion)
+                .build())
+        .getSkipped();
+  }
+
+  @Override
+  public boolean delete(String name) {
+    return calls
+        .call(
+            GroupServiceGrpc.getDeleteGroupMethod(),
+            DeleteGroupRequest.newBuilder().setGroup(named(name)).build())
+        .getDeleted();
+  }
+
+  @Override
+  public DeliveryStream join(String name, String consumer, int batchEvents) {
+    return ConsumeCall.begin(
+        shared.nodes,
+        shared.transport.networkExecutor(),
+        shared.open,
+        joining(name, consumer, batchEvents));
+  }
+
+  private Join joining(String name, String consumer, int batchEvents) {
+    return Join.newBuilder()
+        .setGroup(named(name))
+        .setConsumer(consumer)
+        .setBatchEvents(batchEvents)
+        .build();
+  }
+
+  @Override
+  public CompletableFuture<List<Delivery>> fetchAsync(
+      String name, String consumer, int limit, int batchEvents, Duration wait) {
+    CompletableFuture<List<Delivery>> result = new CompletableFuture<>();
+    poll(
+        FetchRequest.newBuilder()
+            .setJoin(joining(name, consumer, batchEvents))
+            .setLimit(limit)
+            .build(),
+        System.nanoTime() + wait.toNanos(),
+        result);
+    return result;
+  }
+
+  private void poll(
+      FetchRequest request, long untilNanos, CompletableFuture<List<Delivery>> result) {
+    Supplier<FetchRequest> now =
+        () ->
+            request.toBuilder()
+                .setWait(
+                    GroupMessages.duration(
+                        Duration.ofNanos(
+                            Math.max(
+                                0,
+                                Math.min(untilNanos - System.nanoTime(), LONGEST_POLL.toNanos())))))
+                .build();
+    // An attempt has a third of the deadline.
+    Duration deadline = shared.settings.deadline().plus(LONGEST_POLL.multipliedBy(3));
+    var unused =
+        shared
+            .unary
+            .call(
+                GroupServiceGrpc.getFetchMethod(),
+                now,
+                response -> GroupMessages.deliveries(response.getDeliveriesList()),
+                true,
+                deadline)
+            .whenComplete(
+                (deliveries, failure) -> {
+                  if (failure != null) {
+                    result.completeExceptionally(failure);
+                  } else if (deliveries.isEmpty()
+                      && !result.isDone()
+                      && untilNanos - System.nanoTime() > 0) {
+                    poll(request, untilNanos, result);
+                  } else if (!result.complete(deliveries) && !deliveries.isEmpty()) {
+                    // If this fails too, their time passes.
+                    var unusedReceipt =
+                        answerAsync(
+                            request.getJoin().getGroup().getName(),
+                            deliveries.stream()
+                                .map(one -> Answer.handBack(one.number(), 0))
+                                .toList());
+                  }
+                });
+  }
+
+  @Override
+  public CompletableFuture<Answer.Receipt> answerAsync(String name, List<Answer> answers) {
+    AnswerDeliveriesRequest request =
+        AnswerDeliveriesRequest.newBuilder()
+            .setGroup(named(name))
+            .addAllAnswers(answers.stream().map(GroupMessages::answer).toList())
+            .build();
+    return shared.unary.call(
+        GroupServiceGrpc.getAnswerDeliveriesMethod(),
+        () -> request,
+        response -> new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
+        true,
+        shared.settings.deadline());
+  }
+}

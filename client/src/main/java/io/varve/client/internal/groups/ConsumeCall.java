@@ -1,0 +1,232 @@
+package io.varve.client.internal.groups;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.varve.client.Answer;
+import io.varve.client.ClientClosedException;
+import io.varve.client.DeliveryStream;
+import io.varve.client.OverloadedException;
+import io.varve.client.UnavailableException;
+import io.varve.client.VarveException;
+import io.varve.client.internal.read.OpenReads;
+import io.varve.client.internal.transport.Address;
+import io.varve.client.internal.transport.Failure;
+import io.varve.client.internal.transport.Nodes;
+import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.GroupServiceGrpc;
+import io.varve.proto.v1.Join;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One call of {@code Consume}, on a connection of its own. Credit bounds what it holds. */
+public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
+    implements DeliveryStream {
+  /** A node speaks every 2 s. */
+  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final int MOST_ANSWERS = 2_048;
+
+  private final Nodes nodes;
+  private final Address address;
+  private final ManagedChannel channel;
+  private final ClientCall<ConsumeRequest, ConsumeResponse> call;
+  private final Executor sender;
+  private final OpenReads open;
+
+  // Guarded by this.
+  private final Deque<ConsumeResponse> heard = new ArrayDeque<>();
+  private ConsumeRequest.Builder unsent;
+  private boolean isFlushDue;
+  private boolean leaves;
+  private long heardNanos = System.nanoTime();
+  private @Nullable VarveException end;
+
+  private ConsumeCall(Nodes nodes, Executor sender, OpenReads open, Join join) {
+    this.nodes = nodes;
+    this.address = nodes.leaderOrAny();
+    this.channel = nodes.lease(address);
+    this.call = channel.newCall(GroupServiceGrpc.getConsumeMethod(), CallOptions.DEFAULT);
+    this.sender = sender;
+    this.open = open;
+    this.unsent = ConsumeRequest.newBuilder().setJoin(join);
+  }
+
+  /**
+   * Starts one, which ends with its client at the latest.
+   *
+   * @param sender one thread. What is said until it comes to it goes in one message
+   */
+  public static DeliveryStream begin(Nodes nodes, Executor sender, OpenReads open, Join join) {
+    open.requireClientOpen();
+    ConsumeCall stream = new ConsumeCall(nodes, sender, open, join);
+    open.add(stream);
+    stream.call.start(stream, new Metadata());
+    stream.call.request(Integer.MAX_VALUE);
+    stream.grant(0);
+    return stream;
+  }
+
+  @Override
+  public Optional<News> poll(Duration patience) throws InterruptedException {
+    return next(patience.toNanos())
+        .map(
+            response ->
+                new News(
+                    response.hasGroup()
+                        ? Optional.of(GroupMessages.group(response.getGroup()))
+                        : Optional.empty(),
+                    GroupMessages.deliveries(response.getDeliveriesList()),
+                    new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
+                    response.getIdle()));
+  }
+
+  private synchronized Optional<ConsumeResponse> next(long patienceNanos)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    while (heard.isEmpty()) {
+      long now = System.nanoTime();
+      if (now - heardNanos >= SILENCE_NANOS && end == null) {
+        nodes.failed(address);
+        cut(new UnavailableException(address + " has been silent for 10 s", null));
+      }
+      if (end != null) {
+        throw end;
+      }
+      if (now - began >= patienceNanos) {
+        return Optional.empty();
+      }
+      TimeUnit.NANOSECONDS.timedWait(
+          this, Math.min(patienceNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
+    }
+    ConsumeResponse first = heard.remove();
+    // Deliveries have ended with the call; what it has confirmed still holds.
+    return Optional.of(end == null ? first : first.toBuilder().clearDeliveries().build());
+  }
+
+  @Override
+  public synchronized void grant(int credit) {
+    unsent.setCredit(unsent.getCredit() + credit);
+    flushSoon();
+  }
+
+  @Override
+  public synchronized void answer(Answer answer) {
+    if (end != null || leaves) {
+      return;
+    }
+    unsent.addAnswers(GroupMessages.answer(answer));
+    flushSoon();
+  }
+
+  private void flushSoon() {
+    if (!isFlushDue && !leaves) {
+      isFlushDue = true;
+      inOrder(this::flush);
+    }
+  }
+
+  private void flush() {
+    ConsumeRequest request = takeUnsent();
+    while (request.getAnswersCount() > MOST_ANSWERS) {
+      List<io.varve.proto.v1.Answer> all = request.getAnswersList();
+      call.sendMessage(
+          request.toBuilder().clearAnswers().addAllAnswers(all.subList(0, MOST_ANSWERS)).build());
+      request =
+          ConsumeRequest.newBuilder().addAllAnswers(all.subList(MOST_ANSWERS, all.size())).build();
+    }
+    call.sendMessage(request);
+  }
+
+  private synchronized ConsumeRequest takeUnsent() {
+    isFlushDue = false;
+    ConsumeRequest request = unsent.build();
+    unsent = ConsumeRequest.newBuilder();
+    return request;
+  }
+
+  @Override
+  public synchronized void leave() {
+    if (!leaves) {
+      leaves = true;
+      inOrder(call::halfClose);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    cut(new ClientClosedException("the stream of deliveries is closed"));
+  }
+
+  private void cut(VarveException why) {
+    inOrder(() -> call.cancel(why.getMessage(), null));
+    ended(why);
+  }
+
+  /** A call takes one thing at a time, and nothing after it was cut. */
+  private void inOrder(Runnable step) {
+    try {
+      if (end == null) {
+        sender.execute(step);
+      }
+    } catch (RejectedExecutionException closed) {
+      ended(new ClientClosedException("the client is closed"));
+    }
+  }
+
+  private synchronized void ended(VarveException why) {
+    if (end == null) {
+      end = why;
+    }
+    open.remove(this);
+    notifyAll();
+  }
+
+  private synchronized boolean hasEnded() {
+    return end != null;
+  }
+
+  @Override
+  public void onHeaders(Metadata headers) {
+    var unused = nodes.learn(headers);
+    nodes.answered(address);
+  }
+
+  @Override
+  public synchronized void onMessage(ConsumeResponse response) {
+    heardNanos = System.nanoTime();
+    if (!response.equals(ConsumeResponse.getDefaultInstance())) {
+      heard.add(response);
+      notifyAll();
+    }
+  }
+
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    nodes.release(address, channel, !status.isOk());
+    if (status.isOk()) {
+      ended(new ClientClosedException("the consumer has left"));
+      return;
+    }
+    Failure failure = Failure.of(status, trailers);
+    // A node that names the leader is well; one that names none may be cut off.
+    if (nodes.learn(trailers).isEmpty() && failure.blamesNode() && !hasEnded()) {
+      nodes.failed(address);
+    }
+    VarveException why = failure.exception();
+    ended(
+        failure.retriable() && !(why instanceof OverloadedException)
+            ? new UnavailableException(String.valueOf(why.getMessage()), why)
+            : why);
+  }
+}

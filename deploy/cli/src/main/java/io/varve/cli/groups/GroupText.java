@@ -1,0 +1,108 @@
+package io.varve.cli.groups;
+
+import io.varve.cli.command.Spans;
+import io.varve.cli.text.Counts;
+import io.varve.cli.text.TextTable;
+import io.varve.client.Group;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStatus;
+import io.varve.client.json.FilterJson;
+import io.varve.client.text.Printable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Groups, for people. */
+final class GroupText {
+  private GroupText() {}
+
+  static String logs(Group group) {
+    return group.logs() + (group.isPrefix() ? "*" : "");
+  }
+
+  static String span(Duration span) {
+    return span.toMillis() % 1_000 == 0 && !span.isZero()
+        ? Spans.text(span)
+        : span.toMillis() + "ms";
+  }
+
+  /** How many events wait. */
+  static String waiting(GroupStatus status) {
+    return (status.atLeast() ? "at least " : "") + Counts.of(status.waiting(), "waiting event");
+  }
+
+  static String of(GroupStatus status, int parkedOffset, Instant now) {
+    GroupSettings settings = status.group().settings();
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "%s of %s: %s%s"
+            .formatted(
+                status.group().name(),
+                logs(status.group()),
+                waiting(status),
+                status
+                    .oldest()
+                    .map(oldest -> ", the oldest for " + age(Duration.between(oldest, now)))
+                    .orElse("")));
+    status.checkpoint().ifPresent(position -> lines.add("done up to position " + position));
+    lines.add(
+        "%s; %s to answer; %s, %s to %s apart"
+            .formatted(
+                settings.filter().map(FilterJson::text).orElse("all events"),
+                span(settings.timeToAnswer()),
+                Counts.of(settings.attempts(), "attempt"),
+                span(settings.backoff()),
+                span(settings.maxBackoff())));
+    lines.add(Counts.of(status.consumers().size(), "consumer"));
+    status
+        .consumers()
+        .forEach(
+            consumer ->
+                lines.add(
+                    "  " + Printable.line(consumer.name()) + ": " + consumer.open() + " open"));
+    status
+        .stalledLogs()
+        .forEach(
+            log ->
+                lines.add(
+                    "STALLED in "
+                        + log
+                        + ": as many sources are parked as may be behind, "
+                        + settings.maxBehind()));
+    lines.add(
+        Counts.of(status.parkedSources(), "parked source")
+            + (status.parkedSources() == 0
+                ? ""
+                : " with " + Counts.of(status.parkedEvents(), "event")));
+    if (!status.parked().isEmpty()) {
+      TextTable table =
+          new TextTable("LOG", "SOURCE", "VERSION", "POSITION", "EVENTS", "ATTEMPTS", "ERROR");
+      status
+          .parked()
+          .forEach(
+              one ->
+                  table.row(
+                      one.log(),
+                      one.source(),
+                      "" + one.version(),
+                      "" + one.position(),
+                      "" + one.events(),
+                      "" + one.attempts(),
+                      one.error()));
+      lines.add(table.toString());
+    }
+    long shown = parkedOffset + (long) status.parked().size();
+    if (shown < status.parkedSources()) {
+      lines.add("for more: --parked-offset " + shown);
+    }
+    return String.join("\n", lines);
+  }
+
+  private static String age(Duration age) {
+    long seconds = Math.max(0, age.toSeconds());
+    return seconds < 120
+        ? seconds + " s"
+        : seconds < 7_200 ? seconds / 60 + " min" : seconds / 3_600 + " h";
+  }
+}

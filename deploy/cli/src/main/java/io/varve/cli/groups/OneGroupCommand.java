@@ -1,0 +1,64 @@
+package io.varve.cli.groups;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.EventsCommand;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.Groups;
+import io.varve.client.VarveClient;
+import io.varve.client.json.Json;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** A command about one group, of a log or of a prefix of logs. */
+abstract class OneGroupCommand extends EventsCommand {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The group.")
+  private String name = "";
+
+  @Option(
+      names = "--log-prefix",
+      paramLabel = "P",
+      order = Integer.MAX_VALUE - 1,
+      description =
+          "The group is one of all logs that begin with this. --log then picks one of them.")
+  private @Nullable String logPrefix;
+
+  OneGroupCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  final String name() {
+    return name;
+  }
+
+  /** The groups among which it is. */
+  final Groups groups(VarveClient client) {
+    if (logPrefix == null) {
+      return client.groups();
+    }
+    if (logPrefix.isEmpty()) {
+      throw new UsageException("--log-prefix is empty");
+    }
+    Groups all = client.groups().ofPrefix(logPrefix);
+    return logFlag().map(all::inLog).orElse(all);
+  }
+
+  final boolean isOfPrefix() {
+    return logPrefix != null;
+  }
+
+  /** Prints what became of the group, with further fields. */
+  final ExitCode told(Output output, String outcome, Json.Writing further, String people) {
+    output.result(
+        out -> {
+          out.writeStringField("outcome", outcome);
+          out.writeStringField("group", name);
+          further.to(out);
+        },
+        name + ": " + people);
+    return ExitCode.DONE;
+  }
+}

@@ -1,0 +1,155 @@
+package io.varve.cli.groups;
+
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.varve.cli.command.CommandException;
+import io.varve.cli.command.Console;
+import io.varve.client.Event;
+import io.varve.client.Reaction;
+import io.varve.client.groups.Delivered;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
+import io.varve.client.json.EventJson;
+import io.varve.client.text.Printable;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs a program for each event. Thread-safe. */
+final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
+  private static final int ERROR_CHARACTERS = 300;
+
+  /** A child of the program may keep its output open. */
+  private static final long OUTPUT_PATIENCE_SECONDS = 2;
+
+  private final List<String> command;
+  private final String group;
+  private final Duration limit;
+  private final Console console;
+  private final ExecutorService pipes =
+      Executors.newCachedThreadPool(
+          new ThreadFactoryBuilder().setDaemon(true).setNameFormat("varve-program-%d").build());
+
+  /**
+   * Runs nothing yet.
+   *
+   * @throws CommandException if there is no such program, which would park every source
+   */
+  ProgramHandler(List<String> command, String group, Duration timeToAnswer, Console console) {
+    String program = command.get(0);
+    Stream<Path> places =
+        program.contains(File.separator)
+            ? Stream.of(Path.of(program))
+            : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
+                .map(directory -> Path.of(directory, program));
+    if (places.noneMatch(place -> Files.isRegularFile(place) && Files.isExecutable(place))) {
+      throw CommandException.invalid(
+          "there is no program " + program + " that can be run", "PROGRAM");
+    }
+    this.command = List.copyOf(command);
+    this.group = group;
+    // It is ended before its event can go to another consumer.
+    this.limit =
+        timeToAnswer.minus(
+            Collections.min(List.of(timeToAnswer.dividedBy(10), Duration.ofSeconds(1))));
+    this.console = console;
+  }
+
+  @Override
+  public void handle(Delivered delivered) throws IOException, InterruptedException {
+    Event event = delivered.event();
+    ProcessBuilder builder = new ProcessBuilder(command);
+    Map<String, String> environment = builder.environment();
+    environment.putAll(console.environment());
+    environment.put("VARVE_GROUP", group);
+    environment.put("VARVE_LOG", delivered.delivery().log());
+    environment.put("VARVE_DELIVERY", Long.toString(delivered.delivery().number()));
+    environment.put("VARVE_ATTEMPT", Integer.toString(delivered.delivery().attempt()));
+    environment.put(
+        "VARVE_REACTION", delivered.delivery().reactionTo(event).map(Reaction::text).orElse(""));
+    delivered.moreTime();
+    Process process = builder.start();
+    try {
+      pipes.execute(() -> feed(process, event));
+      CompletableFuture<String> results =
+          CompletableFuture.supplyAsync(() -> copy(process.getInputStream(), console.out()), pipes);
+      CompletableFuture<String> remarks =
+          CompletableFuture.supplyAsync(() -> copy(process.getErrorStream(), console.err()), pipes);
+      if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw refusal(
+            event,
+            "the program was ended after "
+                + limit.toMillis()
+                + " ms, before the group's time to answer passed");
+      }
+      String said =
+          results
+              .thenCombine(remarks, (out, err) -> err)
+              .completeOnTimeout("", OUTPUT_PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .join()
+              .strip();
+      if (process.exitValue() != 0) {
+        throw refusal(
+            event, "exit code " + process.exitValue() + (said.isEmpty() ? "" : ": " + said));
+      }
+    } finally {
+      if (process.isAlive()) {
+        List<ProcessHandle> children = process.descendants().toList();
+        process.destroyForcibly();
+        children.forEach(ProcessHandle::destroyForcibly);
+      }
+    }
+  }
+
+  private Refusal refusal(Event event, String why) {
+    console
+        .err()
+        .println(
+            Printable.line(
+                "refused version " + event.version() + " of " + event.source() + ": " + why));
+    return new Refusal(why);
+  }
+
+  private static void feed(Process process, Event event) {
+    try (OutputStream in = process.getOutputStream()) {
+      in.write((EventJson.write(event) + "\n").getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      // The program need not read it: its exit code counts.
+    }
+  }
+
+  /** Returns the end of what was copied. */
+  private static String copy(InputStream from, PrintStream to) {
+    String end = "";
+    byte[] buffer = new byte[8_192];
+    try (from) {
+      for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
+        to.write(buffer, 0, read);
+        to.flush();
+        end += new String(buffer, 0, read, StandardCharsets.UTF_8);
+        end = end.substring(Math.max(0, end.length() - ERROR_CHARACTERS));
+      }
+    } catch (IOException e) {
+      // The program was ended.
+    }
+    return end;
+  }
+
+  @Override
+  public void close() {
+    pipes.shutdownNow();
+  }
+}

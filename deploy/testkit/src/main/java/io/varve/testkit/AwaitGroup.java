@@ -1,0 +1,72 @@
+package io.varve.testkit;
+
+import io.varve.client.GroupNotFoundException;
+import io.varve.client.GroupStatus;
+import io.varve.client.Groups;
+import io.varve.client.VarveClient;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** Lets a test wait until a consumer group has handled what was appended. */
+public final class AwaitGroup {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final long POLL_MILLIS = 10;
+
+  private AwaitGroup() {}
+
+  /**
+   * Waits until a group of a client's log has acknowledged all events, those that its handlers
+   * append meanwhile too.
+   *
+   * @throws AssertionError as soon as a source is parked, with its error; or after 60 s
+   */
+  public static void done(VarveClient client, String group) {
+    GroupStatus status =
+        await(client.groups(), group, now -> now.parkedSources() > 0 || isIdle(now), LIMIT);
+    if (status.parkedSources() > 0) {
+      throw new AssertionError("the group " + group + " has parked " + status.parked());
+    }
+  }
+
+  /**
+   * Waits until all events are acknowledged or parked. The group need not exist yet.
+   *
+   * @return how the group stands then
+   * @throws AssertionError after the limit, saying how it stands
+   */
+  public static GroupStatus idle(Groups groups, String group, Duration limit) {
+    return await(groups, group, AwaitGroup::isIdle, limit);
+  }
+
+  private static boolean isIdle(GroupStatus status) {
+    return status.waiting() == 0 && !status.atLeast();
+  }
+
+  private static GroupStatus await(
+      Groups groups, String group, Predicate<GroupStatus> wanted, Duration limit) {
+    long began = System.nanoTime();
+    while (true) {
+      String seen;
+      try {
+        GroupStatus status = groups.describe(group);
+        if (wanted.test(status)) {
+          return status;
+        }
+        seen = status.waiting() + " events wait for " + status.consumers().size() + " consumers";
+      } catch (GroupNotFoundException e) {
+        seen = "it does not exist";
+      }
+      if (System.nanoTime() - began > limit.toNanos()) {
+        throw new AssertionError(
+            "waited " + limit + " in vain for the group " + group + ": " + seen);
+      }
+      try {
+        TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("interrupted while waiting for the group " + group, e);
+      }
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.varve.gateway.http;
+
+import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.Answer;
+import io.varve.client.Delivery;
+import io.varve.client.Groups;
+import io.varve.client.json.GroupJson;
+import io.varve.client.json.Json;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.ByteBudget;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.Problem;
+import io.varve.gateway.web.ProblemCode;
+import io.varve.gateway.web.ProblemException;
+import io.varve.gateway.web.Query;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+
+/** {@code /v1/groups/{name}/fetch} and {@code …/answers}: a consumer that speaks only HTTP. */
+final class DeliveriesEndpoint {
+  static final String[] FETCH_PARAMETERS = {
+    GroupsEndpoint.PREFIX, "consumer", "limit", "batch", "wait"
+  };
+
+  private final Semaphore waiting;
+  private final Workers working;
+  private final ByteBudget pages;
+
+  DeliveriesEndpoint(int mostWaiting, Workers working, ByteBudget pages) {
+    this.waiting = new Semaphore(mostWaiting);
+    this.working = working;
+    this.pages = pages;
+  }
+
+  CompletableFuture<HttpResponse> fetch(Exchange exchange) {
+    Access.requireService(exchange.caller(), "to consume");
+    Query query = exchange.query();
+    String consumer = query.name("consumer").or(exchange.caller()::clientId).orElse("http");
+    int limit = (int) query.number("limit", 1, 4_096).orElse(1);
+    int batch = (int) query.number("batch", 1, 1_000).orElse(1);
+    Duration asked =
+        Duration.ofSeconds(query.number("wait", 0, PullQuery.MAX_WAIT_SECONDS).orElse(0));
+    Duration wait =
+        exchange
+            .caller()
+            .expires()
+            .map(end -> Duration.between(Instant.now(), end))
+            .filter(left -> left.compareTo(asked) < 0)
+            .orElse(asked);
+    if (!waiting.tryAcquire()) {
+      throw new ProblemException(
+          Problem.of(ProblemCode.OVERLOADED, "as many requests wait for deliveries as may")
+              .retryAfter(Duration.ofSeconds(1)));
+    }
+    var unused = exchange.context().log().whenComplete().thenRun(waiting::release);
+    return call(
+        exchange,
+        groups -> {
+          CompletableFuture<List<Delivery>> fetched =
+              groups.fetchAsync(GroupsEndpoint.name(exchange), consumer, limit, batch, wait);
+          var unusedCancel =
+              exchange.context().whenRequestCancelling().thenRun(() -> fetched.cancel(false));
+          return fetched.thenApply(DeliveriesEndpoint::written);
+        });
+  }
+
+  private static Json.Writing written(List<Delivery> deliveries) {
+    return out -> {
+      out.writeArrayFieldStart("deliveries");
+      for (Delivery delivery : deliveries) {
+        out.writeStartObject();
+        GroupJson.writeFields(out, delivery);
+        out.writeEndObject();
+      }
+      out.writeEndArray();
+    };
+  }
+
+  CompletableFuture<HttpResponse> answer(Exchange exchange) {
+    Access.requireService(exchange.caller(), "to consume");
+    return exchange
+        .json()
+        .thenCompose(json -> working.run(() -> AnswersBody.read(json)))
+        .thenCompose(
+            answers ->
+                call(
+                    exchange,
+                    groups ->
+                        groups
+                            .answerAsync(GroupsEndpoint.name(exchange), answers)
+                            .thenApply(DeliveriesEndpoint::written)));
+  }
+
+  private static Json.Writing written(Answer.Receipt receipt) {
+    return out -> {
+      for (Map.Entry<String, List<Long>> numbers :
+          List.of(Map.entry("confirmed", receipt.confirmed()), Map.entry("late", receipt.late()))) {
+        out.writeFieldName(numbers.getKey());
+        out.writeArray(
+            numbers.getValue().stream().mapToLong(Long::longValue).toArray(),
+            0,
+            numbers.getValue().size());
+      }
+    };
+  }
+
+  private CompletableFuture<HttpResponse> call(
+      Exchange exchange, Function<Groups, CompletableFuture<Json.Writing>> call) {
+    return GroupsEndpoint.call(
+        exchange,
+        (groups, identity) ->
+            call.apply(groups)
+                .thenCompose(fields -> working.run(() -> Answers.object(identity, fields)))
+                .thenApply(
+                    body -> {
+                      var unused =
+                          exchange
+                              .context()
+                              .log()
+                              .whenComplete()
+                              .thenRun(pages.take(body.length()));
+                      return body;
+                    }));
+  }
+}

@@ -1,0 +1,156 @@
+package io.varve.gateway.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.FailedPreconditionException;
+import io.varve.client.Group;
+import io.varve.client.GroupStatus;
+import io.varve.client.Groups;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.json.GroupJson;
+import io.varve.client.json.Json;
+import io.varve.gateway.cluster.Cluster;
+import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.Problems;
+import io.varve.gateway.web.Query;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * {@code /v1/groups}: how the consumer groups of a log stand, and what becomes of parked sources.
+ */
+final class GroupsEndpoint {
+  /**
+   * Says that the group is one of a prefix of logs. A request is about one of them all the same.
+   */
+  static final String PREFIX = "logPrefix";
+
+  private final Set<String> administrators;
+  private final Workers working;
+
+  GroupsEndpoint(Set<String> administrators, Workers working) {
+    this.administrators = administrators;
+    this.working = working;
+  }
+
+  CompletableFuture<HttpResponse> list(Exchange exchange) {
+    Access.requireReadEverything(exchange.caller(), "to see groups");
+    return waiting(
+        exchange,
+        groups -> {
+          List<Group> all = groups.list();
+          return out -> {
+            out.writeArrayFieldStart("groups");
+            for (Group group : all) {
+              out.writeStartObject();
+              GroupJson.writeFields(out, group);
+              out.writeEndObject();
+            }
+            out.writeEndArray();
+          };
+        });
+  }
+
+  CompletableFuture<HttpResponse> describe(Exchange exchange) {
+    Access.requireReadEverything(exchange.caller(), "to see groups");
+    int offset = (int) exchange.query().number("parkedOffset", 0, Integer.MAX_VALUE).orElse(0);
+    return waiting(
+        exchange,
+        groups -> {
+          GroupStatus status = groups.describe(name(exchange), offset);
+          return out -> GroupJson.writeFields(out, status, Instant.now());
+        });
+  }
+
+  CompletableFuture<HttpResponse> resume(Exchange exchange) {
+    requireAdministrator(exchange.caller());
+    Optional<String> source = exchange.query().text("source");
+    return waiting(
+        exchange,
+        groups -> {
+          long resumed =
+              source
+                  .map(one -> groups.resume(name(exchange), one))
+                  .orElseGet(() -> groups.resumeAll(name(exchange)));
+          return out -> out.writeNumberField("resumed", resumed);
+        });
+  }
+
+  CompletableFuture<HttpResponse> skip(Exchange exchange) {
+    requireAdministrator(exchange.caller());
+    // Word of expired events is parked under the empty name.
+    String source = exchange.query().text("source").orElse("");
+    long upToVersion =
+        Query.number("upToVersion", exchange.query().required("upToVersion"), 1, Long.MAX_VALUE);
+    return waiting(
+        exchange,
+        groups -> {
+          boolean skipped = groups.skip(name(exchange), source, upToVersion);
+          return out -> out.writeBooleanField("skipped", skipped);
+        });
+  }
+
+  /** In open mode, where nobody has an id, anybody may do anything with the log. */
+  private void requireAdministrator(Caller caller) {
+    if (caller.clientId().filter(id -> !administrators.contains(id)).isPresent()) {
+      throw Access.denied(
+          "only the clients in the gateway's identity.administrators may resume and skip", "");
+    }
+  }
+
+  private CompletableFuture<HttpResponse> waiting(
+      Exchange exchange, Function<Groups, Json.Writing> work) {
+    return call(
+        exchange,
+        (groups, identity) -> working.run(() -> Answers.object(identity, work.apply(groups))));
+  }
+
+  static String name(Exchange exchange) {
+    return String.valueOf(exchange.context().pathParam("name"));
+  }
+
+  /** Answers with the JSON that a call makes, which is given the groups that a request means. */
+  static CompletableFuture<HttpResponse> call(
+      Exchange exchange, BiFunction<Groups, UUID, CompletableFuture<String>> call) {
+    Cluster log = ServedLogs.of(exchange);
+    Optional<String> prefix = exchange.query().name(PREFIX);
+    return log.identity()
+        .thenCompose(
+            identity ->
+                log.call(
+                        exchange.expectedIdentity(),
+                        client ->
+                            call.apply(
+                                prefix
+                                    .map(client.groups()::ofPrefix)
+                                    .map(all -> all.inLog(log.name()))
+                                    .orElseGet(client::groups),
+                                identity))
+                    .thenApply(
+                        body ->
+                            Answers.json(
+                                identity,
+                                body,
+                                headers -> headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store"))))
+        .exceptionally(
+            failure -> {
+              Throwable cause = Problems.unwrap(failure);
+              // Whoever runs the gateway can mend these, so they are not hidden as its own trouble.
+              throw cause instanceof PermissionDeniedException
+                      || cause instanceof FailedPreconditionException
+                  ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")
+                  : new CompletionException(cause);
+            });
+  }
+}

@@ -1,0 +1,130 @@
+// @ts-check
+// The consumer groups of the chosen log; and of one of them its lag, its consumers and its parked sources.
+import { digits, duration, grouped, h, label, link, replace, time, toast } from '../dom.js';
+import { table } from '../table.js';
+
+const EVERY_MS = 3000;
+const MOST_SHOWN = 50;
+
+/** @typedef {{group: string, logPrefix?: string, filter?: unknown, attempts: number, timeToAnswerMillis: number, maxBehind: number}} Group */
+/** @typedef {{source: string, version: number, position: number, attempts: number, error: string, since: string, events: number}} Parked */
+/**
+ * @typedef {Group & {waiting: number, atLeast: boolean, oldestSeconds?: number, checkpoint: number, stalledLogs: string[],
+ *   consumers: {name: string, open: number}[], parkedSources: number, parkedEvents: number, parked: Parked[]}} Status
+ */
+/** @typedef {{api: import('../api.js').Api, query: URLSearchParams, signal: AbortSignal, fail: Function}} Context */
+
+/** @param {Status} status */
+const waiting = ({ waiting: count, atLeast }) => `${atLeast ? 'at least ' : ''}${grouped(count)}`;
+
+/** @param {Status} status */
+const oldest = ({ oldestSeconds }) => duration(oldestSeconds === undefined ? null : oldestSeconds * 1000);
+
+/**
+ * @param {Context} context
+ * @param {{group: string, logPrefix?: string | null | undefined}} group
+ * @returns {Promise<Status>}
+ */
+const describe = ({ api, signal }, { group, logPrefix }) => api.get(`groups/${encodeURIComponent(group)}`, { logPrefix }, { signal });
+
+/** @param {Context} context */
+async function allGroups(context) {
+  /** @type {{groups: Group[]}} */
+  const { groups } = await context.api.get('groups', {}, { signal: context.signal });
+  const rows = [];
+  // One after the other: counting takes the leader's time.
+  for (const group of groups.slice(0, MOST_SHOWN)) {
+    const status = await describe(context, group);
+    const name = h('a', { href: link('groups', { group: group.group, logPrefix: group.logPrefix }), 'data-focus': group.group }, label(group.group));
+    rows.push([[name, group.logPrefix && label(` of ${group.logPrefix}*`)], waiting(status), oldest(status), digits(status.consumers.length), digits(status.parkedSources)]);
+  }
+  return h('div', { class: 'card groups' },
+    table(['Group', 'Waiting', 'Oldest', 'Consumers', 'Parked'], rows, 'No group delivers this log. “varve group create NAME” makes one.'),
+    groups.length > MOST_SHOWN && h('p', { class: 'fine pad' }, `The first ${MOST_SHOWN} of ${grouped(groups.length)}.`));
+}
+
+/**
+ * @param {Status} status
+ * @param {(verb: string, query: object, done: string) => void} act
+ */
+function oneGroup(status, act) {
+  /**
+   * @param {string} text
+   * @param {string} id
+   * @param {() => unknown} onclick
+   */
+  const button = (text, id, onclick) => h('button', { type: 'button', class: 'button', 'data-focus': id, onclick }, text);
+
+  /** @param {Parked} parked */
+  function parkedRow({ source, version, position, attempts, error, since, events }) {
+    const skip = () => window.confirm(`Skip version ${version} of ${source}? This group never gets it again.`)
+      && act('skip', { source, upToVersion: version }, 'Skipped');
+    return [
+      source ? h('a', { href: link('source', { source }) }, label(source)) : 'expired events',
+      h('a', { href: link('event', { position }) }, `version ${version}`),
+      [label(error), h('div', { class: 'fine' }, `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}, the last at `, time(since))],
+      digits(events),
+      [source && button('Resume', `resume ${source}`, () => act('resume', { source }, 'Resumed')), ' ', button('Skip', `skip ${source}`, skip)],
+    ];
+  }
+
+  return [
+    status.stalledLogs.length > 0 && h('div', { class: 'notice bad', role: 'alert' },
+      h('p', {}, `Nothing is delivered: ${grouped(status.maxBehind)} sources are parked, which is this group’s limit.`)),
+    h('div', { class: 'card group' }, table(['Waiting', 'Oldest', 'Done up to', 'Events'],
+      [[waiting(status), oldest(status), digits(status.checkpoint), status.filter ? label(JSON.stringify(status.filter)) : 'all']], '')),
+    h('h2', {}, 'Consumers'),
+    h('div', { class: 'card consumers' }, table(['Name', 'Open deliveries'], status.consumers.map(({ name, open }) => [label(name), digits(open)]), 'None is connected.')),
+    h('h2', {}, 'Parked sources'),
+    h('div', { class: 'card parked' }, table(['Source', 'Failed at', 'Why', 'Events held', 'Do'], status.parked.slice(0, MOST_SHOWN).map(parkedRow), 'None.'),
+      status.parkedSources > 0 && h('p', { class: 'pad' },
+        button(`Resume all ${grouped(status.parkedSources)}`, 'resume all', () => act('resume', {}, 'Resumed')),
+        status.parkedSources > MOST_SHOWN && ` The first ${MOST_SHOWN} are shown.`)),
+  ];
+}
+
+/** @param {Context} context */
+export function show(context) {
+  const { api, query, signal, fail } = context;
+  const group = query.get('group');
+  const logPrefix = query.get('logPrefix');
+  const problem = h('div');
+  const refusal = h('div');
+  const content = h('div', { class: 'client-list' });
+
+  /**
+   * @param {string} verb
+   * @param {object} which
+   * @param {string} done
+   */
+  async function act(verb, which, done) {
+    try {
+      await api.exchange('POST', `groups/${encodeURIComponent(group ?? '')}/${verb}`, { query: { logPrefix, ...which }, signal });
+      replace(refusal);
+      toast(done);
+      await load();
+    } catch (error) {
+      if (!signal.aborted) replace(refusal, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
+    }
+  }
+
+  async function load() {
+    try {
+      const shown = group ? oneGroup(await describe(context, { group, logPrefix }), act) : await allGroups(context);
+      const focused = content.contains(document.activeElement) && document.activeElement?.getAttribute('data-focus');
+      replace(problem);
+      replace(content, shown);
+      [...content.querySelectorAll('[data-focus]')].find((element) => element.getAttribute('data-focus') === focused)?.focus();
+    } catch (error) {
+      if (!signal.aborted) replace(problem, fail(error));
+    }
+  }
+
+  async function keepLoading() {
+    await load();
+    if (!signal.aborted) setTimeout(keepLoading, EVERY_MS);
+  }
+
+  keepLoading();
+  return { title: group ? `Group ${group}` : 'Groups', element: h('div', { class: 'client-list' }, problem, refusal, content) };
+}

@@ -1,0 +1,75 @@
+package io.varve.node.api;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.varve.node.read.MessageSink;
+import io.varve.proto.v1.Error;
+import java.util.Optional;
+
+/**
+ * Messages to a consumer of a group, from any thread. Each is sent only if the caller's token holds
+ * still, and nothing follows the call's end.
+ */
+final class ConsumerSink<T> implements MessageSink<T> {
+  private final ServerCallStreamObserver<T> call;
+  private final ObserverSink<T> sink;
+  private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
+
+  private boolean over;
+  private volatile Runnable onBroken = () -> {};
+
+  ConsumerSink(ServerCallStreamObserver<T> call) {
+    this.call = call;
+    this.sink = new ObserverSink<>(call);
+  }
+
+  @Override
+  public boolean isReady() {
+    return sink.isReady();
+  }
+
+  @Override
+  public synchronized void next(T message) {
+    if (!over) {
+      caller.ifPresent(AdmittedCall::review);
+      sink.next(message);
+    }
+  }
+
+  @Override
+  public synchronized void completed() {
+    if (!over) {
+      over = true;
+      sink.completed();
+    }
+  }
+
+  @Override
+  public void failed(Error error) {
+    failed(Statuses.of(error));
+  }
+
+  synchronized void failed(StatusRuntimeException status) {
+    if (!over) {
+      over = true;
+      call.onError(status);
+    }
+  }
+
+  /** Ends the call for what its caller has sent. To whoever serves it, the caller is gone. */
+  void refuse(Error error) {
+    failed(error);
+    onBroken.run();
+  }
+
+  @Override
+  public void onReady(Runnable action) {
+    sink.onReady(action);
+  }
+
+  @Override
+  public void onCancel(Runnable action) {
+    onBroken = action;
+    sink.onCancel(action);
+  }
+}

@@ -1,0 +1,215 @@
+package io.varve.node.groups;
+
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.ParkedSource;
+import io.varve.sources.OwnSource;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StandIns;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoredEvent;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Counts what a group has not acknowledged, from its written progress and its logs. For one
+ * description; not thread-safe.
+ */
+final class Backlog {
+  private static final int MOST_LISTED = 1_000;
+
+  private final GroupRecords records;
+  private final Group group;
+  private final BooleanSupplier isLate;
+  private final DescribeGroupResponse.Builder counts = DescribeGroupResponse.newBuilder();
+
+  private long toLeaveOut;
+  private long oldestMicros = Long.MAX_VALUE;
+
+  private Backlog(GroupRecords records, Group group, long parkedOffset, BooleanSupplier isLate) {
+    this.records = records;
+    this.group = group;
+    this.toLeaveOut = parkedOffset;
+    this.isLate = isLate;
+  }
+
+  /**
+   * All of a description but the consumers. After the patience, only the oldest events are looked
+   * for.
+   */
+  static DescribeGroupResponse.Builder of(
+      GroupRecords records, Group group, Reach reach, long parkedOffset, Duration patience) {
+    long end = System.nanoTime() + patience.toNanos();
+    Backlog backlog = new Backlog(records, group, parkedOffset, () -> System.nanoTime() - end > 0);
+    records.logs(reach).forEach(backlog::addUnlessDropped);
+    if (backlog.oldestMicros != Long.MAX_VALUE) {
+      backlog.counts.setOldest(Timestamps.ofMicros(backlog.oldestMicros));
+    }
+    if (reach.only().isEmpty()) {
+      backlog.counts.clearCheckpoint();
+    }
+    return backlog.counts.setGroup(group);
+  }
+
+  private void addUnlessDropped(String name) {
+    try {
+      records.log(name).ifPresent(log -> add(name, new GroupEvents(group, log)));
+    } catch (LogDroppedException | StoreException e) {
+      if (records.log(name).isPresent()) {
+        throw e;
+      }
+    }
+  }
+
+  private void add(String logName, GroupEvents events) {
+    GroupRecords.Stored progress = records.progress(GroupRecords.progressPrefix(group) + logName);
+    Map<String, ParkedSource.Builder> parked = new LinkedHashMap<>();
+    counts.setCheckpoint(events.log().head());
+    for (SourceBehind source : progress.behind()) {
+      long position = firstPosition(source, events.log());
+      holdsCheckpoint(position);
+      if (source.getParkedMicros() == 0) {
+        counts.setWaiting(counts.getWaiting() + count(source, events));
+        if (events.log().event(position) instanceof StoredEvent first) {
+          waits(first);
+        }
+      } else {
+        parked.put(
+            source.getSource(),
+            ParkedSource.newBuilder()
+                .setLog(logName)
+                .setSource(source.getSource())
+                .setVersion(source.getNext())
+                .setPosition(position)
+                .setAttempts(source.getFailures())
+                .setError(source.getError())
+                .setSince(Timestamps.ofMicros(source.getParkedMicros()))
+                .setEvents(count(source, events)));
+      }
+    }
+    addUnscanned(events, progress.scanned(), parked);
+    parked.values().forEach(this::list);
+    if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MOST_LISTED) {
+      counts.addStalledLogs(logName);
+    }
+  }
+
+  private static long firstPosition(SourceBehind source, LogReader log) {
+    return source.getSource().equals(Behind.EXPIRED)
+        ? source.getNext()
+        : log.position(source.getSource(), source.getNext()).orElseThrow();
+  }
+
+  /** A source's matching events that the group has scanned. */
+  private long count(SourceBehind source, GroupEvents events) {
+    if (source.getSource().equals(Behind.EXPIRED) || source.getNext() == source.getLast()) {
+      return 1;
+    }
+    if (events.isUnfiltered()) {
+      return source.getLast() - source.getNext() + 1;
+    }
+    long count = 0;
+    try (EventCursor cursor = events.ofSource(source.getSource(), source.getNext())) {
+      for (long version = 0; version < source.getLast() && (count == 0 || !givesUp()); ) {
+        StoredEvent event = cursor.next().orElseThrow();
+        count += events.includes(event) ? 1 : 0;
+        version = event.version();
+      }
+    }
+    return count;
+  }
+
+  private void addUnscanned(
+      GroupEvents events, long scanned, Map<String, ParkedSource.Builder> parked) {
+    try (EventCursor cursor = events.after(scanned)) {
+      boolean foundOldest = false;
+      for (long looks = 0; ; looks++) {
+        // The first look is always taken: it nearly always finds the oldest.
+        if (looks > 0 && givesUp()) {
+          if (!foundOldest) {
+            holdsCheckpoint(scanned + 1);
+          }
+          return;
+        }
+        if (!cursor.look()) {
+          continue;
+        }
+        Optional<StoredEvent> next = cursor.next();
+        if (next.isEmpty()) {
+          return;
+        }
+        StoredEvent event = next.get();
+        if (events.leavesOut(event)) {
+          continue;
+        }
+        ParkedSource.Builder source = parked.get(event.source());
+        if (source != null) {
+          source.setEvents(source.getEvents() + 1);
+          continue;
+        }
+        counts.setWaiting(counts.getWaiting() + 1);
+        if (!foundOldest) {
+          foundOldest = true;
+          waits(event);
+          holdsCheckpoint(event.isMissing() ? StandIns.firstPosition(event) : event.position());
+          if (events.isUnfiltered() && events.log().gone().newestExpired() <= event.position()) {
+            addAllAfter(event.position(), events.log(), parked);
+            return;
+          }
+        }
+      }
+    }
+  }
+
+  /** Without a filter or holes, versions tell what walking would. */
+  private void addAllAfter(long position, LogReader log, Map<String, ParkedSource.Builder> parked) {
+    ToLongFunction<String> after =
+        source ->
+            source.equals(Behind.EXPIRED)
+                ? 0
+                : log.version(source) - log.versionAt(source, position, Direction.BACKWARD);
+    long others =
+        log.sources(OwnSource.PREFIX, "", MOST_LISTED).sources().stream()
+            .map(ListedSource::source)
+            .mapToLong(after)
+            .sum();
+    for (ParkedSource.Builder source : parked.values()) {
+      long its = after.applyAsLong(source.getSource());
+      source.setEvents(source.getEvents() + its);
+      others += its;
+    }
+    counts.setWaiting(counts.getWaiting() + log.head() - position - others);
+  }
+
+  private boolean givesUp() {
+    return counts.setAtLeast(counts.getAtLeast() || isLate.getAsBoolean()).getAtLeast();
+  }
+
+  private void holdsCheckpoint(long position) {
+    counts.setCheckpoint(Math.min(counts.getCheckpoint(), position - 1));
+  }
+
+  private void waits(StoredEvent event) {
+    if (!event.isMissing()) {
+      oldestMicros = Math.min(oldestMicros, event.recordedMicros());
+    }
+  }
+
+  private void list(ParkedSource.Builder source) {
+    counts.setParkedSources(counts.getParkedSources() + 1);
+    counts.setParkedEvents(counts.getParkedEvents() + source.getEvents());
+    if (toLeaveOut-- <= 0 && counts.getParkedCount() < MOST_LISTED) {
+      counts.addParked(source);
+    }
+  }
+}

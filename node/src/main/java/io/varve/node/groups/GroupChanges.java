@@ -1,0 +1,228 @@
+package io.varve.node.groups;
+
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.Stamps;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.GroupProgress;
+import io.varve.proto.replicated.v1.RemoveMarks;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.CreateGroupResponse;
+import io.varve.proto.v1.DeleteGroupResponse;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.GroupStart;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ResumeSourcesResponse;
+import io.varve.proto.v1.RewindGroupResponse;
+import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.ToIntFunction;
+
+/** What operators do to groups, between two rounds of the {@link Coordinator} and on its thread. */
+final class GroupChanges {
+  /** Of one log, or of one prefix of logs. */
+  private static final int MOST_GROUPS = 1_000;
+
+  private static final Error CHANGED =
+      Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the group was changed: join again");
+
+  private final Leading leader;
+  private final Coordinator coordinator;
+
+  GroupChanges(Leading leader, Coordinator coordinator) {
+    this.leader = leader;
+    this.coordinator = coordinator;
+  }
+
+  CreateGroupResponse create(CreateGroupRequest request) {
+    Group.Builder wanted = GroupRequests.completed(request.getGroup()).toBuilder();
+    GroupKey key = GroupKey.of(wanted.getName());
+    Optional<Group> existing = coordinator.find(key);
+    if (existing.isPresent()) {
+      Group group = wanted.setId(existing.get().getId()).build();
+      update(key, existing.get(), group, request.getUpdate());
+      return CreateGroupResponse.newBuilder().setGroup(group).build();
+    }
+    if (!key.isPrefix() && Leading.find(key.logs(), leader.defaultLog(), leader.logs()).isEmpty()) {
+      throw new ErrorException(Errors.noLog(key.logs()));
+    }
+    leader.requireRoom();
+    makeOwnLog();
+    Journal journal = coordinator.journal();
+    if (journal.records().all(key.storedPrefix()).count() >= MOST_GROUPS) {
+      throw precondition("a log, or a prefix of logs, has at most " + MOST_GROUPS + " groups");
+    }
+    Group group = wanted.setId(Stamps.seed()).build();
+    // The definition comes last: with it the group exists.
+    List<NewEvent> events = new ArrayList<>(starts(group, Reach.whole(key), request.getStart()));
+    events.add(GroupRecords.defined(group));
+    journal.commit(events);
+    return CreateGroupResponse.newBuilder().setGroup(group).setCreated(true).build();
+  }
+
+  private void makeOwnLog() {
+    if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
+      leader.replicate(Stamps.create(List.of(LogNames.GROUPS), leader.now()));
+    }
+    if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
+      throw precondition(
+          "groups need a log of their own, and a cluster makes at most " + LogEntry.MOST);
+    }
+  }
+
+  private void update(GroupKey key, Group existing, Group wanted, boolean allowed) {
+    if (existing.hasFilter() != wanted.hasFilter()
+        || !existing.getFilter().equals(wanted.getFilter())) {
+      throw precondition(
+          "the "
+              + key
+              + " exists with another filter, which never changes: take another name, or delete it");
+    }
+    if (!existing.equals(wanted)) {
+      if (!allowed) {
+        throw precondition(
+            "the "
+                + key
+                + " exists with other settings: ask to update it, if these shall replace them");
+      }
+      coordinator.stop(key, CHANGED);
+      coordinator.journal().commit(List.of(GroupRecords.defined(wanted)));
+    }
+  }
+
+  RewindGroupResponse rewind(Reach reach, GroupStart start) {
+    Group group = coordinator.find(reach.key()).orElseThrow(reach.key()::notFound);
+    requireLog(reach);
+    List<NewEvent> events = starts(group, reach, start);
+    coordinator.stop(reach.key(), CHANGED);
+    coordinator.journal().commit(events);
+    return RewindGroupResponse.getDefaultInstance();
+  }
+
+  /**
+   * The records by which a group goes on from a start. Without any it begins at the first event.
+   */
+  private List<NewEvent> starts(Group group, Reach reach, GroupStart start) {
+    GroupRecords records = coordinator.journal().records();
+    List<NewEvent> events = new ArrayList<>();
+    for (String name : records.logs(reach).toList()) {
+      String source = GroupRecords.progressPrefix(group) + name;
+      long position = records.log(name).map(log -> position(log, start)).orElse(0L);
+      if (position > 0 || records.own().version(source) > 0) {
+        events.add(
+            GroupRecords.progressed(
+                source, GroupProgress.newBuilder().setWhole(true).setScanned(position).build()));
+      }
+    }
+    return events;
+  }
+
+  private static long position(LogReader log, GroupStart start) {
+    long head = log.head();
+    if (Long.compareUnsigned(start.getAfterPosition(), head) > 0) {
+      throw new ErrorException(
+          Errors.of(
+              ErrorCode.ERROR_CODE_OUT_OF_RANGE,
+              "start.after_position",
+              "start.after_position is "
+                  + Long.toUnsignedString(start.getAfterPosition())
+                  + "; the head is "
+                  + head));
+    }
+    return switch (start.getStartCase()) {
+      case AFTER_HEAD -> head;
+      case AFTER_TIME -> log.positionAt(Timestamps.toMicros(start.getAfterTime()));
+      case AFTER_POSITION, START_NOT_SET -> start.getAfterPosition();
+    };
+  }
+
+  ResumeSourcesResponse resume(Reach reach, Optional<String> source) {
+    return ResumeSourcesResponse.newBuilder()
+        .setResumed(change(reach, lane -> lane.resume(source)))
+        .build();
+  }
+
+  SkipEventsResponse skip(Reach reach, String source, long upToVersion) {
+    return SkipEventsResponse.newBuilder()
+        .setSkipped(change(reach, lane -> lane.skip(source, upToVersion) ? 1 : 0) > 0)
+        .build();
+  }
+
+  /**
+   * Changes the lanes that a call is about, durably; returns the sum of what the change returns.
+   */
+  private long change(Reach reach, ToIntFunction<Lane> change) {
+    RunningGroup group = coordinator.group(reach.key());
+    requireLog(reach);
+    long sum = 0;
+    for (String log : coordinator.journal().records().logs(reach).toList()) {
+      Optional<Lane> lane = group.lanes().lane(log);
+      if (lane.isPresent()) {
+        sum += change.applyAsInt(lane.get());
+        group.lanes().touch(lane.get());
+      }
+    }
+    coordinator.write(true);
+    return sum;
+  }
+
+  private void requireLog(Reach reach) {
+    if (reach.only().isPresent()
+        && coordinator.journal().records().log(reach.only().get()).isEmpty()) {
+      throw new ErrorException(Errors.noLog(reach.only().get()));
+    }
+  }
+
+  DeleteGroupResponse delete(GroupKey key) {
+    Optional<Group> group = coordinator.find(key);
+    group.ifPresent(this::delete);
+    return DeleteGroupResponse.newBuilder().setDeleted(group.isPresent()).build();
+  }
+
+  private void delete(Group group) {
+    GroupKey key = GroupKey.of(group.getName());
+    Journal journal = coordinator.journal();
+    coordinator.stop(key, CHANGED);
+    // The group goes before its marks: the other way round, a failure between the two would let
+    // reactions land twice.
+    journal.commit(List.of(GroupRecords.deleted(key)));
+    leader.replicate(
+        Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(group.getId())));
+    GroupRecords records = journal.records();
+    records
+        .sources(GroupRecords.progressPrefix(group))
+        .forEach(source -> records.remove(source, leader::replicate));
+  }
+
+  /**
+   * A log was dropped: its groups go with it, and so do the names of its sources in others'
+   * progress.
+   */
+  void forget(String log) {
+    if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
+      return;
+    }
+    GroupRecords records = coordinator.journal().records();
+    records.all(new GroupKey(log, false, "").storedPrefix()).toList().forEach(this::delete);
+    coordinator.running().forEach(group -> group.lanes().forget(log));
+    for (int length = 1; length <= log.length(); length++) {
+      records
+          .all(new GroupKey(log.substring(0, length), true, "").storedPrefix())
+          .forEach(
+              group -> records.remove(GroupRecords.progressPrefix(group) + log, leader::replicate));
+    }
+  }
+
+  private static ErrorException precondition(String why) {
+    return new ErrorException(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, why);
+  }
+}

@@ -1,0 +1,20 @@
+package io.varve.node.groups;
+
+import com.codahale.metrics.Counter;
+import io.varve.node.metrics.Metrics;
+
+/** What the groups that this node has led have done. Thread-safe. */
+record GroupCounters(Counter acknowledged, Counter failed, Counter missed) {
+  static GroupCounters in(Metrics metrics) {
+    return new GroupCounters(
+        metrics.counter(
+            "varve_group_acknowledged_events_total",
+            "Events that consumers of groups have acknowledged to this node as the leader."),
+        metrics.counter(
+            "varve_group_failed_deliveries_total",
+            "Deliveries that were refused, not answered in time, or lost with their consumer."),
+        metrics.counter(
+            "varve_group_missed_total",
+            "How often a consumer was told of events that had expired unacknowledged."));
+  }
+}

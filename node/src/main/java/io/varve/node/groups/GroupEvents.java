@@ -1,0 +1,66 @@
+package io.varve.node.groups;
+
+import io.varve.node.read.Selection;
+import io.varve.node.read.Selections;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.Group;
+import io.varve.sources.OwnSource;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StoredEvent;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The events of one log that a group delivers. Not thread-safe. */
+final class GroupEvents {
+  private final LogReader log;
+  private final Selection selection;
+  private final boolean namesOwnSources;
+
+  GroupEvents(Group group, LogReader log) {
+    Filter filter = group.getFilter();
+    this.log = log;
+    this.selection =
+        group.hasFilter() ? Selections.matching(filter, true, log) : new Selection.WholeLog();
+    this.namesOwnSources =
+        Stream.concat(
+                Stream.of(
+                        filter.getAnyOfList(),
+                        filter.getBroad().getAnyOfList(),
+                        filter.getPrefixed().getOf().getAnyOfList())
+                    .flatMap(List::stream)
+                    .map(FilterItem::getSource),
+                filter.getPrefixed().getSourcePrefixesList().stream())
+            .anyMatch(OwnSource::isReserved);
+  }
+
+  LogReader log() {
+    return log;
+  }
+
+  /** Whether these are all events but Varve's own. */
+  boolean isUnfiltered() {
+    return selection instanceof Selection.WholeLog;
+  }
+
+  /** Walks them, and some that are {@linkplain #leavesOut left out}. */
+  EventCursor after(long position) {
+    return selection.open(log, position + 1, Direction.FORWARD);
+  }
+
+  /** Whether an event that {@link #after} gives is none of them. */
+  boolean leavesOut(StoredEvent event) {
+    return selection.leavesOut(event) || (!namesOwnSources && OwnSource.isReserved(event.source()));
+  }
+
+  /** Walks all events of a source from a version on; {@link #includes} picks the group's. */
+  EventCursor ofSource(String source, long fromVersion) {
+    return log.source(source, fromVersion, Direction.FORWARD);
+  }
+
+  boolean includes(StoredEvent ofSource) {
+    return ofSource.isMissing() || selection.includes(ofSource);
+  }
+}

@@ -1,0 +1,53 @@
+package io.varve.node.groups;
+
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.GroupName;
+import io.varve.sources.LogNames;
+
+/**
+ * Names a group within the cluster.
+ *
+ * @param logs the name of its log, or the prefix of its logs
+ */
+record GroupKey(String logs, boolean isPrefix, String name) {
+  static GroupKey of(GroupName name) {
+    return name.getLogPrefix().isEmpty()
+        ? new GroupKey(
+            LogNames.isDefault(name.getLog()) ? LogNames.DEFAULT : name.getLog(),
+            false,
+            name.getName())
+        : new GroupKey(name.getLogPrefix(), true, name.getName());
+  }
+
+  GroupName message() {
+    GroupName.Builder message = GroupName.newBuilder().setName(name);
+    return (isPrefix ? message.setLogPrefix(logs) : message.setLog(logs)).build();
+  }
+
+  /** Whether the group delivers the events of a log. */
+  boolean covers(String log) {
+    return !LogNames.isOwn(log) && (isPrefix ? log.startsWith(logs) : log.equals(logs));
+  }
+
+  /** What the stored keys of all groups with the same logs begin with. */
+  String storedPrefix() {
+    return logs + (isPrefix ? "* " : " ");
+  }
+
+  String stored() {
+    return storedPrefix() + name;
+  }
+
+  ErrorException notFound() {
+    return new ErrorException(
+        Errors.of(ErrorCode.ERROR_CODE_GROUP_NOT_FOUND, "group", "there is no " + this));
+  }
+
+  @Override
+  public String toString() {
+    return "group \"%s\" of the %s \"%s\""
+        .formatted(name, isPrefix ? "logs that begin with" : "log", logs);
+  }
+}

@@ -1,0 +1,267 @@
+package io.varve.node.groups;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.varve.node.membership.RosterLog;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.ErrorException;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.GroupProgress;
+import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Rule;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.Logs;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.expiry.ExpiryPass;
+import io.varve.statemachine.store.Expiring;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What the log {@link LogNames#GROUPS} holds, and how it is read ({@code docs/storage-format.md}).
+ * Thread-safe.
+ */
+public final class GroupRecords {
+  /** Keyed by {@link GroupKey#stored}. */
+  static final String DEFINITIONS = "groups";
+
+  /** Each event reserves numbers of deliveries. Its version fences whoever wrote before. */
+  static final String NUMBERS = "numbers";
+
+  /** Followed by a group's id, a slash and a log's name. */
+  static final String PROGRESS = "progress/";
+
+  /** Among so many records of progress in a row, one is whole. */
+  static final int WHOLE_EVERY = 64;
+
+  /** What expires here: all that is not needed to load the newest state. */
+  public static final List<Rule> RULES =
+      List.of(
+          Rule.newBuilder().setPrefix(DEFINITIONS).setNewestPerKey(true).build(),
+          Rule.newBuilder().setPrefix(NUMBERS).setMaxCount(1).build(),
+          Rule.newBuilder().setPrefix(PROGRESS).setMaxCount(WHOLE_EVERY).build());
+
+  private static final int PAGE = 1_000;
+  private static final long PAGE_BYTES = 1 << 20;
+
+  /** Groups in the order of their keys; {@code next} is set if there may be more. */
+  record Page(List<Group> groups, Optional<String> next) {}
+
+  /** The sum of a source's records, and how many it has had. */
+  record Stored(long records, long scanned, Collection<SourceBehind> behind) {}
+
+  private final LogReader own;
+  private final LogReader defaultLog;
+  private final Logs logs;
+
+  private GroupRecords(LogReader own, LogReader defaultLog, Logs logs) {
+    this.own = own;
+    this.defaultLog = defaultLog;
+    this.logs = logs;
+  }
+
+  /** Empty until the cluster's first group is made. */
+  static Optional<GroupRecords> of(LogReader defaultLog, Logs logs) {
+    return logs.find(LogNames.GROUPS)
+        .map(own -> new GroupRecords(logs.reader(own), defaultLog, logs));
+  }
+
+  LogReader own() {
+    return own;
+  }
+
+  Optional<Group> find(GroupKey key) {
+    return own.latest(DEFINITIONS, key.stored(), "", 1, PAGE_BYTES).events().stream()
+        .filter(event -> event.key().equals(key.stored()))
+        .findFirst()
+        .map(event -> parse(Group.parser(), event));
+  }
+
+  Page page(String keyPrefix, String after) {
+    LatestPage page = own.latest(DEFINITIONS, keyPrefix, after, PAGE, PAGE_BYTES);
+    return new Page(
+        page.events().stream().map(event -> parse(Group.parser(), event)).toList(), page.lastKey());
+  }
+
+  /** Reads page by page. */
+  Stream<Group> all(String keyPrefix) {
+    return Stream.iterate(
+            Optional.of(page(keyPrefix, "")),
+            Optional::isPresent,
+            page -> page.flatMap(Page::next).map(after -> page(keyPrefix, after)))
+        .flatMap(page -> page.orElseThrow().groups().stream());
+  }
+
+  /** The sources of progress that begin so, page by page. */
+  Stream<String> sources(String prefix) {
+    return Stream.iterate(
+            own.sources(prefix, "", PAGE).sources(),
+            page -> !page.isEmpty(),
+            page -> own.sources(prefix, page.get(page.size() - 1).source(), PAGE).sources())
+        .flatMap(page -> page.stream().map(ListedSource::source));
+  }
+
+  /** A log that groups can read; empty if there is none of the name, or none any more. */
+  Optional<LogReader> log(String name) {
+    return Leading.find(name, defaultLog, logs).filter(any -> !LogNames.isOwn(name));
+  }
+
+  /** The names of the logs that a call is about, page by page. */
+  Stream<String> logs(Reach reach) {
+    if (reach.only().isPresent()) {
+      return reach.only().filter(reach::includes).stream();
+    }
+    String prefix = reach.key().logs();
+    Stream<String> further =
+        Stream.iterate(
+                logs.list(prefix, "", PAGE),
+                page -> !page.isEmpty(),
+                page -> logs.list(prefix, page.get(page.size() - 1).name(), PAGE))
+            .flatMap(page -> page.stream().map(LogEntry::name));
+    return Stream.concat(Stream.of(LogNames.DEFAULT), further).filter(reach::includes);
+  }
+
+  /** The highest number that a delivery may have had. */
+  long reservedNumbers() {
+    long position = own.newest(NUMBERS).lastPosition();
+    return own.event(position) instanceof StoredEvent newest
+        ? Long.parseLong(newest.data().toStringUtf8())
+        : 0;
+  }
+
+  Stored progress(String source) {
+    long records = own.version(source);
+    Deque<GroupProgress> oldestFirst = new ArrayDeque<>();
+    if (records > 0) {
+      try (EventCursor cursor = own.source(source, records, Direction.BACKWARD)) {
+        do {
+          oldestFirst.addFirst(
+              parse(
+                  GroupProgress.parser(),
+                  cursor
+                      .next()
+                      .filter(event -> !event.isMissing())
+                      .orElseThrow(
+                          () ->
+                              new ErrorException(
+                                  ErrorCode.ERROR_CODE_UNAVAILABLE,
+                                  "the group's progress was removed just now"))));
+        } while (!oldestFirst.getFirst().getWhole());
+      }
+    }
+    Map<String, SourceBehind> behind = new TreeMap<>();
+    for (GroupProgress record : oldestFirst) {
+      record.getCaughtUpList().forEach(behind::remove);
+      record.getBehindList().forEach(one -> behind.put(one.getSource(), one));
+    }
+    return new Stored(
+        records, records == 0 ? 0 : oldestFirst.getLast().getScanned(), behind.values());
+  }
+
+  /** Removes every record of a source of progress, by commands that the caller has applied. */
+  void remove(String source, Consumer<Command.Builder> apply) {
+    for (List<ListedSource> kept = own.kept(source, 1, Expiring.MOST);
+        !kept.isEmpty();
+        kept = own.kept(source, 1, Expiring.MOST)) {
+      List<Long> positions = kept.stream().map(ListedSource::lastPosition).toList();
+      apply.accept(
+          Command.newBuilder()
+              .setExpire(
+                  Expire.newBuilder()
+                      .setLog(LogNames.GROUPS)
+                      .addAllStretches(own.stretches(positions, ExpiryPass.MOST_BYTES))));
+    }
+  }
+
+  /** Removes the progress of deleted groups and of dropped logs. */
+  void removeOrphans(Consumer<Command.Builder> apply) {
+    Set<String> alive = all("").map(GroupRecords::progressPrefix).collect(Collectors.toSet());
+    sources(PROGRESS)
+        .filter(
+            source ->
+                !alive.contains(source.substring(0, source.lastIndexOf('/') + 1))
+                    || log(logOf(source)).isEmpty())
+        .forEach(source -> remove(source, apply));
+  }
+
+  static String progressPrefix(Group group) {
+    return PROGRESS + HexFormat.of().formatHex(group.getId().toByteArray()) + "/";
+  }
+
+  static String logOf(String progressSource) {
+    return progressSource.substring(progressSource.lastIndexOf('/') + 1);
+  }
+
+  static NewEvent defined(Group group) {
+    return NewEvent.newBuilder()
+        .setSource(DEFINITIONS)
+        .setType("Defined")
+        .setKey(GroupKey.of(group.getName()).stored())
+        .setData(group.toByteString())
+        .build();
+  }
+
+  static NewEvent deleted(GroupKey key) {
+    return NewEvent.newBuilder()
+        .setSource(DEFINITIONS)
+        .setType("Deleted")
+        .setKey(key.stored())
+        .setTombstone(true)
+        .build();
+  }
+
+  static NewEvent reserved(long upTo) {
+    return NewEvent.newBuilder()
+        .setSource(NUMBERS)
+        .setType("Reserved")
+        .setData(ByteString.copyFromUtf8(Long.toString(upTo)))
+        .build();
+  }
+
+  static NewEvent progressed(String source, GroupProgress progress) {
+    return NewEvent.newBuilder()
+        .setSource(source)
+        .setType("Progressed")
+        .setData(progress.toByteString())
+        .build();
+  }
+
+  /** The command that appends here. */
+  static Command.Builder command(Append.Builder append, Instant now) {
+    Command.Builder command = RosterLog.command(append, now).toBuilder();
+    command.getAppendBatchBuilder().addLogs(LogNames.GROUPS);
+    return command;
+  }
+
+  private static <T> T parse(Parser<T> parser, StoredEvent event) {
+    try {
+      return parser.parseFrom(event.data());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException(
+          "position " + event.position() + " of the groups' log is malformed", e);
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package io.varve.node.groups;
+
+import com.google.protobuf.Message;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.node.wire.Fields;
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.v1.Answer;
+import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.DeleteGroupRequest;
+import io.varve.proto.v1.DescribeGroupRequest;
+import io.varve.proto.v1.FetchRequest;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.GroupStart;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.ListGroupsRequest;
+import io.varve.proto.v1.ResumeSourcesRequest;
+import io.varve.proto.v1.RewindGroupRequest;
+import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.proto.v1.Verdict;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.validation.AppendValidator;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Refuses malformed requests about groups, and fills in defaults. Immutable. */
+public final class GroupRequests {
+  /** Of sources behind in one log. With {@link #ERROR_BYTES}, their record fits one Raft entry. */
+  static final int MOST_BEHIND = 4_096;
+
+  static final int ERROR_BYTES = 400;
+  static final int MOST_CREDIT = 4_096;
+
+  private static final int MOST_ANSWERS = 4_096;
+  private static final int MOST_BATCH_EVENTS = 1_000;
+  private static final int MOST_ATTEMPTS = 1_000_000;
+  private static final int CONSUMER_BYTES = 128;
+  private static final Duration DAY = Duration.ofDays(1);
+
+  private final AppendValidator validator;
+
+  public GroupRequests(AppendValidator validator) {
+    this.validator = validator;
+  }
+
+  /** Throws an {@link ErrorException} unless a request of the group service is well-formed. */
+  public void check(Message request) {
+    if (request instanceof CreateGroupRequest create) {
+      check(create.getGroup());
+      check(create.getStart(), create.getGroup().getName());
+    } else if (request instanceof ListGroupsRequest list) {
+      checkLog("of_log", list.getOfLog());
+      Fields.requireAtMost("after", list.getAfterBytes().size(), 512, "bytes");
+    } else if (request instanceof DescribeGroupRequest describe) {
+      check("group", describe.getGroup());
+      requireRange("parked_offset", describe.getParkedOffset(), Integer.MAX_VALUE);
+    } else if (request instanceof RewindGroupRequest rewind) {
+      check("group", rewind.getGroup());
+      check(rewind.getStart(), rewind.getGroup());
+    } else if (request instanceof ResumeSourcesRequest resume) {
+      check("group", resume.getGroup());
+      checkSource(resume.getSource());
+    } else if (request instanceof SkipEventsRequest skip) {
+      check("group", skip.getGroup());
+      requireOneLog("group.log", skip.getGroup());
+      checkSource(skip.getSource());
+      if (skip.getUpToVersion() < 1) {
+        throw Fields.invalid(
+            "up_to_version",
+            "is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(skip.getUpToVersion()));
+      }
+    } else if (request instanceof DeleteGroupRequest delete) {
+      checkWhole("group", delete.getGroup());
+    } else if (request instanceof ConsumeRequest consume) {
+      if (consume.hasJoin()) {
+        check(consume.getJoin());
+      }
+      requireRange("credit", consume.getCredit(), MOST_CREDIT);
+      check(consume.getAnswersList());
+    } else if (request instanceof FetchRequest fetch) {
+      check(fetch.getJoin());
+      requireRange("limit", fetch.getLimit(), MOST_CREDIT);
+      requireRange("wait", fetch.getWait(), Duration.ZERO, Duration.ofMinutes(1));
+    } else if (request instanceof AnswerDeliveriesRequest answers) {
+      check("group", answers.getGroup());
+      check(answers.getAnswersList());
+    }
+  }
+
+  /** A checked group with every setting, under the name by which it is listed. */
+  static Group completed(Group given) {
+    Group.Builder group =
+        given.toBuilder().setName(GroupKey.of(given.getName()).message()).clearId();
+    if (!given.hasTimeToAnswer()) {
+      group.getTimeToAnswerBuilder().setSeconds(30);
+    }
+    if (!given.hasBackoff()) {
+      group.getBackoffBuilder().setSeconds(1);
+    }
+    if (!given.hasMaxBackoff()) {
+      group.setMaxBackoff(
+          group.getBackoff().getSeconds() >= 60
+              ? group.getBackoff()
+              : com.google.protobuf.Duration.newBuilder().setSeconds(60).build());
+    }
+    return group
+        .setAttempts(given.getAttempts() == 0 ? 10 : given.getAttempts())
+        .setMaxBehind(given.getMaxBehind() == 0 ? MOST_BEHIND : given.getMaxBehind())
+        .build();
+  }
+
+  /** Of a duration that was checked. */
+  static long nanos(com.google.protobuf.Duration duration) {
+    return TimeUnit.SECONDS.toNanos(duration.getSeconds()) + duration.getNanos();
+  }
+
+  private void check(Group group) {
+    checkWhole("group.name", group.getName());
+    if (group.hasFilter()) {
+      refuseIfPresent(validator.check(group.getFilter(), "group.filter"));
+    }
+    requireRange("group.attempts", group.getAttempts(), MOST_ATTEMPTS);
+    requireRange("group.max_behind", group.getMaxBehind(), MOST_BEHIND);
+    Group whole = completed(group);
+    requireRange("group.time_to_answer", whole.getTimeToAnswer(), Duration.ofMillis(100), DAY);
+    requireRange("group.backoff", whole.getBackoff(), Duration.ZERO, DAY);
+    requireRange(
+        "group.max_backoff",
+        whole.getMaxBackoff(),
+        Duration.ofNanos(nanos(whole.getBackoff())),
+        DAY);
+  }
+
+  private static void check(GroupStart start, GroupName group) {
+    if (start.hasAfterHead() && !start.getAfterHead()) {
+      throw Fields.invalid("start.after_head", "must be true when it is set");
+    }
+    if (start.hasAfterPosition()) {
+      requireOneLog("start.after_position", group);
+    }
+    if (!Timestamps.isValid(start.getAfterTime())) {
+      throw Fields.invalid("start.after_time", "is no time of the years 1 to 9999");
+    }
+  }
+
+  private static void check(Join join) {
+    check("join.group", join.getGroup());
+    Fields.requireAtMost("join.consumer", join.getConsumerBytes().size(), CONSUMER_BYTES, "bytes");
+    requireRange("join.batch_events", join.getBatchEvents(), MOST_BATCH_EVENTS);
+  }
+
+  private static void check(List<Answer> answers) {
+    Fields.requireAtMost("answers", answers.size(), MOST_ANSWERS, "entries");
+    for (int i = 0; i < answers.size(); i++) {
+      Answer answer = answers.get(i);
+      Verdict verdict = answer.getVerdict();
+      if (verdict == Verdict.VERDICT_UNSPECIFIED || verdict == Verdict.UNRECOGNIZED) {
+        throw Fields.invalid(
+            "answers[" + i + "].verdict",
+            "is required: acknowledge, refuse, hand back or more time");
+      }
+      if (answer.getHandled() != 0) {
+        requireRange("answers[" + i + "].handled", answer.getHandled(), MOST_BATCH_EVENTS - 1);
+        if (verdict != Verdict.VERDICT_REFUSE && verdict != Verdict.VERDICT_HAND_BACK) {
+          throw Fields.invalid(
+              "answers[" + i + "].handled", "is only for refusing and handing back");
+        }
+      }
+    }
+  }
+
+  private static void checkWhole(String field, GroupName name) {
+    check(field, name);
+    if (!name.getLogPrefix().isEmpty() && !name.getLog().isEmpty()) {
+      throw Fields.invalid(
+          field + ".log", "is set beside log_prefix, and this call is about the whole group");
+    }
+  }
+
+  private static void check(String field, GroupName name) {
+    if (!LogNames.isName(name.getName())) {
+      throw Fields.invalid(field + ".name", "must be " + LogNames.RULE);
+    }
+    checkLog(field + ".log", name.getLog());
+    checkLog(field + ".log_prefix", name.getLogPrefix());
+    if (!name.getLog().isEmpty() && !name.getLog().startsWith(name.getLogPrefix())) {
+      throw Fields.invalid(field + ".log", "does not begin with log_prefix");
+    }
+  }
+
+  private static void checkLog(String field, String log) {
+    if (!log.isEmpty() && (!LogNames.isName(log) || LogNames.isOwn(log))) {
+      throw Fields.invalid(
+          field, "must be empty, or " + LogNames.RULE + ", not beginning with '_'");
+    }
+  }
+
+  private static void requireOneLog(String field, GroupName name) {
+    if (!name.getLogPrefix().isEmpty() && name.getLog().isEmpty()) {
+      throw Fields.invalid(field, "needs one log to be named, and the group has all of a prefix");
+    }
+  }
+
+  private void checkSource(String source) {
+    refuseIfPresent(validator.checkPrefix(source, "source"));
+  }
+
+  private static void refuseIfPresent(Optional<Outcome.Refused> refused) {
+    if (refused.isPresent()) {
+      throw new ErrorException(Errors.of(refused.get()));
+    }
+  }
+
+  private static void requireRange(String field, int unsigned, int most) {
+    if (unsigned < 0 || unsigned > most) {
+      throw Fields.invalid(
+          field, "is " + Integer.toUnsignedString(unsigned) + "; the limit is " + most);
+    }
+  }
+
+  private static void requireRange(
+      String field, com.google.protobuf.Duration value, Duration least, Duration most) {
+    if (value.getSeconds() < 0
+        || value.getSeconds() > most.toSeconds()
+        || value.getNanos() < 0
+        || value.getNanos() > 999_999_999
+        || nanos(value) < least.toNanos()
+        || nanos(value) > most.toNanos()) {
+      throw Fields.invalid(
+          field,
+          "is %d s and %d ns; it takes %d ms to %d s"
+              .formatted(value.getSeconds(), value.getNanos(), least.toMillis(), most.toSeconds()));
+    }
+  }
+}

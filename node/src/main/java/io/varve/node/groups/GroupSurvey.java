@@ -1,0 +1,150 @@
+package io.varve.node.groups;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.varve.node.metrics.MetricType;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.metrics.Samples;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Timestamps;
+import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.Group;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.StoreException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at all groups now and then while this node leads, for the metrics. Has a thread of its own.
+ */
+final class GroupSurvey implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupSurvey.class);
+
+  /** However many groups there are, those that need attention most are shown. */
+  static final int SHOWN = 50;
+
+  private static final long LEAST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Duration COUNTING = Duration.ofMillis(100);
+
+  /** Looking takes no more than this part of the time. */
+  private static final int SHARE = 50;
+
+  private record Seen(
+      GroupKey key, long waiting, double oldestSeconds, long parked, int stalledLogs) {}
+
+  private final Leading leader;
+  private final Thread thread = new Thread(this::run, "varve-group-survey");
+  private volatile List<Seen> shown = List.of();
+
+  GroupSurvey(Leading leader, Metrics metrics) {
+    this.leader = leader;
+    show(
+        metrics,
+        "varve_group_waiting_events",
+        "At least so many matching events of a group are neither acknowledged nor parked.",
+        Seen::waiting);
+    show(
+        metrics,
+        "varve_group_oldest_waiting_seconds",
+        "The age of the oldest of a group's waiting events.",
+        Seen::oldestSeconds);
+    show(metrics, "varve_group_parked_sources", "A group's parked sources.", Seen::parked);
+    show(
+        metrics,
+        "varve_group_stalled_logs",
+        "Logs in which a group has as many parked sources as it may, and delivers nothing.",
+        Seen::stalledLogs);
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void show(Metrics metrics, String name, String help, Function<Seen, Number> value) {
+    metrics.samples(
+        name,
+        MetricType.GAUGE,
+        help,
+        () -> {
+          Samples samples = new Samples();
+          for (Seen group : leader.leads() ? shown : List.<Seen>of()) {
+            GroupKey key = group.key();
+            samples.add(
+                value.apply(group),
+                "group",
+                key.name(),
+                "log",
+                key.logs() + (key.isPrefix() ? "*" : ""));
+          }
+          return samples;
+        });
+  }
+
+  private void run() {
+    try {
+      for (long took = 0; ; ) {
+        TimeUnit.NANOSECONDS.sleep(Math.max(LEAST_PAUSE_NANOS, took * SHARE));
+        long began = System.nanoTime();
+        try {
+          shown =
+              leader.leads()
+                  ? GroupRecords.of(leader.defaultLog(), leader.logs())
+                      .map(this::look)
+                      .orElse(List.of())
+                  : List.of();
+        } catch (ErrorException | LogClosedException | StoreException e) {
+          LOG.debug("the groups are looked at again later", e);
+        } catch (RuntimeException e) {
+          LOG.error("the groups' metrics cannot be taken; it is tried again", e);
+        }
+        took = System.nanoTime() - began;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private List<Seen> look(GroupRecords records) {
+    return records
+        .all("")
+        .takeWhile(group -> !thread.isInterrupted())
+        .map(group -> look(records, group))
+        .sorted(
+            Comparator.comparingLong(Seen::parked)
+                .thenComparingDouble(Seen::oldestSeconds)
+                .reversed())
+        .limit(SHOWN)
+        .toList();
+  }
+
+  private Seen look(GroupRecords records, Group group) {
+    GroupKey key = GroupKey.of(group.getName());
+    DescribeGroupResponse.Builder backlog =
+        Backlog.of(records, group, Reach.whole(key), Long.MAX_VALUE, COUNTING);
+    long ageMicros =
+        backlog.hasOldest()
+            ? ChronoUnit.MICROS.between(Instant.EPOCH, leader.now())
+                - Timestamps.toMicros(backlog.getOldest())
+            : 0;
+    return new Seen(
+        key,
+        backlog.getWaiting(),
+        Math.max(0, ageMicros) / 1e6,
+        backlog.getParkedSources(),
+        backlog.getStalledLogsCount());
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    Uninterruptibles.joinUninterruptibly(thread, 10, TimeUnit.SECONDS);
+  }
+}

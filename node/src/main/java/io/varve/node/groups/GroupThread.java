@@ -1,0 +1,158 @@
+package io.varve.node.groups;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link Coordinator}'s rounds, and between them what other threads hand in. Thread-safe.
+ */
+final class GroupThread implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupThread.class);
+
+  private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
+
+  /** After a round that only the log's moves have caused, it rests so many times as long. */
+  private static final int REST_AFTER_LOOKING = 3;
+
+  private static final long LONGEST_SUCH_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  private record Task(Runnable work, Consumer<Error> failed) {}
+
+  private final Leading leader;
+  private final Coordinator coordinator;
+  private final Thread thread = new Thread(this::run, "varve-groups");
+
+  /** Bounded by those who hand in: each call has a window. */
+  private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
+
+  private volatile boolean hasGroups;
+  private volatile boolean woken;
+  private volatile boolean closed;
+
+  GroupThread(Leading leader, Coordinator coordinator) {
+    this.leader = leader;
+    this.coordinator = coordinator;
+    thread.setDaemon(true);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /** Has work done before the next round, or tells why it was not. */
+  void submit(Runnable work, Consumer<Error> failed) {
+    tasks.add(new Task(work, failed));
+    if (closed) {
+      refuseTasks();
+    }
+    LockSupport.unpark(thread);
+  }
+
+  /** A log may have moved, or a consumer takes messages again. Never blocks. */
+  void wake() {
+    if (hasGroups && !woken) {
+      woken = true;
+      LockSupport.unpark(thread);
+    }
+  }
+
+  private void run() {
+    while (!closed) {
+      woken = false;
+      long began = System.nanoTime();
+      boolean hadTasks = runTasks();
+      long rest = round();
+      hasGroups = !coordinator.running().isEmpty();
+      if (rest > 0 && tasks.isEmpty()) {
+        if (coordinator.takeHasWritten()) {
+          leader.announceCommit();
+        }
+        long looking =
+            hadTasks
+                ? 0
+                : Math.min(
+                    LONGEST_SUCH_REST_NANOS, (System.nanoTime() - began) * REST_AFTER_LOOKING);
+        rest(Math.min(rest, looking), rest);
+      }
+    }
+    coordinator.reset(STOPS);
+  }
+
+  /** Waits for a task, or for the longest time; a wake-up counts only after the shortest. */
+  private void rest(long shortestNanos, long longestNanos) {
+    long began = System.nanoTime();
+    while (tasks.isEmpty() && !closed) {
+      long left = (woken ? shortestNanos : longestNanos) - (System.nanoTime() - began);
+      if (left <= 0) {
+        return;
+      }
+      LockSupport.parkNanos(left);
+    }
+  }
+
+  private boolean runTasks() {
+    // Not those that come meanwhile: there may be no end to them.
+    int count = tasks.size();
+    for (int i = 0; i < count; i++) {
+      Task task = tasks.poll();
+      try {
+        if (task != null) {
+          task.work().run();
+        }
+      } catch (ErrorException refused) {
+        task.failed().accept(refused.error());
+      } catch (RuntimeException e) {
+        task.failed().accept(reset(e));
+      }
+    }
+    return count > 0;
+  }
+
+  private long round() {
+    try {
+      return coordinator.round();
+    } catch (RuntimeException e) {
+      Error unused = reset(e);
+      return Coordinator.LONGEST_REST_NANOS;
+    }
+  }
+
+  private Error reset(RuntimeException failure) {
+    LOG.debug("the groups begin anew", failure);
+    Error error =
+        failure instanceof StatusRuntimeException status
+            ? Errors.of(
+                ErrorCode.ERROR_CODE_UNAVAILABLE,
+                String.valueOf(status.getStatus().getDescription()))
+            : Errors.of(failure);
+    // Whatever one group has met, the others' consumers only need to join again.
+    coordinator.reset(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, error.getMessage()));
+    return error;
+  }
+
+  private void refuseTasks() {
+    for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
+      task.failed().accept(STOPS);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    thread.interrupt();
+    Uninterruptibles.joinUninterruptibly(thread, 10, TimeUnit.SECONDS);
+    refuseTasks();
+  }
+}

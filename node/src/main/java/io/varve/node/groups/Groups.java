@@ -1,0 +1,275 @@
+package io.varve.node.groups;
+
+import io.grpc.Status;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.read.MessageSink;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.CreateGroupResponse;
+import io.varve.proto.v1.DeleteGroupRequest;
+import io.varve.proto.v1.DeleteGroupResponse;
+import io.varve.proto.v1.DescribeGroupRequest;
+import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.FetchRequest;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.GroupConsumer;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.ListGroupsRequest;
+import io.varve.proto.v1.ListGroupsResponse;
+import io.varve.proto.v1.ResumeSourcesRequest;
+import io.varve.proto.v1.ResumeSourcesResponse;
+import io.varve.proto.v1.RewindGroupRequest;
+import io.varve.proto.v1.RewindGroupResponse;
+import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.sources.LogNames;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The consumer groups of a node, for its API. Requests must have been {@linkplain GroupRequests
+ * checked}. Where the node does not lead, all but {@link #list} is refused as unavailable.
+ *
+ * <p>Thread-safe. Methods that return a response block. Those that take {@code mayUse} are about
+ * the logs that it accepts.
+ */
+public final class Groups implements AutoCloseable {
+  private static final Duration COUNTING = Duration.ofSeconds(2);
+  private static final int MOST_LISTED = 1_000;
+
+  /** The leader's end of a consumer's call. Its methods do not block. */
+  public interface Call {
+    /**
+     * Takes the call's next message; the first must join.
+     *
+     * @param taken run when the leader is ready for another
+     */
+    void hear(ConsumeRequest request, Runnable taken);
+
+    /** The consumer says no more. */
+    void leave();
+  }
+
+  private final Leading leader;
+  private final Coordinator coordinator;
+  private final GroupChanges changes;
+  private final GroupThread thread;
+  private final GroupSurvey survey;
+
+  private Groups(Leading leader, Metrics metrics) {
+    this.leader = leader;
+    this.coordinator = new Coordinator(leader, System::nanoTime, GroupCounters.in(metrics));
+    this.changes = new GroupChanges(leader, coordinator);
+    this.thread = new GroupThread(leader, coordinator);
+    this.survey = new GroupSurvey(leader, metrics);
+  }
+
+  /** Starts its threads. */
+  public static Groups start(Leading leader, Metrics metrics) {
+    Groups groups = new Groups(leader, metrics);
+    groups.thread.start();
+    groups.survey.start();
+    return groups;
+  }
+
+  /** An entry was applied. Never blocks. */
+  public void headMoved() {
+    thread.wake();
+  }
+
+  // ---- consumers ----
+
+  /** Begins a stream. */
+  public Call consume(Join join, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
+    return open(new Worker(join, mayUse, OptionalLong.empty(), sink), sink);
+  }
+
+  /** Sends one message, with deliveries or none, and completes. Does not block. */
+  public void fetch(
+      FetchRequest request, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
+    long until = System.nanoTime() + GroupRequests.nanos(request.getWait());
+    open(new Worker(request.getJoin(), mayUse, OptionalLong.of(until), sink), sink)
+        .hear(
+            ConsumeRequest.newBuilder()
+                .setJoin(request.getJoin())
+                .setCredit(Math.max(1, request.getLimit()))
+                .build(),
+            () -> {});
+  }
+
+  /** Sends what became of the answers, in one message or several, and completes. Does not block. */
+  public void answer(
+      AnswerDeliveriesRequest request,
+      Predicate<String> mayUse,
+      MessageSink<ConsumeResponse> sink) {
+    Join join = Join.newBuilder().setGroup(request.getGroup()).build();
+    Call call = consume(join, mayUse, sink);
+    call.hear(
+        ConsumeRequest.newBuilder().setJoin(join).addAllAnswers(request.getAnswersList()).build(),
+        () -> {});
+    call.leave();
+  }
+
+  private Call open(Worker worker, MessageSink<ConsumeResponse> sink) {
+    sink.onReady(thread::wake);
+    sink.onCancel(
+        () ->
+            thread.submit(
+                () -> {
+                  worker.fail(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the call has ended"));
+                  coordinator.lose(worker);
+                },
+                error -> {}));
+    return new Call() {
+      @Override
+      public void hear(ConsumeRequest request, Runnable taken) {
+        thread.submit(
+            () -> {
+              coordinator.hear(worker, request);
+              taken.run();
+            },
+            worker::fail);
+      }
+
+      @Override
+      public void leave() {
+        thread.submit(() -> coordinator.leave(worker), worker::fail);
+      }
+    };
+  }
+
+  // ---- operators ----
+
+  public CreateGroupResponse create(CreateGroupRequest request) {
+    return await(() -> changes.create(request));
+  }
+
+  public RewindGroupResponse rewind(RewindGroupRequest request, Predicate<String> mayUse) {
+    return await(() -> changes.rewind(Reach.of(request.getGroup(), mayUse), request.getStart()));
+  }
+
+  public ResumeSourcesResponse resume(ResumeSourcesRequest request, Predicate<String> mayUse) {
+    Optional<String> source = Optional.of(request.getSource()).filter(any -> request.hasSource());
+    return await(() -> changes.resume(Reach.of(request.getGroup(), mayUse), source));
+  }
+
+  public SkipEventsResponse skip(SkipEventsRequest request, Predicate<String> mayUse) {
+    return await(
+        () ->
+            changes.skip(
+                Reach.of(request.getGroup(), mayUse),
+                request.getSource(),
+                request.getUpToVersion()));
+  }
+
+  public DeleteGroupResponse delete(DeleteGroupRequest request) {
+    return await(() -> changes.delete(GroupKey.of(request.getGroup())));
+  }
+
+  /** Removes what groups know of a log that was dropped. */
+  public void forget(String log) {
+    var unused =
+        await(
+            () -> {
+              changes.forget(log);
+              return log;
+            });
+  }
+
+  public DescribeGroupResponse describe(DescribeGroupRequest request, Predicate<String> mayUse) {
+    Reach reach = Reach.of(request.getGroup(), mayUse);
+    leader.requireLead();
+    leader.requireLevel();
+    GroupRecords records =
+        GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow(reach.key()::notFound);
+    Group group = records.find(reach.key()).orElseThrow(reach.key()::notFound);
+    if (reach.only().isPresent() && records.log(reach.only().get()).isEmpty()) {
+      throw new ErrorException(Errors.noLog(reach.only().get()));
+    }
+    return Backlog.of(records, group, reach, request.getParkedOffset(), COUNTING)
+        .addAllConsumers(await(() -> consumers(reach)))
+        .build();
+  }
+
+  private List<GroupConsumer> consumers(Reach reach) {
+    return coordinator.ifRunning(reach.key()).stream()
+        .flatMap(group -> group.workers().stream())
+        .filter(worker -> !worker.leaves && worker.reach.only().map(reach::includes).orElse(true))
+        .map(worker -> GroupConsumer.newBuilder().setName(worker.name).setOpen(worker.open).build())
+        .sorted(Comparator.comparing(GroupConsumer::getName))
+        .limit(MOST_LISTED)
+        .toList();
+  }
+
+  /**
+   * On any node.
+   *
+   * @param visible the names and prefixes of the logs that the caller may know of
+   */
+  public ListGroupsResponse list(ListGroupsRequest request, List<String> visible) {
+    leader.catchUp();
+    ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
+    Optional<GroupRecords> records = GroupRecords.of(leader.defaultLog(), leader.logs());
+    // The next page begins behind a group that the caller may know of: other keys would tell of
+    // other tenants.
+    for (Optional<String> after = Optional.of(request.getAfter());
+        records.isPresent() && after.isPresent(); ) {
+      GroupRecords.Page page = records.get().page("", after.get());
+      for (Group group : page.groups()) {
+        GroupKey key = GroupKey.of(group.getName());
+        if ((request.getOfLog().isEmpty() || key.covers(request.getOfLog()))
+            && isVisible(key, visible)) {
+          response.addGroups(group).setNext(key.stored());
+        }
+      }
+      after = page.next();
+      if (after.isPresent() && response.getGroupsCount() > 0) {
+        return response.build();
+      }
+    }
+    return response.clearNext().build();
+  }
+
+  private static boolean isVisible(GroupKey key, List<String> visible) {
+    return key.isPrefix()
+        ? LogNames.overlap(visible, key.logs())
+        : LogNames.include(visible, key.logs());
+  }
+
+  private <T> T await(Supplier<T> work) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    thread.submit(
+        () -> done.complete(work.get()),
+        error ->
+            done.completeExceptionally(
+                error.getCode() == ErrorCode.ERROR_CODE_UNAVAILABLE
+                    ? Status.UNAVAILABLE.withDescription(error.getMessage()).asRuntimeException()
+                    : new ErrorException(error)));
+    try {
+      // Each step of the thread has a deadline.
+      return done.join();
+    } catch (CompletionException e) {
+      throw (RuntimeException) e.getCause();
+    }
+  }
+
+  /** Ends all calls as unavailable. */
+  @Override
+  public void close() {
+    thread.close();
+    survey.close();
+  }
+}

@@ -1,0 +1,104 @@
+package io.varve.node.groups;
+
+import io.grpc.Status;
+import io.varve.node.removal.Leading;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.Outcome;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * Writes to the groups' log for one leader, and numbers its deliveries. It begins with a write of
+ * its own, and each later one lands only if no other journal has begun since. Not thread-safe.
+ *
+ * <p>Its methods block. After any of them has failed, what was loaded under it is worthless.
+ */
+final class Journal {
+  /**
+   * Numbers begin at the clock's microseconds, and so rise across restores if they never run far
+   * ahead of it.
+   */
+  private static final long RESERVED_AT_A_TIME = 100_000;
+
+  private static final int APPEND_BYTES = 1 << 20;
+  private static final int APPEND_EVENTS = 1_000;
+
+  private final Leading leader;
+  private final GroupRecords records;
+
+  private long fence;
+  private long lastNumber;
+  private long reserved;
+
+  /** Begins, on a leader that has caught up. */
+  Journal(Leading leader, GroupRecords records) {
+    this.leader = leader;
+    this.records = records;
+    this.fence = records.own().version(GroupRecords.NUMBERS);
+    this.lastNumber =
+        Math.max(records.reservedNumbers(), ChronoUnit.MICROS.between(Instant.EPOCH, leader.now()));
+    reserve();
+  }
+
+  GroupRecords records() {
+    return records;
+  }
+
+  /** A number that may be told after the next {@link #commit}. */
+  long nextNumber() {
+    return ++lastNumber;
+  }
+
+  /** Makes events durable, in order. Without any, it makes sure that no other journal has begun. */
+  void commit(List<NewEvent> events) {
+    if (lastNumber > reserved) {
+      reserve();
+    } else if (events.isEmpty()) {
+      leader.requireLead();
+      if (records.own().version(GroupRecords.NUMBERS) != fence) {
+        throw superseded();
+      }
+    }
+    int from = 0;
+    int bytes = 0;
+    for (int i = 0; i < events.size(); i++) {
+      int size = events.get(i).getSerializedSize();
+      if (i > from && (bytes + size > APPEND_BYTES || i - from == APPEND_EVENTS)) {
+        append(events.subList(from, i));
+        from = i;
+        bytes = 0;
+      }
+      bytes += size;
+    }
+    if (from < events.size()) {
+      append(events.subList(from, events.size()));
+    }
+  }
+
+  private void reserve() {
+    reserved = lastNumber + RESERVED_AT_A_TIME;
+    append(List.of(GroupRecords.reserved(reserved)));
+    fence++;
+  }
+
+  private void append(List<NewEvent> events) {
+    Append.Builder append = Append.newBuilder().addAllEvents(events);
+    append
+        .addConditionsBuilder()
+        .getExpectedVersionBuilder()
+        .setSource(GroupRecords.NUMBERS)
+        .setExactly(fence);
+    if (!(leader.replicate(GroupRecords.command(append, leader.now())).get(0)
+        instanceof Outcome.Appended)) {
+      throw superseded();
+    }
+  }
+
+  private static RuntimeException superseded() {
+    return Status.UNAVAILABLE
+        .withDescription("another node has led the groups meanwhile")
+        .asRuntimeException();
+  }
+}

@@ -1,0 +1,323 @@
+package io.varve.node.groups;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.GroupProgress;
+import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StandIns;
+import io.varve.statemachine.StoredEvent;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * How far one group has come in one log. Not thread-safe.
+ *
+ * <p>It scans the log once. Every matching event up to {@code scanned} is done, unless its source
+ * is {@link Behind}. Of such a source only two versions are kept: its events are read again when it
+ * is their turn. So nothing is copied, and nothing that was erased meanwhile is delivered.
+ */
+final class Lane {
+  /** A scan that finds nothing is written down only after so many positions. */
+  private static final long UNSAVED_POSITIONS = 10_000;
+
+  /** Looking so far for one delivery, a lane lets the others have a turn. */
+  private static final int LOOKS_IN_A_TURN = 1_024;
+
+  private static final int PARCEL_BYTES = 256 << 10;
+
+  /**
+   * Events of a source that are delivered together.
+   *
+   * @param firstVersions of each event; one that stands for expired events has several versions
+   * @param lastVersion of the last event
+   */
+  record Parcel(Behind of, List<StoredEvent> events, List<Long> firstVersions, long lastVersion) {}
+
+  /** Takes parcels. */
+  interface Outlet {
+    /** How many events the next parcel may have; 0 = it takes none. */
+    int room();
+
+    void take(Parcel parcel);
+  }
+
+  private final String logName;
+  private final String recordSource;
+  private final GroupEvents events;
+  private final ByteString logIdentity;
+  private final int maxBehind;
+
+  private final Map<String, Behind> behind = new HashMap<>();
+
+  /** Those that are behind and neither delivered, pausing nor parked. */
+  private final Deque<Behind> ready = new ArrayDeque<>();
+
+  /** The sources that differ from what is written. */
+  private final Set<String> changed = new LinkedHashSet<>();
+
+  private long scanned;
+  private long savedScanned;
+  private long records;
+  private int parked;
+  private boolean mustSave;
+
+  /** Whether the scan has reached the head as it was then. */
+  private boolean atHead;
+
+  /** Whether the scan has met a new source when there was no room for it. */
+  private boolean blocked;
+
+  Lane(Group group, String logName, LogReader log, GroupRecords stored) {
+    this.logName = logName;
+    this.recordSource = GroupRecords.progressPrefix(group) + logName;
+    this.events = new GroupEvents(group, log);
+    this.logIdentity = log.logIdentity();
+    this.maxBehind = group.getMaxBehind();
+    GroupRecords.Stored progress = stored.progress(recordSource);
+    this.records = progress.records();
+    this.scanned = progress.scanned();
+    this.savedScanned = scanned;
+    for (SourceBehind message : progress.behind()) {
+      Behind source = new Behind(message);
+      behind.put(source.source, source);
+      if (source.isParked()) {
+        parked++;
+      } else {
+        ready.add(source);
+      }
+    }
+    moved();
+  }
+
+  String logName() {
+    return logName;
+  }
+
+  ByteString logIdentity() {
+    return logIdentity;
+  }
+
+  /** The log may have new events. */
+  void moved() {
+    atHead = events.log().head() <= scanned;
+  }
+
+  /** Whether {@link #deliver} may find something. */
+  boolean hasWork() {
+    return !ready.isEmpty() || (!atHead && !blocked);
+  }
+
+  /** Whether all is acknowledged or parked, or held up by what is parked. */
+  boolean isIdle() {
+    return !hasWork() && parked == behind.size();
+  }
+
+  /** Whether parked sources leave no room for another. */
+  boolean isStalled() {
+    return parked >= maxBehind;
+  }
+
+  // ---- delivering ----
+
+  /**
+   * Gives parcels to an outlet while it has room: first of sources that waited, then of new events.
+   */
+  void deliver(Outlet outlet, Budget budget) {
+    for (int turns = ready.size(); turns > 0 && outlet.room() > 0 && !budget.isSpent(); turns--) {
+      Behind source = ready.remove();
+      // After a failure events go one by one, so that the right one is blamed.
+      read(source, source.failures > 0 ? 1 : outlet.room(), budget)
+          .ifPresentOrElse(outlet::take, () -> goOn(source));
+    }
+    if (!atHead && !blocked && outlet.room() > 0 && !budget.isSpent()) {
+      scan(outlet, budget);
+    }
+  }
+
+  private Optional<Parcel> read(Behind source, int most, Budget budget) {
+    if (source.source.equals(Behind.EXPIRED)) {
+      return Optional.of(parcel(source, StandIns.perhaps(source.last, source.next, source.last)));
+    }
+    List<StoredEvent> found = new ArrayList<>();
+    List<Long> firstVersions = new ArrayList<>();
+    long version = source.next - 1;
+    int bytes = 0;
+    budget.spend(8);
+    try (EventCursor cursor = events.ofSource(source.source, source.next)) {
+      for (int looks = 0;
+          looks < LOOKS_IN_A_TURN
+              && version < source.last
+              && found.size() < most
+              && bytes < PARCEL_BYTES;
+          looks++) {
+        StoredEvent event = cursor.next().orElseThrow();
+        budget.spend(event);
+        if (events.includes(event)) {
+          found.add(event);
+          firstVersions.add(version + 1);
+          bytes += event.size();
+        }
+        version = event.version();
+      }
+    }
+    advance(source, found.isEmpty() ? version + 1 : firstVersions.get(0));
+    return found.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Parcel(source, found, firstVersions, found.get(found.size() - 1).version()));
+  }
+
+  private void scan(Outlet outlet, Budget budget) {
+    budget.spend(8);
+    try (EventCursor cursor = events.after(scanned)) {
+      for (int passed = 0; passed < LOOKS_IN_A_TURN && outlet.room() > 0 && !budget.isSpent(); ) {
+        if (!cursor.look()) {
+          scanned = Math.max(scanned, cursor.lookedAt());
+          budget.spend(LOOKS_IN_A_TURN);
+          return;
+        }
+        Optional<StoredEvent> next = cursor.next();
+        if (next.isEmpty()) {
+          scanned = cursor.head();
+          atHead = true;
+          return;
+        }
+        StoredEvent event = next.get();
+        budget.spend(event);
+        if (events.leavesOut(event)) {
+          passed++;
+        } else if (behind.containsKey(event.source())) {
+          extend(behind.get(event.source()), event);
+          passed++;
+        } else if (behind.size() < maxBehind) {
+          Behind source =
+              new Behind(
+                  event.source(),
+                  event.isMissing() ? StandIns.firstPosition(event) : event.version());
+          behind.put(source.source, source);
+          extend(source, event);
+          outlet.take(parcel(source, event));
+        } else {
+          blocked = true;
+          return;
+        }
+        scanned = event.position();
+      }
+    }
+  }
+
+  private void extend(Behind source, StoredEvent scannedEvent) {
+    source.last = scannedEvent.isMissing() ? scannedEvent.position() : scannedEvent.version();
+    changed.add(source.source);
+  }
+
+  /** One event that covers all that is known of a source. */
+  private static Parcel parcel(Behind source, StoredEvent only) {
+    return new Parcel(source, List.of(only), List.of(source.next), source.last);
+  }
+
+  // ---- what becomes of deliveries ----
+
+  /** A source's events below a version are done. */
+  void advance(Behind source, long version) {
+    if (version > source.next) {
+      source.advanceTo(version);
+      save(source);
+    }
+  }
+
+  /** Lets a source be delivered again, if anything is left of it. */
+  void goOn(Behind source) {
+    if (source.next <= source.last) {
+      ready.add(source);
+    } else {
+      behind.remove(source.source);
+      blocked = false;
+    }
+  }
+
+  /** A source's next event has failed. */
+  void failed(Behind source, String error) {
+    source.failures++;
+    source.error = error;
+    save(source);
+  }
+
+  void park(Behind source, long nowMicros) {
+    source.parkedMicros = nowMicros;
+    parked++;
+    save(source);
+  }
+
+  /** Delivers a parked source again, or all of them; returns how many. */
+  int resume(Optional<String> only) {
+    List<Behind> chosen =
+        behind.values().stream()
+            .filter(source -> source.isParked() && only.map(source.source::equals).orElse(true))
+            .toList();
+    chosen.forEach(this::unpark);
+    return chosen.size();
+  }
+
+  /** Gives up a parked source's events up to a version; returns whether there were any. */
+  boolean skip(String name, long upToVersion) {
+    Behind source = behind.get(name);
+    if (source == null || !source.isParked() || source.next > upToVersion) {
+      return false;
+    }
+    source.advanceTo(Math.min(upToVersion, source.last) + 1);
+    unpark(source);
+    return true;
+  }
+
+  private void unpark(Behind source) {
+    source.forgetFailures();
+    parked--;
+    save(source);
+    goOn(source);
+  }
+
+  // ---- writing ----
+
+  private void save(Behind source) {
+    changed.add(source.source);
+    mustSave = true;
+  }
+
+  /** The record to write, if one is due. The lane takes it for written. */
+  Optional<NewEvent> takeRecord() {
+    if (!mustSave && scanned - savedScanned < UNSAVED_POSITIONS) {
+      return Optional.empty();
+    }
+    GroupProgress.Builder record = GroupProgress.newBuilder().setScanned(scanned);
+    // A list of changes may be longer than the whole, which is known to fit an entry.
+    if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
+      record.setWhole(true);
+      behind.values().forEach(source -> record.addBehind(source.message()));
+    } else {
+      for (String name : changed) {
+        Behind source = behind.get(name);
+        if (source == null) {
+          record.addCaughtUp(name);
+        } else {
+          record.addBehind(source.message());
+        }
+      }
+    }
+    changed.clear();
+    mustSave = false;
+    savedScanned = scanned;
+    records++;
+    return Optional.of(GroupRecords.progressed(recordSource, record.build()));
+  }
+}

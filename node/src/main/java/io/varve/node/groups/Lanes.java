@@ -1,0 +1,170 @@
+package io.varve.node.groups;
+
+import com.google.common.collect.Iterators;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.LogDroppedException;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The lanes of one group that are in memory, and whose turn it is. A log in which the group has
+ * nothing to do has none. Not thread-safe.
+ */
+final class Lanes {
+  private static final long KEPT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  /** Loading a lane takes about as long as reading so many events. */
+  private static final int LOADING = 32;
+
+  private final Group group;
+  private final GroupKey key;
+  private final GroupRecords records;
+
+  private final Map<String, Lane> lanes = new HashMap<>();
+
+  /** Those that have work, in the order of their turns. */
+  private final Set<Lane> due = new LinkedHashSet<>();
+
+  /** Those that may have a record to write. */
+  private final Set<Lane> touched = new LinkedHashSet<>();
+
+  /** Logs that may have moved. */
+  private final Set<String> moved = new LinkedHashSet<>();
+
+  /** The rest of a look at all logs, and whether another must follow it. */
+  private Iterator<String> unseen = Collections.emptyIterator();
+
+  private boolean lostTrack = true;
+  private long sweptNanos;
+
+  Lanes(Group group, GroupRecords records, long nowNanos) {
+    this.group = group;
+    this.key = GroupKey.of(group.getName());
+    this.records = records;
+    this.sweptNanos = nowNanos;
+  }
+
+  /** These logs have moved; empty = any may have. */
+  void moved(Optional<Set<String>> logs) {
+    lostTrack |= logs.isEmpty();
+    if (key.isPrefix()) {
+      logs.ifPresent(names -> names.stream().filter(key::covers).forEach(moved::add));
+    } else if (logs.filter(names -> names.contains(key.logs())).isPresent()) {
+      moved.add(key.logs());
+    }
+  }
+
+  /** Whether there are logs that {@link #look} has not come to. */
+  boolean hasUnseen() {
+    return lostTrack || unseen.hasNext() || !moved.isEmpty();
+  }
+
+  /** Finds out which of the logs that have moved have work. */
+  void look(Budget budget) {
+    if (lostTrack && !unseen.hasNext()) {
+      lostTrack = false;
+      unseen = records.logs(Reach.whole(key)).toList().iterator();
+    }
+    // Half of the budget stays for delivering.
+    for (int looks = 0; looks < 128 && (unseen.hasNext() || !moved.isEmpty()); looks++) {
+      String log =
+          moved.isEmpty() || (looks % 2 == 0 && unseen.hasNext())
+              ? unseen.next()
+              : Iterators.getNext(Iterators.consumingIterator(moved.iterator()), "");
+      boolean known = lanes.containsKey(log);
+      budget.spend(known ? 1 : LOADING);
+      try {
+        lane(log).ifPresent(lane -> looked(lane, known));
+      } catch (LogDroppedException e) {
+        forget(log);
+      }
+    }
+  }
+
+  private void looked(Lane lane, boolean known) {
+    lane.moved();
+    if (lane.hasWork()) {
+      due.add(lane);
+    } else if (!known) {
+      lanes.remove(lane.logName());
+    }
+  }
+
+  /** The lane of a log, loaded if need be; empty if there is no such log. */
+  Optional<Lane> lane(String log) {
+    return Optional.ofNullable(
+        lanes.computeIfAbsent(
+            log,
+            name ->
+                records
+                    .log(name)
+                    .map(reader -> new Lane(group, name, reader, records))
+                    .orElse(null)));
+  }
+
+  /** A log was dropped. */
+  void forget(String log) {
+    Lane lane = lanes.remove(log);
+    due.remove(lane);
+    touched.remove(lane);
+  }
+
+  /** Whether a lane is in memory still. */
+  boolean has(Lane lane) {
+    return lane.equals(lanes.get(lane.logName()));
+  }
+
+  /** A lane has changed. One that has work keeps its place in the order of turns. */
+  void touch(Lane lane) {
+    if (has(lane)) {
+      touched.add(lane);
+      if (lane.hasWork()) {
+        due.add(lane);
+      }
+    }
+  }
+
+  int dueCount() {
+    return due.size();
+  }
+
+  /** The lane whose turn it is. {@link #touch} puts it back. */
+  Lane takeDue() {
+    Iterator<Lane> turns = due.iterator();
+    Lane first = turns.next();
+    turns.remove();
+    return first;
+  }
+
+  boolean hasWork(Reach reach) {
+    return hasUnseen() || due.stream().anyMatch(lane -> reach.includes(lane.logName()));
+  }
+
+  boolean areIdle(Reach reach) {
+    return !hasUnseen()
+        && lanes.values().stream()
+            .allMatch(lane -> lane.isIdle() || !reach.includes(lane.logName()));
+  }
+
+  /** Adds the records that are due, and takes them for written. */
+  void takeRecords(List<NewEvent> into) {
+    touched.forEach(lane -> lane.takeRecord().ifPresent(into::add));
+    touched.clear();
+  }
+
+  /** Lets go of idle lanes now and then. Only when all is written. */
+  void sweep(long nowNanos) {
+    if (nowNanos - sweptNanos > KEPT_IDLE_NANOS) {
+      sweptNanos = nowNanos;
+      lanes.values().removeIf(Lane::isIdle);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.varve.node.groups;
+
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.GroupProgress;
+import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.core.StoreCore;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Fits the groups of a store that was taken from a backup to its logs, before anybody reads it. A
+ * group stands where it stood when the backup was taken, but not beyond a log's head.
+ */
+public final class RestoredGroups {
+  private RestoredGroups() {}
+
+  /**
+   * Cuts them back. Before anything but the record of the restore is appended to the logs.
+   *
+   * @param heads the restored position of each log, by name
+   * @param apply applies a command to the store
+   */
+  public static void cutBack(
+      StoreCore core, Map<String, Long> heads, Consumer<Command.Builder> apply) {
+    GroupRecords.of(core.reader(), core.logs())
+        .ifPresent(
+            records ->
+                records
+                    .sources(GroupRecords.PROGRESS)
+                    .filter(source -> !records.own().kept(source, 1, 1).isEmpty())
+                    .flatMap(source -> cutBack(records, source, heads).stream())
+                    .forEach(
+                        record ->
+                            apply.accept(
+                                GroupRecords.command(
+                                    Append.newBuilder().addEvents(record), Instant.now()))));
+  }
+
+  private static Optional<NewEvent> cutBack(
+      GroupRecords records, String source, Map<String, Long> heads) {
+    String name = GroupRecords.logOf(source);
+    Optional<LogReader> log = records.log(name);
+    if (log.isEmpty()) {
+      return Optional.empty();
+    }
+    long head = heads.get(name);
+    GroupRecords.Stored stored = records.progress(source);
+    if (stored.scanned() <= head) {
+      return Optional.empty();
+    }
+    GroupProgress.Builder cut = GroupProgress.newBuilder().setWhole(true).setScanned(head);
+    for (SourceBehind behind : stored.behind()) {
+      long last =
+          Math.min(
+              behind.getLast(),
+              behind.getSource().equals(Behind.EXPIRED)
+                  ? head
+                  : log.get().version(behind.getSource()));
+      if (behind.getNext() <= last) {
+        cut.addBehind(behind.toBuilder().setLast(last));
+      }
+    }
+    return Optional.of(GroupRecords.progressed(source, cut.build()));
+  }
+
+  /** Removes what they know of logs that the restore has dropped again. */
+  public static void forgetDropped(StoreCore core, Consumer<Command.Builder> apply) {
+    GroupRecords.of(core.reader(), core.logs()).ifPresent(records -> records.removeOrphans(apply));
+  }
+}

@@ -1,0 +1,16 @@
+package io.varve.node.wire;
+
+/** Refuses fields of requests. */
+public final class Fields {
+  private Fields() {}
+
+  public static ErrorException invalid(String field, String why) {
+    return new ErrorException(Errors.invalid(field, field + " " + why));
+  }
+
+  public static void requireAtMost(String field, int size, int most, String unit) {
+    if (size > most) {
+      throw invalid(field, "has " + size + " " + unit + "; the limit is " + most);
+    }
+  }
+}
