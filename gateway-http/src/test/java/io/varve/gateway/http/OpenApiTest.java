@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.NewEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +47,12 @@ class OpenApiTest extends RouteTest {
   @MethodSource("operations")
   void everyDocumentedRouteExists(String operation) {
     int blank = operation.indexOf(' ');
-    String path = operation.substring(blank + 1).replace("{position}", "x").replace("{id}", "x");
+    String path =
+        operation
+            .substring(blank + 1)
+            .replace("{position}", "x")
+            .replace("{id}", "x")
+            .replace("{name}", "%20");
 
     Http.Answer answer = http.send(operation.substring(0, blank), path, Optional.empty());
 
@@ -66,6 +74,32 @@ class OpenApiTest extends RouteTest {
     assertThat(exercised).containsAll(operations().toList());
   }
 
+  private void exerciseGroups(Http client) {
+    String source = fresh("s");
+    String group = "/v1/groups/" + source;
+    log.groups()
+        .create(
+            source,
+            GroupSettings.defaults().withAttempts(1).withFilter(Filter.anyEvent().under(source)));
+    log.append(NewEvent.builder(source, "T").build());
+    client.get("/v1/groups");
+    client.get(group);
+    JsonNode delivery = client.post(group + "/fetch", "").json().at("/deliveries/0");
+    for (int times = 0; times < 2; times++) {
+      client.post(
+          "/v1/events?source=r",
+          "{\"reaction\":"
+              + delivery.at("/events/0/reaction")
+              + ",\"events\":[{\"source\":\"r\",\"type\":\"R\"}]}");
+    }
+    client.post(
+        group + "/answers", "{\"refuse\":[{\"delivery\":" + delivery.get("delivery") + "}]}");
+    assertThat(client.get(group).json().path("parked")).hasSize(1);
+    client.post(group + "/skip?upToVersion=1&source=" + source, "");
+    client.post(group + "/resume", "");
+    client.get("/v1/groups/none");
+  }
+
   /** Everything that routes answer: results, conflicts, refusals. */
   private void exercise(Http client) {
     client.get("/v1/logs");
@@ -73,6 +107,7 @@ class OpenApiTest extends RouteTest {
     client.get("/v1/erasures/status");
     client.post("/v1/erasures/purge", "{}");
     client.get("/v1/head?log=nowhere");
+    exerciseGroups(client);
     String source = fresh("mine/");
     String encoded = Http.encoded(source);
     String buffer = fresh("b");

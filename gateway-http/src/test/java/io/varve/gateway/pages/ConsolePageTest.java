@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.Event;
+import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionStream;
 import io.varve.client.VarveClient;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
@@ -260,6 +263,39 @@ class ConsolePageTest {
     there.awaitText("#view .events", "Versions 1 to 1 have expired");
     assertThat(there.text("#view")).contains("_varve/Erased").doesNotContain("secret");
     browser.screenshot("console-gone");
+  }
+
+  @Test
+  void aGroupShowsWhyASourceIsParkedAndResumesAndSkipsIt() {
+    try (TestCluster node = TestCluster.whole(directory.resolve("groups"), 1).start().awaitReady();
+        VarveClient log =
+            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+        Gateway open = ConsoleGateways.open(node)) {
+      List.of("order-1", "order-1", "order-2")
+          .forEach(source -> log.append(NewEvent.builder(source, "T").build()));
+      log.groups().create("mailer", GroupSettings.defaults().withAttempts(1));
+      GroupConsumer.builder(log, "mailer")
+          .untilIdle()
+          .otherwise(
+              delivered -> {
+                throw new Refusal(HOSTILE);
+              })
+          .start()
+          .done()
+          .join();
+
+      ConsolePage there = new ConsolePage(browser, open.uri()).open("/groups", "Groups");
+      there.click(".groups a", "mailer");
+      there.awaitText(".parked", "order-2");
+      assertThat(there.text(".parked")).contains("<img", "1 attempt");
+      browser.screenshot("console-group");
+      browser.run("window.confirm = () => true");
+      there.click(".parked button", "Skip");
+      there.awaitText(".parked", "Resume all 1");
+      there.click(".parked button", "Resume all 1");
+      there.awaitText(".parked", "None.");
+      assertThat(log.groups().describe("mailer").waiting()).isEqualTo(2);
+    }
   }
 
   @Test

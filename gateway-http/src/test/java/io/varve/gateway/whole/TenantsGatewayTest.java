@@ -3,6 +3,7 @@ package io.varve.gateway.whole;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.http.Http;
@@ -38,6 +39,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     log.logs().create(List.of(mine, theirs, unserved));
     log.log(theirs).append(NewEvent.builder("secret", "Written").build());
     log.log(mine).append(NewEvent.builder("secret", "Mine").build());
+    log.log(mine).groups().create("g", GroupSettings.defaults());
     serving = new Http(start(config -> config.withOtherLogs(List.of(prefix))).uri()).as("");
     tenant = holder(serving, mine, unserved);
   }
@@ -72,6 +74,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
         operation
             .split(" ", -1)[1]
             .replace("{position}", "1")
+            .replace("{name}", "g")
             .replace("{id}", UUID.randomUUID().toString());
     String query =
         switch (path) {
@@ -89,7 +92,9 @@ class TenantsGatewayTest extends WholeGatewayTest {
         target,
         path.equals("/v1/push")
             ? run(fresh("b"), 1, "s", "")
-            : "{\"events\":[{\"source\":\"s\",\"type\":\"T\"}]}");
+            : path.endsWith("/answers")
+                ? "{}"
+                : "{\"events\":[{\"source\":\"s\",\"type\":\"T\"}]}");
   }
 
   @ParameterizedTest
@@ -108,7 +113,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     }
     refused("403 PERMISSION_DENIED", "log", () -> ask(tenant, operation, ""));
     refused("404 LOG_NOT_FOUND", "log", () -> ask(serving.as(aliceToken), operation, mine));
-    if (operation.contains("/v1/erasures")) {
+    if (operation.matches(".*/(erasures.*|resume|skip)")) {
       // For administrators alone.
       refused("403 PERMISSION_DENIED", "", () -> ask(tenant, operation, mine));
       return;

@@ -74,12 +74,12 @@ final class LogGate {
                 append.hasRecorded()
                     ? checkLevel("append.recorded", FormatLevel.RECORDED_TIMES)
                     : Optional.empty())
+        .or(() -> validator.check(append).map(Errors::of))
         .or(
             () ->
                 append.hasReaction()
                     ? checkLevel("append.reaction", FormatLevel.LOGS)
-                    : Optional.empty())
-        .or(() -> validator.check(append).map(Errors::of));
+                    : Optional.empty());
   }
 
   /** Why an append cannot be looked up, if it cannot. */

@@ -14,13 +14,16 @@ import io.varve.node.Requests;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddMemberRequest;
+import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
+import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
@@ -33,18 +36,23 @@ import io.varve.proto.v1.GetAppendRequest;
 import io.varve.proto.v1.GetOriginRequest;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetSourceRequest;
+import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.Join;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.PrefixFilter;
 import io.varve.proto.v1.PromoteMemberRequest;
+import io.varve.proto.v1.Reaction;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.TrimRequest;
+import io.varve.proto.v1.Verdict;
 import io.varve.statemachine.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +63,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -353,6 +362,68 @@ class FieldLimitsTest {
     RULES.put("TransferLeadershipRequest.from", refuses(noId));
   }
 
+  static {
+    for (String field :
+        List.of(
+            "*.group",
+            "Group.name",
+            "Group.id",
+            "*.start",
+            "CreateGroupRequest.update",
+            "*.join",
+            "Join.group",
+            "GroupStart.after_position",
+            "Answer.delivery",
+            "Answer.error")) {
+      RULES.put(field, free());
+    }
+    RULES.put(
+        "Append.reaction",
+        refuses(bad(reaction(), "format level 4").as(ErrorCode.ERROR_CODE_FAILED_PRECONDITION)));
+    RULES.put("Reaction.group_id", refuses(bad(ByteString.copyFrom(new byte[15]), "16", "15")));
+    RULES.put("Reaction.log", refuses(bad("a b", "128")));
+    RULES.put("Reaction.source", requiredName());
+    RULES.put("Reaction.version", refuses(bad(0L, "1 to"), bad(-1L, "18446744073709551615")));
+    RULES.put("GroupName.name", refuses(bad("", "128"), bad("a b", "128")));
+    RULES.put("GroupName.log", refuses(bad("a b", "128"), bad("_groups", "'_'")));
+    RULES.put("GroupName.log_prefix", RULES.get("GroupName.log"));
+    RULES.put("ListGroupsRequest.of_log", RULES.get("GroupName.log"));
+    RULES.put("ListGroupsRequest.after", refuses(bad(LONG, "512", "513")));
+    RULES.put("Group.filter", refuses(bad(Filter.getDefaultInstance()).at(".any_of")));
+    Bad overADay = bad(Duration.newBuilder().setSeconds(86_401).build(), "86400", "86401");
+    RULES.put(
+        "Group.time_to_answer", refuses(overADay, bad(Duration.getDefaultInstance(), "100 ms")));
+    RULES.put(
+        "Group.backoff", refuses(overADay, bad(Duration.newBuilder().setNanos(-1).build(), "-1")));
+    RULES.put(
+        "Group.max_backoff", refuses(overADay, bad(Duration.getDefaultInstance(), "1000 ms")));
+    RULES.put(
+        "Group.attempts", refuses(bad(1_000_001, "1000000", "1000001"), bad(-1, "4294967295")));
+    Rule upTo4096 = refuses(bad(4_097, "4096", "4097"), bad(-1, "4294967295"));
+    List.of("Group.max_behind", "ConsumeRequest.credit", "FetchRequest.limit")
+        .forEach(field -> RULES.put(field, upTo4096));
+    RULES.put("GroupStart.after_head", refuses(bad(false, "true")));
+    RULES.put(
+        "GroupStart.after_time",
+        refuses(bad(Timestamp.newBuilder().setSeconds(253_402_300_800L).build(), "9999")));
+    RULES.put("DescribeGroupRequest.parked_offset", refuses(bad(-1, "2147483647", "4294967295")));
+    RULES.put("ResumeSourcesRequest.source", name());
+    RULES.put("SkipEventsRequest.source", name());
+    RULES.put(
+        "SkipEventsRequest.up_to_version",
+        refuses(bad(0L, "1 to"), bad(-1L, "18446744073709551615")));
+    RULES.put("Join.consumer", refuses(bad(LONG, "128", "513")));
+    RULES.put("Join.batch_events", limitOfPage());
+    RULES.put(
+        "FetchRequest.wait",
+        refuses(bad(Duration.newBuilder().setSeconds(61).build(), "60", "61")));
+    RULES.put(
+        "*.answers",
+        refuses(bad(Collections.nCopies(4_097, Answer.getDefaultInstance()), "4096", "4097")));
+    RULES.put("Answer.verdict", refuses(bad(UNSET, "required")));
+    RULES.put("Answer.handled", refuses(bad(1_000, "999", "1000"), bad(1, "only for refusing")));
+  }
+
   @TempDir private Path directory;
 
   private static FilterItem item() {
@@ -385,6 +456,9 @@ class FieldLimitsTest {
   /** A request that is accepted, and in which the field can be reached. */
   private static Message template(Message empty, List<FieldDescriptor> path) {
     Set<String> on = path.stream().map(FieldDescriptor::getName).collect(Collectors.toSet());
+    if (empty.getDescriptorForType().getFile().equals(GroupName.getDescriptor().getFile())) {
+      return groupTemplate(empty, path);
+    }
     if (empty instanceof AppendRequest) {
       return AppendRequest.newBuilder().setAppend(append(on)).build();
     }
@@ -441,8 +515,50 @@ class FieldLimitsTest {
     return empty;
   }
 
+  private static Message groupTemplate(Message empty, List<FieldDescriptor> path) {
+    GroupName group = GroupName.newBuilder().setName("g").build();
+    Join join = Join.newBuilder().setGroup(group).build();
+    Answer answer = Answer.newBuilder().setVerdict(Verdict.VERDICT_ACKNOWLEDGE).build();
+    if (empty instanceof CreateGroupRequest) {
+      CreateGroupRequest.Builder create = CreateGroupRequest.newBuilder();
+      create.getGroupBuilder().setName(group);
+      if (path.size() > 2 && path.get(1).getName().equals("filter")) {
+        create
+            .getGroupBuilder()
+            .setFilter(filter(path.subList(1, path.size())))
+            .getNameBuilder()
+            .setName("g" + named(path).hashCode());
+      }
+      return create.build();
+    }
+    if (empty instanceof SkipEventsRequest) {
+      return SkipEventsRequest.newBuilder().setGroup(group).setUpToVersion(1).build();
+    }
+    if (empty instanceof DeleteGroupRequest) {
+      return DeleteGroupRequest.newBuilder().setGroup(group.toBuilder().setName("leaving")).build();
+    }
+    Message.Builder request = empty.toBuilder();
+    Map.of("group", group, "join", join, "answers", List.of(answer))
+        .forEach(
+            (name, value) ->
+                Optional.ofNullable(empty.getDescriptorForType().findFieldByName(name))
+                    .ifPresent(field -> request.setField(field, value)));
+    return request.build();
+  }
+
+  private static Reaction reaction() {
+    return Reaction.newBuilder()
+        .setGroupId(ByteString.copyFrom(new byte[16]))
+        .setSource("s")
+        .setVersion(1)
+        .build();
+  }
+
   private static Append append(Set<String> on) {
     Append.Builder append = Append.newBuilder().addEvents(Requests.event("s", "T"));
+    if (on.contains("reaction")) {
+      append.setReaction(reaction());
+    }
     if (on.contains("origin")) {
       return append
           .setOrigin(

@@ -12,6 +12,7 @@ import io.varve.node.Requests;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Error;
+import io.varve.proto.v1.GroupServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ final class Rpcs {
     List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
     methods.addAll(LogServiceGrpc.getServiceDescriptor().getMethods());
     methods.addAll(ClusterServiceGrpc.getServiceDescriptor().getMethods());
+    methods.addAll(GroupServiceGrpc.getServiceDescriptor().getMethods());
     return methods;
   }
 

@@ -66,7 +66,7 @@ public final class BenchDrainCommand extends EventsCommand {
             out.writeStringField("scenario", "drain");
             out.writeNumberField("events", events);
             out.writeNumberField("seconds", seconds);
-            out.writeNumberField("eventsPerSecond", Math.round(events / seconds));
+            out.writeNumberField("events_per_s", Math.round(events / seconds));
           },
           String.format(
               Locale.ROOT,

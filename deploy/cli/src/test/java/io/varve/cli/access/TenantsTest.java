@@ -14,6 +14,10 @@ import io.grpc.Status;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
+import io.varve.client.Group;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
+import io.varve.client.Groups;
 import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
@@ -25,7 +29,9 @@ import io.varve.client.Rule;
 import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
+import io.varve.client.UnauthenticatedException;
 import io.varve.client.VarveClient;
+import io.varve.client.groups.GroupConsumer;
 import io.varve.client.internal.NodeCalls;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
@@ -255,6 +261,62 @@ class TenantsTest {
             .join()
             .get(0);
     assertThat(ErasureNotice.of(notice).orElseThrow().by()).isEqualTo("eraser");
+  }
+
+  @Test
+  void aGroupOfManyLogsGivesATenantItsOwnOnEveryNode() throws IOException {
+    administrator.logs().create(List.of("shared-a", "shared-b"));
+    administrator.groups().ofPrefix("shared-").create("all", GroupSettings.defaults());
+    administrator.log("shared-b").groups().create("theirs", GroupSettings.defaults());
+    administrator.log("shared-b").append(event("secret"));
+    String token = cluster.administer("access create worker --rights consume --log shared-a");
+    for (int node = 0; node < 3; node++) {
+      administrator.log("shared-a").append(event("own" + node));
+      try (VarveClient worker =
+          VarveClient.builder()
+              .target(cluster.nodes.address(node))
+              .learnAddresses(false)
+              .tls(cluster.showing("client"))
+              .token(token)
+              .deadline(Eventually.PATIENCE)
+              .build()) {
+        Groups shared = worker.groups().ofPrefix("shared-");
+        assertThat(shared.fetchAsync("all", "w", 9, 1, Duration.ZERO).join())
+            .extracting(delivery -> delivery.events().get(0).source())
+            .containsExactly("own" + node);
+        assertThat(shared.describe("all").waiting()).isEqualTo(node + 1);
+        assertThat(shared.listAll()).extracting(Group::name).containsExactly("all");
+        assertThatThrownBy(() -> worker.log("shared-b").groups().describe("theirs"))
+            .isInstanceOf(LogNotFoundException.class);
+        assertThatThrownBy(() -> shared.inLog("shared-b").describe("all"))
+            .isInstanceOf(LogNotFoundException.class);
+        assertThatThrownBy(() -> shared.resumeAll("all"))
+            .hasMessageContaining("lacks the right 'groups'");
+      }
+    }
+    try (VarveClient manager = holder("manager --rights read,groups --log shared-a")) {
+      Groups shared = manager.groups().ofPrefix("shared-");
+      assertThat(manager.log("shared-a").groups().create("own", GroupSettings.defaults())).isTrue();
+      assertThatThrownBy(() -> shared.delete("all")).hasMessageContaining("not all of that prefix");
+      assertThatThrownBy(shared.fetchAsync("all", "m", 1, 1, Duration.ZERO)::join)
+          .hasMessageContaining("lacks the right 'consume'");
+      shared.rewind("all", GroupStart.head());
+    }
+    assertThat(administrator.groups().ofPrefix("shared-").describe("all").waiting())
+        .as("the other tenant's")
+        .isOne();
+
+    try (VarveClient worker = cluster.client(token).build()) {
+      GroupConsumer consumer =
+          GroupConsumer.builder(worker.log("shared-a"), "own").otherwise(delivered -> {}).start();
+      Eventually.holds(consumer::isJoined);
+      cluster.administer("access revoke worker");
+      assertThatThrownBy(consumer.done()::join).hasCauseInstanceOf(UnauthenticatedException.class);
+    }
+    administrator.logs().drop("shared-b");
+    assertThat(administrator.groups().listAll())
+        .extracting(Group::name)
+        .containsExactlyInAnyOrder("all", "own");
   }
 
   @Test

@@ -1,0 +1,269 @@
+package io.varve.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.Erasures;
+import io.varve.client.Filter;
+import io.varve.client.Group;
+import io.varve.client.GroupNotFoundException;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
+import io.varve.client.GroupStatus;
+import io.varve.client.Groups;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.CommandResult;
+import io.varve.client.commands.Commands;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Key;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
+import io.varve.client.serialization.EventTypes;
+import io.varve.testing.Eventually;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The Java consumer of a group, against a node. */
+@VarveTest(freshLogPerTest = true)
+class GroupConsumerTest {
+  private static final GroupSettings ONE_ATTEMPT = GroupSettings.defaults().withAttempts(1);
+
+  @EventType("Counted")
+  record Counted(int n) {}
+
+  record Taken() implements Rejection {}
+
+  @Command
+  record Claim(@Key String seat) {
+    Object handle(Decision decision) {
+      return decision.exists(EventSourceId.of(seat)) ? new Taken() : new Counted(0);
+    }
+  }
+
+  private static void count(VarveClient varve, int sources, int each) {
+    varve.append(
+        AppendRequest.of(
+            IntStream.range(0, sources * each)
+                .mapToObj(
+                    i ->
+                        NewEvent.builder("s" + i % sources, "Counted")
+                            .data("{\"n\":" + i / sources + "}")
+                            .build())
+                .toList(),
+            List.of()));
+  }
+
+  private static GroupConsumer.Builder consumer(VarveClient varve, GroupSettings settings) {
+    return GroupConsumer.builder(varve, "g")
+        .createIfMissing(settings)
+        .eventTypes(EventTypes.of(Counted.class));
+  }
+
+  private static GroupStatus idle(VarveClient varve) {
+    return AwaitGroup.idle(varve.groups(), "g", Eventually.PATIENCE);
+  }
+
+  @Test
+  void twoConsumersShareTheSourcesAndKeepEachInOrderThroughFailures(VarveClient varve) {
+    count(varve, 40, 50);
+    Map<String, List<Integer>> seen = new ConcurrentHashMap<>();
+    Set<Long> failedOnce = ConcurrentHashMap.newKeySet();
+    GroupConsumer.Builder builder =
+        consumer(varve, GroupSettings.defaults().withBackoff(Duration.ZERO, Duration.ZERO))
+            .concurrency(4)
+            .on(
+                Counted.class,
+                (counted, delivered) -> {
+                  if (counted.n() % 7 == 3 && failedOnce.add(delivered.event().position())) {
+                    throw new Refusal("not now");
+                  }
+                  seen.computeIfAbsent(
+                          delivered.event().source(), any -> new CopyOnWriteArrayList<>())
+                      .add(counted.n());
+                });
+    try (GroupConsumer one = builder.start();
+        GroupConsumer other = builder.start()) {
+      AwaitGroup.done(varve, "g");
+      Eventually.holds(() -> one.isJoined() && other.isJoined());
+      assertThat(idle(varve).consumers()).hasSize(2);
+    }
+    assertThat(failedOnce).hasSize(7 * 40);
+    assertThat(seen.values()).hasSize(40).containsOnly(IntStream.range(0, 50).boxed().toList());
+  }
+
+  @Test
+  void whatCannotBeReadOrThrowsAnErrorIsParkedWithItsCause(VarveClient varve) {
+    varve.append(NewEvent.builder("broken", "Counted").data("{\"n\":\"many\"}").build());
+    count(varve, 1, 1);
+    try (GroupConsumer unused =
+        consumer(varve, ONE_ATTEMPT)
+            .on(
+                Counted.class,
+                (counted, delivered) -> {
+                  throw new StackOverflowError("too deep");
+                })
+            .start()) {
+      assertThat(idle(varve).parked())
+          .extracting(GroupStatus.Parked::error)
+          .satisfiesExactly(
+              first -> assertThat(first).contains("EventSerializationException"),
+              second -> assertThat(second).contains("too deep"));
+      assertThatThrownBy(() -> AwaitGroup.done(varve, "g")).hasMessageContaining("too deep");
+    }
+  }
+
+  @Test
+  void aSecondReactionAndAConflictAreRefusedNotSwallowed(VarveClient varve) {
+    count(varve, 2, 1);
+    NewEvent reaction = NewEvent.builder("r", "Reacted").build();
+    try (GroupConsumer unused =
+        consumer(varve, ONE_ATTEMPT)
+            .on(
+                Counted.class,
+                (counted, delivered) -> {
+                  if (delivered.event().source().equals("s0")) {
+                    delivered.append(reaction);
+                  }
+                  delivered.append(
+                      varve,
+                      AppendRequest.builder().event(reaction).expectVersion("r", 99).build());
+                })
+            .start()) {
+      assertThat(idle(varve).parked())
+          .extracting(GroupStatus.Parked::error)
+          .satisfiesExactly(
+              first -> assertThat(first).contains("one reaction in each log"),
+              second -> assertThat(second).contains("conflict"));
+    }
+    assertThat(varve.version("r")).isOne();
+  }
+
+  @Test
+  void aCommandThatWouldRejectBecauseOfItsOwnReactionIsDoneBefore(VarveClient varve) {
+    count(varve, 2, 1);
+    List<String> results = new CopyOnWriteArrayList<>();
+    GroupConsumer.Builder builder =
+        consumer(varve, ONE_ATTEMPT.withFilter(Filter.anyEvent().under("s")))
+            .untilIdle()
+            .on(
+                Counted.class,
+                (counted, delivered) ->
+                    results.add(
+                        delivered.execute(Commands.of(varve), new Claim("12A"))
+                                instanceof CommandResult.Appended landed
+                            ? "replayed=" + landed.replayed()
+                            : "rejected"));
+    builder.start().done().join();
+    varve.groups().rewind("g", GroupStart.first());
+    builder.start().done().join();
+    assertThat(results).containsExactly("replayed=false", "rejected", "replayed=true", "rejected");
+  }
+
+  @Test
+  void aHungHandlerHoldsOneSourceAndItsLateAnswerDoesNothing(VarveClient varve) {
+    count(varve, 1, 1);
+    CountDownLatch release = new CountDownLatch(1);
+    List<Long> late = new CopyOnWriteArrayList<>();
+    try (GroupConsumer unused =
+        consumer(varve, ONE_ATTEMPT.withTimeToAnswer(Duration.ofMillis(500)))
+            .onReceipt(receipt -> late.addAll(receipt.late()))
+            .on(Counted.class, (counted, delivered) -> release.await())
+            .start()) {
+      assertThat(idle(varve).parked().get(0).error()).contains("did not answer within 500 ms");
+      release.countDown();
+      Eventually.holds(() -> late.size() == 1);
+      assertThat(idle(varve).parkedSources()).isOne();
+    }
+  }
+
+  @Test
+  void closingFinishesTheRunningEventAndHandsTheRestBack(VarveClient varve) throws Exception {
+    count(varve, 3, 3);
+    CompletableFuture<GroupConsumer> started = new CompletableFuture<>();
+    started.complete(
+        consumer(varve, ONE_ATTEMPT)
+            .on(Counted.class, (counted, delivered) -> started.get().close())
+            .start());
+    started.get().done().get();
+    GroupStatus status = varve.groups().describe("g");
+    assertThat(List.of(status.waiting(), status.parkedSources())).containsExactly(8L, 0L);
+  }
+
+  @Test
+  void erasuresAndExpiredEventsHaveHandlersOfTheirOwn(VarveClient varve) {
+    count(varve, 2, 1);
+    varve.rules().trim("s0", 1);
+    varve.erasures().erase(new Erasures.Selection.Source("s1"), "asked");
+    List<String> told = new CopyOnWriteArrayList<>();
+    consumer(varve, ONE_ATTEMPT.withFilter(Filter.types("Counted")))
+        .onMissing(delivered -> told.add("missing"))
+        .onErased((notice, delivered) -> told.add("erased " + notice.source()))
+        .untilIdle()
+        .start()
+        .done()
+        .join();
+    assertThat(told).containsExactly("missing", "erased s1");
+  }
+
+  @Test
+  void itGoesOnAfterARestartAndEndsByNameWhenItsGroupIsDeleted() {
+    try (EmbeddedVarve node = EmbeddedVarve.start()) {
+      VarveClient varve = node.client();
+      List<Long> numbers = new CopyOnWriteArrayList<>();
+      GroupConsumer consumer =
+          consumer(varve, ONE_ATTEMPT)
+              .otherwise(delivered -> numbers.add(delivered.delivery().number()))
+              .start();
+      count(varve, 1, 1);
+      AwaitGroup.done(varve, "g");
+      node.restart();
+      count(varve, 1, 1);
+      AwaitGroup.done(varve, "g");
+      assertThat(numbers).hasSize(2).isSorted().doesNotHaveDuplicates();
+
+      assertThat(varve.groups().delete("g")).isTrue();
+      assertThatThrownBy(consumer.done()::join).hasCauseInstanceOf(GroupNotFoundException.class);
+      assertThat(varve.groups().listAll()).isEmpty();
+    }
+  }
+
+  @Test
+  void aGroupOfAPrefixReactsInEachEventsOwnLog(EmbeddedVarve node) {
+    VarveClient varve = node.client();
+    Groups tenants = varve.groups().ofPrefix("shop-");
+    varve.logs().create("shop-early");
+    count(varve.log("shop-early"), 1, 1);
+    tenants.create("g", ONE_ATTEMPT, GroupStart.head());
+    try (GroupConsumer unused =
+        consumer(varve, ONE_ATTEMPT)
+            .among(tenants)
+            .on(
+                Counted.class,
+                (counted, delivered) -> delivered.append(NewEvent.builder("r", "Reacted").build()))
+            .start()) {
+      varve.logs().create("shop-late");
+      count(varve.log("shop-late"), 2, 1);
+      count(varve.log("shop-early"), 1, 1);
+      assertThat(AwaitGroup.idle(tenants, "g", Eventually.PATIENCE).parked()).isEmpty();
+    }
+    assertThat(List.of(varve.log("shop-early").version("r"), varve.log("shop-late").version("r")))
+        .containsExactly(1L, 2L);
+    assertThat(varve.log("shop-late").groups().list())
+        .extracting(Group::logs)
+        .containsExactly("shop-");
+  }
+}

@@ -1,0 +1,446 @@
+package io.varve.node.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.removal.Stamps;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stamped;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Answer;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.Delivery;
+import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.GroupStart;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.ParkedSource;
+import io.varve.proto.v1.RecordedEvent;
+import io.varve.proto.v1.Verdict;
+import io.varve.sources.LogNames;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.expiry.ExpiryPass;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a group does at each answer, time-out and change of its log, under a simulated clock. */
+class CoordinatorTest {
+  private static final GroupName NAME = GroupName.newBuilder().setName("g").build();
+  private static final GroupName TENANTS = NAME.toBuilder().setLogPrefix("t-").build();
+
+  @TempDir Path directory;
+  private SimulatedLeader.World world;
+  private SimulatedLeader node;
+  private GroupName name = NAME;
+
+  @BeforeEach
+  void start() {
+    world = new SimulatedLeader.World(directory);
+    node = new SimulatedLeader(world);
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  private void create(UnaryOperator<Group.Builder> settings) {
+    node.changes.create(
+        CreateGroupRequest.newBuilder()
+            .setGroup(settings.apply(Group.newBuilder().setName(name)))
+            .build());
+  }
+
+  private void append(String... sources) {
+    Stream.of(sources).forEach(source -> world.append("", source, "T"));
+  }
+
+  private SimulatedLeader.Call join(int credit, int batchEvents) {
+    return node.join(
+        Join.newBuilder().setGroup(name).setConsumer("c").setBatchEvents(batchEvents).build(),
+        log -> true,
+        credit);
+  }
+
+  private ConsumeResponse news(SimulatedLeader.Call call) {
+    node.settle();
+    return call.drain();
+  }
+
+  private Delivery only(SimulatedLeader.Call call) {
+    List<Delivery> deliveries = news(call).getDeliveriesList();
+    assertThat(deliveries).hasSize(1);
+    return deliveries.get(0);
+  }
+
+  private static List<String> events(List<Delivery> deliveries) {
+    return deliveries.stream()
+        .flatMap(one -> one.getEventsList().stream())
+        .map(event -> event.getSource() + event.getVersion())
+        .toList();
+  }
+
+  private static Answer answer(Delivery delivery, Verdict verdict) {
+    return Answer.newBuilder().setDelivery(delivery.getNumber()).setVerdict(verdict).build();
+  }
+
+  private static Answer acknowledge(Delivery delivery) {
+    return answer(delivery, Verdict.VERDICT_ACKNOWLEDGE);
+  }
+
+  private void pass(long millis) {
+    world.nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+  }
+
+  private GroupRecords records() {
+    return GroupRecords.of(world.core.reader(), world.core.logs()).orElseThrow();
+  }
+
+  private DescribeGroupResponse.Builder describe() {
+    GroupKey key = GroupKey.of(name);
+    return Backlog.of(
+        records(), records().find(key).orElseThrow(), Reach.whole(key), 0, Duration.ofHours(1));
+  }
+
+  /** Acknowledges all that comes, and returns it. */
+  private List<RecordedEvent> drain(SimulatedLeader.Call call) {
+    List<RecordedEvent> events = new ArrayList<>();
+    for (List<Delivery> some = news(call).getDeliveriesList();
+        !some.isEmpty();
+        some = news(call).getDeliveriesList()) {
+      some.forEach(one -> events.addAll(one.getEventsList()));
+      call.say(some.size(), some.stream().map(CoordinatorTest::acknowledge).toArray(Answer[]::new));
+    }
+    return events;
+  }
+
+  @Test
+  void aSourcesLaterEventsWaitForItsFirstAndThenComeTogether() {
+    create(group -> group);
+    append("a", "a", "b", "a", "_varve/tokens");
+    assertThat(describe().getWaiting()).isEqualTo(4);
+    SimulatedLeader.Call call = join(9, 9);
+    List<Delivery> first = news(call).getDeliveriesList();
+    assertThat(events(first)).containsExactly("a1", "b1");
+
+    call.say(0, acknowledge(first.get(0)));
+    Delivery rest = only(call);
+    assertThat(events(List.of(rest))).containsExactly("a2", "a3");
+    assertThat(describe().getWaiting()).isEqualTo(3);
+    assertThat(describe().getCheckpoint()).isOne();
+
+    call.say(0, acknowledge(rest), acknowledge(first.get(1)), acknowledge(first.get(0)));
+    ConsumeResponse end = news(call);
+    assertThat(end.getConfirmedList()).containsExactly(rest.getNumber(), first.get(1).getNumber());
+    assertThat(end.getLateList()).containsExactly(first.get(0).getNumber());
+    assertThat(end.getIdle()).isTrue();
+    assertThat(describe().getCheckpoint()).isEqualTo(5);
+  }
+
+  @Test
+  void pausesDoubleAndThenTheSourceIsParkedWhileOthersGoOn() {
+    create(group -> group.setAttempts(3));
+    append("a", "a");
+    SimulatedLeader.Call call = join(9, 9);
+    Delivery delivery = only(call);
+    for (long pause : new long[] {1_000, 2_000}) {
+      call.say(0, answer(delivery, Verdict.VERDICT_REFUSE));
+      pass(pause - 1);
+      assertThat(news(call).getDeliveriesList()).isEmpty();
+      pass(1);
+      delivery = only(call);
+      assertThat(events(List.of(delivery))).as("alone after a failure").containsExactly("a1");
+    }
+    assertThat(delivery.getAttempt()).isEqualTo(3);
+    call.say(
+        0, answer(delivery, Verdict.VERDICT_REFUSE).toBuilder().setError("ü".repeat(500)).build());
+    append("b", "a");
+    pass(3_600_000);
+    assertThat(drain(call)).extracting(RecordedEvent::getSource).containsExactly("b");
+    ParkedSource parked = describe().getParked(0);
+    assertThat(parked.getError()).isEqualTo("ü".repeat(200));
+    assertThat(
+            List.of(
+                parked.getVersion(),
+                parked.getEvents(),
+                describe().getWaiting(),
+                describe().getCheckpoint()))
+        .containsExactly(1L, 3L, 0L, 0L);
+
+    Reach all = Reach.whole(GroupKey.of(name));
+    assertThat(node.changes.skip(all, "a", 1).getSkipped()).isTrue();
+    assertThat(node.changes.skip(all, "a", 1).getSkipped()).isFalse();
+    assertThat(drain(call)).extracting(RecordedEvent::getVersion).containsExactly(2L, 3L);
+  }
+
+  @Test
+  void aSilentConsumerLosesItsDeliveryAndGetsNoMoreWhileAnotherAnswers() {
+    create(group -> group);
+    append("a");
+    SimulatedLeader.Call slow = join(9, 1);
+    Delivery first = only(slow);
+    pass(29_000);
+    slow.say(0, answer(first, Verdict.VERDICT_MORE_TIME));
+    SimulatedLeader.Call other = join(1, 1);
+    pass(29_999);
+    assertThat(news(other).getDeliveriesList()).isEmpty();
+    pass(1);
+    node.settle();
+    pass(1_000);
+    append("b");
+    Delivery again = only(other);
+    assertThat(again.getNumber()).isGreaterThan(first.getNumber());
+    assertThat(slow.drain().getDeliveriesList()).isEmpty();
+
+    slow.say(0, acknowledge(first));
+    ConsumeResponse told = news(slow);
+    assertThat(told.getLateList()).containsExactly(first.getNumber());
+    assertThat(events(told.getDeliveriesList())).containsExactly("b1");
+  }
+
+  @Test
+  void leavingCostsNoAttemptAndBeingLostDoes() {
+    create(group -> group.setAttempts(1));
+    append("a");
+    SimulatedLeader.Call leaving = join(1, 1);
+    only(leaving);
+    node.coordinator.leave(leaving.worker);
+    SimulatedLeader.Call lost = join(1, 1);
+    assertThat(only(lost).getAttempt()).isOne();
+    assertThat(leaving.ended).isTrue();
+    node.coordinator.lose(lost.worker);
+    node.settle();
+    assertThat(describe().getParked(0).getError())
+        .isEqualTo("the consumer 'c' was lost before it answered");
+  }
+
+  @Test
+  void aTenantAtItsBoundStallsNoOtherAndSaysSo() {
+    name = TENANTS;
+    world.create("t-a");
+    create(group -> group.setAttempts(1).setMaxBehind(2));
+    Stream.of("x", "y", "z").forEach(source -> world.append("t-a", source, "T"));
+    SimulatedLeader.Call call = join(9, 1);
+    List<Delivery> two = news(call).getDeliveriesList();
+    assertThat(events(two)).containsExactly("x1", "y1");
+    two.forEach(one -> call.say(0, answer(one, Verdict.VERDICT_REFUSE)));
+
+    world.create("t-later", "elsewhere");
+    world.append("t-later", "w", "T");
+    world.append("elsewhere", "v", "T");
+    assertThat(drain(call)).extracting(RecordedEvent::getSource).containsExactly("w");
+    assertThat(describe().getStalledLogsList()).containsExactly("t-a");
+    assertThat(describe().getWaiting()).isOne();
+
+    assertThat(node.changes.resume(Reach.whole(GroupKey.of(name)), Optional.empty()).getResumed())
+        .isEqualTo(2);
+    assertThat(drain(call))
+        .extracting(RecordedEvent::getSource)
+        .containsExactlyInAnyOrder("x", "y", "z");
+  }
+
+  @Test
+  void logsTakeTurnsAndAConsumerReachesOnlyItsOwn() {
+    name = TENANTS;
+    world.create("t-busy", "t-quiet");
+    create(group -> group);
+    IntStream.range(0, 50).forEach(i -> world.append("t-busy", "s" + i, "T"));
+    world.append("t-quiet", "q", "T");
+    List<Delivery> first = news(join(2, 1)).getDeliveriesList();
+    assertThat(first).extracting(Delivery::getLog).containsExactly("t-busy", "t-quiet");
+
+    SimulatedLeader.Call tenant =
+        node.join(Join.newBuilder().setGroup(name).build(), "t-quiet"::equals, 9);
+    tenant.say(0, acknowledge(first.get(0)));
+    ConsumeResponse told = news(tenant);
+    assertThat(told.getDeliveriesList()).isEmpty();
+    assertThat(told.getLateList()).containsExactly(first.get(0).getNumber());
+  }
+
+  @Test
+  void whatIsErasedIsNotDeliveredAgainAndItsNoticePassesAnyFilter() {
+    create(
+        group ->
+            group.setFilter(Filter.newBuilder().addAnyOf(FilterItem.newBuilder().addTypes("T"))));
+    append("a", "a");
+    SimulatedLeader.Call call = join(9, 1);
+    Delivery first = only(call);
+    world.apply(
+        Command.newBuilder()
+            .setErase(
+                Erase.newBuilder()
+                    .addPositions(1)
+                    .setStamped(Stamped.newBuilder().setSaltSeed(Stamps.seed()))));
+    call.say(0, answer(first, Verdict.VERDICT_HAND_BACK));
+    assertThat(drain(call))
+        .extracting(RecordedEvent::getType)
+        .containsExactly("T", OwnType.NOTICE.type());
+  }
+
+  @Test
+  void whatExpiresUnacknowledgedIsToldAndCounted() {
+    create(group -> group);
+    append("a", "a");
+    SimulatedLeader.Call call = join(1, 1);
+    Delivery first = only(call);
+    append("b", "c");
+    world.apply(
+        Command.newBuilder()
+            .setExpire(
+                Expire.newBuilder()
+                    .addAllStretches(world.log("").stretches(List.of(1L, 3L), 1 << 20))));
+    call.say(1, answer(first, Verdict.VERDICT_HAND_BACK));
+    assertThat(drain(call))
+        .extracting(event -> event.getSource() + event.getData().toStringUtf8())
+        .containsExactly(
+            "a{\"firstVersion\":1,\"lastVersion\":1}",
+            "a",
+            "{\"firstPosition\":3,\"lastPosition\":3}",
+            "c");
+    assertThat(node.counters.missed().getCount()).isEqualTo(2);
+    assertThat(describe().getWaiting()).isZero();
+  }
+
+  @Test
+  void aHundredIdleGroupsWriteNothing() {
+    append("a");
+    List<SimulatedLeader.Call> calls = new ArrayList<>();
+    for (int i = 0; i < 100; i++) {
+      name = NAME.toBuilder().setName("g" + i).build();
+      create(
+          group ->
+              group.setFilter(
+                  Filter.newBuilder().addAnyOf(FilterItem.newBuilder().setSource("a"))));
+      calls.add(join(1, 1));
+      assertThat(drain(calls.get(i))).hasSize(1);
+    }
+    long written = records().own().head();
+    for (int minutes = 0; minutes < 10; minutes++) {
+      append("unmatched");
+      pass(60_000);
+      node.settle();
+    }
+    assertThat(records().own().head()).isEqualTo(written);
+    assertThat(calls).allMatch(call -> !call.heard.isEmpty() && !call.ended);
+  }
+
+  @Test
+  void theBuiltInRulesKeepWhatANewLeaderNeeds() {
+    create(group -> group.setAttempts(1));
+    append("parked");
+    SimulatedLeader.Call call = join(1, 1);
+    call.say(1, answer(only(call), Verdict.VERDICT_REFUSE));
+    append(IntStream.range(0, 200).mapToObj(i -> "s" + i).toArray(String[]::new));
+    assertThat(drain(call)).hasSize(200);
+
+    pass(120_000);
+    ExpiryPass pass = new ExpiryPass(records().own(), GroupRecords.RULES, world.now(), () -> {});
+    for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
+      world.apply(
+          Command.newBuilder()
+              .setExpire(Expire.newBuilder().setLog(LogNames.GROUPS).addAllStretches(next)));
+    }
+    assertThat(records().own().head() - records().own().gone().expired())
+        .isEqualTo(GroupRecords.WHOLE_EVERY + 2);
+    node = new SimulatedLeader(world);
+    append("parked", "new");
+    assertThat(drain(join(1, 1))).extracting(RecordedEvent::getSource).containsExactly("new");
+    assertThat(describe().getParkedEvents()).isEqualTo(2);
+  }
+
+  @Test
+  void theLargestRecordOfProgressFitsAnEntry() {
+    create(group -> group.setAttempts(1));
+    Append.Builder append = Append.newBuilder();
+    IntStream.range(0, GroupRequests.MOST_BEHIND + 1)
+        .forEach(i -> append.addEventsBuilder().setSource("%512d".formatted(i)).setType("T"));
+    world.append("", append);
+    node.raft =
+        command -> {
+          assertThat(command.build().getSerializedSize()).isLessThan(4 << 20);
+          return world.apply(command);
+        };
+    SimulatedLeader.Call call = join(GroupRequests.MOST_CREDIT, 1);
+    call.say(
+        1,
+        news(call).getDeliveriesList().stream()
+            .map(
+                one ->
+                    answer(one, Verdict.VERDICT_REFUSE).toBuilder()
+                        .setError("x".repeat(999))
+                        .build())
+            .toArray(Answer[]::new));
+    assertThat(news(call).getDeliveriesList()).isEmpty();
+    assertThat(describe().getParkedSources()).isEqualTo(GroupRequests.MOST_BEHIND);
+  }
+
+  @Test
+  void aMarkOutlastsARewindAndGoesWithItsGroup() {
+    create(group -> group);
+    append("a");
+    Delivery delivery = only(join(1, 1));
+    Append.Builder reaction =
+        Append.newBuilder().addEvents(NewEvent.newBuilder().setSource("r").setType("R"));
+    reaction.getReactionBuilder().setGroupId(delivery.getGroupId()).setSource("a").setVersion(1);
+    world.create("other");
+    assertThat(world.append("", reaction).doneBefore()).isFalse();
+    assertThat(world.append("other", reaction).doneBefore()).as("each log has its marks").isFalse();
+
+    node.changes.rewind(Reach.whole(GroupKey.of(name)), GroupStart.getDefaultInstance());
+    reaction.addConditionsBuilder().getExpectedVersionBuilder().setSource("r").setExactly(0);
+    assertThat(world.append("", reaction).doneBefore()).as("before its conditions").isTrue();
+
+    node.changes.delete(GroupKey.of(name));
+    reaction.clearConditions();
+    assertThat(world.append("", reaction).doneBefore()).isFalse();
+    assertThat(world.append("other", reaction).doneBefore()).isFalse();
+  }
+
+  @Test
+  void aDroppedLogLeavesNoNameInTheProgress() {
+    name = TENANTS;
+    world.create("t-a", "t-b");
+    create(group -> group.setAttempts(1));
+    world.append("t-a", "person", "T");
+    SimulatedLeader.Call call = join(9, 1);
+    call.say(0, answer(only(call), Verdict.VERDICT_REFUSE));
+    node.settle();
+    assertThat(ownRecords()).anyMatch(record -> record.contains("person"));
+
+    world.apply(
+        Stamps.drop("t-a", NewEvent.newBuilder().setSource("d").setType("D").build(), world.now()));
+    node.changes.forget("t-a");
+    world.append("t-b", "other", "T");
+    assertThat(drain(call)).hasSize(1);
+    assertThat(ownRecords()).noneMatch(record -> record.contains("person"));
+  }
+
+  private List<String> ownRecords() {
+    try (EventCursor cursor = records().own().log(1, LogReader.Direction.FORWARD)) {
+      return Stream.generate(cursor::next)
+          .takeWhile(Optional::isPresent)
+          .map(event -> event.orElseThrow().data().toStringUtf8())
+          .toList();
+    }
+  }
+}

@@ -1,0 +1,235 @@
+package io.varve.node.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.membership.Replicator;
+import io.varve.node.membership.Replicator.OutcomeUnknownException;
+import io.varve.node.membership.RosterLog;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.read.MessageSink;
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.Stamps;
+import io.varve.node.wire.Errors;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Founding;
+import io.varve.proto.v1.Answer;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.core.StoreCore;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A node's groups on a store that all nodes of a test share, without threads and under the test's
+ * clock. The test says whether the node believes that it leads, and what becomes of its writes.
+ */
+final class SimulatedLeader implements Replicator {
+  /** The store, and the time. */
+  static final class World implements AutoCloseable {
+    final StoreCore core;
+    long nanos;
+
+    World(Path directory) {
+      core = StoreCore.open(directory, StoreOptions.defaults());
+      apply(
+          Command.newBuilder()
+              .setFounding(
+                  Founding.newBuilder()
+                      .setLogIdentity(Stamps.seed())
+                      .setLog("default")
+                      .setDedupWindow(1_000)
+                      .setScopeStepLimit(1_000)));
+    }
+
+    Instant now() {
+      return Instant.parse("2026-01-01T00:00:00Z").plusNanos(nanos);
+    }
+
+    List<Outcome> apply(Command.Builder command) {
+      return core.apply(
+              1,
+              core.appliedIndex() + 1,
+              command.setFormat(FormatLevel.NEWEST).build().toByteString())
+          .outcomes();
+    }
+
+    void create(String... logs) {
+      apply(Stamps.create(List.of(logs), now()));
+    }
+
+    LogReader log(String name) {
+      return Leading.find(name, core.reader(), core.logs()).orElseThrow();
+    }
+
+    Outcome.Appended append(String log, Append.Builder append) {
+      Command.Builder command = RosterLog.command(append, now()).toBuilder();
+      command.getAppendBatchBuilder().addLogs(log);
+      return (Outcome.Appended) apply(command).get(0);
+    }
+
+    Outcome.Appended append(String log, String source, String type) {
+      return append(
+          log,
+          Append.newBuilder().addEvents(NewEvent.newBuilder().setSource(source).setType(type)));
+    }
+
+    @Override
+    public void close() {
+      core.close();
+    }
+  }
+
+  /** A consumer's call, as its caller sees it. */
+  static final class Call implements MessageSink<ConsumeResponse> {
+    final Deque<ConsumeResponse> heard = new ArrayDeque<>();
+    final SimulatedLeader node;
+    final Worker worker;
+    Optional<Error> error = Optional.empty();
+    boolean ended;
+
+    private Call(SimulatedLeader node, Join join, Predicate<String> mayUse) {
+      this.node = node;
+      this.worker = new Worker(join, mayUse, OptionalLong.empty(), this);
+    }
+
+    void say(int credit, Answer... answers) {
+      say(ConsumeRequest.newBuilder().setCredit(credit).addAllAnswers(List.of(answers)));
+    }
+
+    private void say(ConsumeRequest.Builder request) {
+      if (!node.attempt(() -> node.coordinator.hear(worker, request.build()))) {
+        worker.fail(UNAVAILABLE);
+      }
+    }
+
+    /** All that it has heard since it was asked last, as one message. */
+    ConsumeResponse drain() {
+      ConsumeResponse.Builder all = ConsumeResponse.newBuilder();
+      heard.forEach(all::mergeFrom);
+      heard.clear();
+      return all.build();
+    }
+
+    @Override
+    public boolean isReady() {
+      return true;
+    }
+
+    @Override
+    public void next(ConsumeResponse message) {
+      try {
+        heard.add(ConsumeResponse.parseFrom(message.toByteString()));
+      } catch (InvalidProtocolBufferException e) {
+        throw new AssertionError(e);
+      }
+    }
+
+    @Override
+    public void completed() {
+      ended = true;
+    }
+
+    @Override
+    public void failed(Error why) {
+      error = Optional.of(why);
+      ended = true;
+    }
+
+    @Override
+    public void onReady(Runnable action) {}
+
+    @Override
+    public void onCancel(Runnable action) {}
+  }
+
+  private static final Error UNAVAILABLE =
+      Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "begins anew");
+
+  final Coordinator coordinator;
+  final GroupChanges changes;
+  final GroupCounters counters = GroupCounters.in(new Metrics());
+
+  boolean believesItLeads = true;
+
+  /** Applies a command, or throws. */
+  Function<Command.Builder, List<Outcome>> raft;
+
+  SimulatedLeader(World world) {
+    Leading leading = new Leading(this, world.core.reader(), world.core.logs(), world::now);
+    this.coordinator = new Coordinator(leading, () -> world.nanos, counters);
+    this.changes = new GroupChanges(leading, coordinator);
+    this.raft = world::apply;
+  }
+
+  Call join(Join join, Predicate<String> mayUse, int credit) {
+    Call call = new Call(this, join, mayUse);
+    call.say(ConsumeRequest.newBuilder().setJoin(join).setCredit(credit));
+    return call;
+  }
+
+  /** Runs rounds until nothing is left to do now. */
+  void settle() {
+    long[] rest = {0};
+    for (int rounds = 0; rest[0] == 0 && attempt(() -> rest[0] = coordinator.round()); rounds++) {
+      assertThat(rounds).as("rounds without a rest").isLessThan(1_000);
+    }
+  }
+
+  /** Does what {@link GroupThread} does with a failure; returns whether there was none. */
+  boolean attempt(Runnable work) {
+    try {
+      work.run();
+      return true;
+    } catch (StatusRuntimeException e) {
+      coordinator.reset(UNAVAILABLE);
+      return false;
+    }
+  }
+
+  @Override
+  public boolean leads() {
+    return believesItLeads;
+  }
+
+  @Override
+  public Optional<String> leader() {
+    return Optional.empty();
+  }
+
+  @Override
+  public CompletableFuture<List<Outcome>> replicate(Command command) {
+    try {
+      return CompletableFuture.completedFuture(raft.apply(command.toBuilder()));
+    } catch (OutcomeUnknownException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** A former leader gets its read index from the new one. */
+  @Override
+  public CompletableFuture<Void> readBarrier() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void announceCommit() {}
+}
