@@ -26,7 +26,11 @@ public enum OwnSource {
   /** Gateways' clients and revocations. */
   IDENTITY("identity", Writer.GATEWAY, true, false),
   /** One event for each token that a gateway has issued. */
-  TOKENS("tokens", Writer.GATEWAY, true, true);
+  TOKENS("tokens", Writer.GATEWAY, true, true),
+  /** What a client wants: one source for each, in any log. Only those with a verdict expire. */
+  INTENTS("intents/", Writer.GATEWAY, false, true),
+  /** What became of that. */
+  VERDICTS("verdicts/", Writer.HANDLER, false, true);
 
   /** What all their names begin with. Other names that do are reserved, for administrators. */
   public static final String PREFIX = "_varve/";
@@ -39,7 +43,9 @@ public enum OwnSource {
     NODE,
     ADMINISTRATOR,
     /** A gateway, or an administrator. */
-    GATEWAY
+    GATEWAY,
+    /** A service that may consume and append. */
+    HANDLER
   }
 
   private final String source;
@@ -54,7 +60,7 @@ public enum OwnSource {
     this.mayExpire = mayExpire;
   }
 
-  /** The name of the event source. */
+  /** The name of the event source; or what they begin with, if each client has one. */
   public String source() {
     return source;
   }
@@ -72,6 +78,14 @@ public enum OwnSource {
   /** Whether a source is one of these, or reserved for one. */
   public static boolean isReserved(String source) {
     return source.startsWith(PREFIX);
+  }
+
+  /**
+   * Whether a source has records of the cluster, which stand in the default log alone and are never
+   * erased. The other reserved ones have what clients and services say to each other.
+   */
+  public static boolean hasRecords(String source) {
+    return isReserved(source) && !Intents.areIn(source) && !Intents.verdictsAreIn(source);
   }
 
   /** Whether a reserved source can begin with a prefix. */
@@ -94,6 +108,12 @@ public enum OwnSource {
   }
 
   private static Optional<OwnSource> named(String source) {
-    return Stream.of(values()).filter(own -> own.source.equals(source)).findFirst();
+    return Stream.of(values())
+        .filter(
+            own ->
+                own.source.endsWith("/")
+                    ? source.startsWith(own.source)
+                    : own.source.equals(source))
+        .findFirst();
   }
 }

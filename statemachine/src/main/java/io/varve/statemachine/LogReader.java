@@ -3,6 +3,7 @@ package io.varve.statemachine;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -124,6 +125,9 @@ public interface LogReader {
 
   /** Versions and positions of a source's events that have not expired, from a version on. */
   List<SourcePage.ListedSource> kept(String source, long fromVersion, int most);
+
+  /** The version that the mark of a reaction stands at; 0 = there is none. */
+  long mark(Reaction reaction);
 
   /** The position of the newest event with a key; 0 if there is none, or it is gone. */
   long newestOfKey(String source, String key);

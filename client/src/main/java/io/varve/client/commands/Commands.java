@@ -58,6 +58,7 @@ public final class Commands {
   private final Boundary boundary;
   private final RetryPolicy retry;
   private final Optional<Reaction> reaction;
+  private final Optional<Conclusion> conclusion;
   private final CommandExecution blocking;
   private final AsyncCommandExecution async;
 
@@ -87,14 +88,21 @@ public final class Commands {
     }
   }
 
-  private Commands(Core core, Boundary boundary, RetryPolicy retry, Optional<Reaction> reaction) {
+  private Commands(
+      Core core,
+      Boundary boundary,
+      RetryPolicy retry,
+      Optional<Reaction> reaction,
+      Optional<Conclusion> conclusion) {
+    this.conclusion = conclusion;
     this.reaction = reaction;
     this.core = core;
     this.boundary = boundary;
     this.retry = retry;
     BoundaryPosition position = new BoundaryPosition(core.client, boundary, core.threads);
     DecisionMaker decisions =
-        new DecisionMaker(core.client, core.codec, core.newSource, position, core.committedOnly);
+        new DecisionMaker(
+            core.client, core.codec, core.newSource, position, core.committedOnly, conclusion);
     this.blocking = new CommandExecution(core.client, position, decisions, retry, reaction);
     this.async =
         new AsyncCommandExecution(core.client, position, decisions, core.threads, retry, reaction);
@@ -112,7 +120,8 @@ public final class Commands {
 
   /** The same, with another boundary. */
   public Commands withBoundary(Boundary boundary) {
-    return new Commands(core, Objects.requireNonNull(boundary, "boundary"), retry, reaction);
+    return new Commands(
+        core, Objects.requireNonNull(boundary, "boundary"), retry, reaction, conclusion);
   }
 
   /**
@@ -122,7 +131,8 @@ public final class Commands {
    * @param retry how often and how soon; at most 1,000 attempts, whatever it says
    */
   public Commands withRetry(RetryPolicy retry) {
-    return new Commands(core, boundary, Objects.requireNonNull(retry, "retry"), reaction);
+    return new Commands(
+        core, boundary, Objects.requireNonNull(retry, "retry"), reaction, conclusion);
   }
 
   /**
@@ -130,7 +140,15 @@ public final class Commands {
    * landed before, the result is {@link CommandResult.Appended#replayed} and has no positions.
    */
   public Commands reactingTo(Reaction to) {
-    return new Commands(core, boundary, retry, Optional.of(to));
+    return new Commands(core, boundary, retry, Optional.of(to), conclusion);
+  }
+
+  /**
+   * The same, appending what a conclusion makes of each decision, also of one that rejects. So the
+   * result is never {@link CommandResult.Rejected}.
+   */
+  public Commands concluding(Conclusion last) {
+    return new Commands(core, boundary, retry, reaction, Optional.of(last));
   }
 
   /** The client of the log that commands are appended to. */
@@ -263,7 +281,7 @@ public final class Commands {
 
     /** The commands. */
     public Commands build() {
-      return new Commands(new Core(this), boundary, retry, Optional.empty());
+      return new Commands(new Core(this), boundary, retry, Optional.empty(), Optional.empty());
     }
   }
 }

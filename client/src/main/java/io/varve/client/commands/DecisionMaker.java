@@ -27,13 +27,16 @@ final class DecisionMaker {
   private final Supplier<? extends EventSourceId> newSource;
   private final BoundaryPosition boundary;
   private final boolean committedOnly;
+  private final Optional<Conclusion> conclusion;
 
   DecisionMaker(
       VarveClient client,
       EventCodec codec,
       Supplier<? extends EventSourceId> newSource,
       BoundaryPosition boundary,
-      boolean committedOnly) {
+      boolean committedOnly,
+      Optional<Conclusion> conclusion) {
+    this.conclusion = conclusion;
     this.committedOnly = committedOnly;
     this.client = client;
     this.codec = codec;
@@ -46,7 +49,19 @@ final class DecisionMaker {
     return CommandThreads.call(
         () -> {
           UnitOfWork unit = new UnitOfWork(client, position);
-          return new Decided(unit, contribute(unit, model, command, unit.checks(), position));
+          Optional<Rejection> rejection = contribute(unit, model, command, unit.checks(), position);
+          if (conclusion.isEmpty()) {
+            return new Decided(unit, rejection);
+          }
+          List<NewEvent> events =
+              conclusion
+                  .get()
+                  .events(
+                      rejection.isPresent() ? List.of() : List.copyOf(unit.events()), rejection);
+          unit.truncate(0);
+          unit.add(
+              events, events.stream().findFirst().map(first -> EventSourceId.of(first.source())));
+          return new Decided(unit, Optional.empty());
         });
   }
 

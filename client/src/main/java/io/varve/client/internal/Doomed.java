@@ -83,7 +83,7 @@ final class Doomed {
     }
     try (Paged<SourceState> all = client.listSources(prefix)) {
       for (SourceState source : all) {
-        if (!OwnSource.isReserved(source.source())) {
+        if (!OwnSource.hasRecords(source.source())) {
           addWhole(source.source());
         }
       }
@@ -91,7 +91,7 @@ final class Doomed {
   }
 
   private void addWhole(String source) {
-    if (OwnSource.isReserved(source)) {
+    if (OwnSource.hasRecords(source)) {
       throw new InvalidArgumentException(
           "source is one of Varve's own, which cannot be erased", "source");
     }
@@ -144,7 +144,7 @@ final class Doomed {
   private void read(ReadOptions.Builder options, Consumer<Event> action) {
     try (EventStream events = client.read(options.tellMissing().build())) {
       for (Event event : events) {
-        if (!OwnType.isOwn(event.type()) && !OwnSource.isReserved(event.source())) {
+        if (!OwnType.isOwn(event.type()) && !OwnSource.hasRecords(event.source())) {
           action.accept(event);
         }
       }

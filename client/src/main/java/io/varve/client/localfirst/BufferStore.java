@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code landed}<td>position → own event that has landed and has not come back yet
  * <tr><td>{@code sources}<td>source → its number here, what is kept of it, up to which position
  * <tr><td>{@code states}<td>source's number and key, or position → event JSON
+ *   <tr><td>{@code intents}<td>a number in the order of their making → an intent and its verdict
  * </table>
  */
 final class BufferStore implements AutoCloseable {
@@ -76,6 +77,7 @@ final class BufferStore implements AutoCloseable {
   private final MVMap<Long, String> landed;
   private final MVMap<String, String> sources;
   private final MVMap<String, String> states;
+  private final MVMap<Long, String> intents;
   private long commits;
 
   private BufferStore(Path file, MVStore store) {
@@ -90,6 +92,7 @@ final class BufferStore implements AutoCloseable {
     landed = store.openMap("landed", types(number, text));
     sources = store.openMap("sources", types(text, text));
     states = store.openMap("states", types(text, text));
+    intents = store.openMap("intents", types(number, text));
   }
 
   private static <K, V> MVMap.Builder<K, V> types(DataType<K> key, DataType<V> value) {
@@ -232,7 +235,7 @@ final class BufferStore implements AutoCloseable {
       Files.deleteIfExists(copy);
       OwnerOnlyFiles.make(copy);
       try (MVStore into = openStore(copy)) {
-        Stream.of(meta, queue, seen, problems, landed, sources, states)
+        Stream.of(meta, queue, seen, problems, landed, sources, states, intents)
             .forEach(map -> copy(map, into));
         into.openMap("meta", types(meta.getKeyType(), meta.getValueType())).remove(SCRUB);
         into.commit();
@@ -442,5 +445,19 @@ final class BufferStore implements AutoCloseable {
 
   private static String prefix(int source) {
     return String.format(Locale.ROOT, "%08x:", source);
+  }
+
+  // --- intents ---
+
+  Map<Long, String> intents() {
+    return new TreeMap<>(intents);
+  }
+
+  void intent(long number, String json) {
+    intents.put(number, json);
+  }
+
+  void clearIntent(long number) {
+    intents.remove(number);
   }
 }

@@ -18,7 +18,10 @@ record Ledger(BufferIdentity identity, OpenSources sources, Outbox outbox, Movin
    */
   static Ledger open(BufferStore store, String clientId, long maxPending) {
     BufferIdentity identity = new BufferIdentity(store, clientId);
-    OpenSources sources = new OpenSources(store, identity);
+    OpenSources sources = new OpenSources(store, identity, new IntentBook(store, clientId));
+    if (!sources.intents().isEmpty()) {
+      sources.openVerdicts();
+    }
     Outbox outbox = new Outbox(store, identity, sources, maxPending);
     return new Ledger(identity, sources, outbox, new Moving(store, identity, sources, outbox));
   }

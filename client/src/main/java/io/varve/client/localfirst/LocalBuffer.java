@@ -66,6 +66,9 @@ public final class LocalBuffer implements AutoCloseable {
   private final ListenerThread listenerThread;
   private final BufferStatus status;
   private final Listeners<BufferMove> moveListeners;
+  private final Listeners<List<LocalIntent>> intentListeners;
+  private final Map<String, CompletableFuture<LocalIntent>> verdictWaiters =
+      new ConcurrentHashMap<>();
   private final Map<String, LocalSource<?>> sources = new ConcurrentHashMap<>();
   private final List<CompletableFuture<Void>> landedWaiters = new CopyOnWriteArrayList<>();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -95,6 +98,7 @@ public final class LocalBuffer implements AutoCloseable {
         };
     this.listenerThread = new ListenerThread(builder.executor, daemons);
     this.moveListeners = new Listeners<>(listenerThread);
+    this.intentListeners = new Listeners<>(listenerThread);
     this.status = new BufferStatus(BufferFacts.of(ledger), new Listeners<>(listenerThread));
     this.storeThread =
         new StoreThread(threads + "-store", store, this::afterCommit, this::storeFailed);
@@ -172,7 +176,7 @@ public final class LocalBuffer implements AutoCloseable {
         storeThread.call(
             false,
             () -> {
-              if (ledger.sources().isOpen(name) || sources.size() >= MAX_SOURCES) {
+              if (ledger.sources().isOpen(name) || ledger.sources().all().size() >= MAX_SOURCES) {
                 throw new StoreThread.RefusedException(
                     new IllegalStateException(
                         ledger.sources().isOpen(name)
@@ -220,6 +224,12 @@ public final class LocalBuffer implements AutoCloseable {
 
   /** Like {@link #append}, without waiting: the future completes when the event is on disk. */
   public CompletableFuture<Long> appendAsync(NewEvent event) {
+    String json = checked(event);
+    return storeThread.submit(true, () -> ledger.outbox().append(event, json));
+  }
+
+  /** An event as JSON, unless no log would take it. */
+  private static String checked(NewEvent event) {
     if (event.source().isEmpty() || event.type().isEmpty()) {
       throw new IllegalArgumentException(
           (event.source().isEmpty() ? "event.source" : "event.type") + ": must not be empty");
@@ -230,7 +240,7 @@ public final class LocalBuffer implements AutoCloseable {
       throw new IllegalArgumentException(
           "event: has " + bytes + " bytes as JSON; the limit is " + MAX_EVENT_BYTES);
     }
-    return storeThread.submit(true, () -> ledger.outbox().append(event, json));
+    return json;
   }
 
   /** The events that the log refuses for good, by number. */
@@ -290,6 +300,96 @@ public final class LocalBuffer implements AutoCloseable {
     return landed;
   }
 
+  // --- intents ---
+
+  /**
+   * Writes what this device wants; a service decides it when it arrives. It is on disk when this
+   * returns, offline too.
+   *
+   * @param wish its type, data and metadata go to the service. Until the verdict it shows in the
+   *     source that it names, under its key, as a pending event whose id is the intent's
+   * @throws IllegalArgumentException if its metadata is no JSON object; else as {@link #append}
+   * @throws IllegalStateException if 64 sources are open: verdicts need one
+   */
+  public LocalIntent intend(NewEvent wish) {
+    return intend(IntentBook.draft(wish, ""), wish);
+  }
+
+  /** The same for a wish that is refused unless an earlier one is accepted. */
+  public LocalIntent intend(NewEvent wish, LocalIntent buildsOn) {
+    return intend(IntentBook.draft(wish, buildsOn.id()), wish);
+  }
+
+  private LocalIntent intend(KeptIntent intent, NewEvent wish) {
+    String unused = checked(wish);
+    OpenSources open = ledger.sources();
+    NewEvent event = open.intents().event(intent);
+    LocalIntent told = intent.told();
+    boolean first =
+        storeThread.call(
+            true,
+            () -> {
+              boolean opens = !open.isOpen(open.intents().verdictSource());
+              if (opens && open.all().size() >= MAX_SOURCES) {
+                throw new StoreThread.RefusedException(
+                    new IllegalStateException(
+                        "at most " + MAX_SOURCES + " sources can be open, and verdicts need one"));
+              }
+              ledger.outbox().append(event);
+              open.openVerdicts();
+              open.together(() -> open.intents().add(intent));
+              return opens;
+            });
+    if (first) {
+      pull.interrupt();
+    }
+    return told;
+  }
+
+  /** This buffer's intents, oldest first: all that are pending, and the newest 1,000 others. */
+  public List<LocalIntent> intents() {
+    return storeThread.call(false, () -> ledger.sources().intents().all());
+  }
+
+  /**
+   * Completes with an intent once it is not pending, on the buffer's own thread: do not wait there.
+   * Fails with {@link IllegalArgumentException} if there is none of that id, and with {@link
+   * ClientClosedException} if the buffer is closed before.
+   */
+  public CompletableFuture<LocalIntent> verdict(String id) {
+    return storeThread
+        .submit(false, () -> verdictWaiters.computeIfAbsent(id, any -> new CompletableFuture<>()))
+        .thenCompose(CompletableFuture::copy);
+  }
+
+  /** Calls a listener with all intents after one has changed, on the buffer's listener executor. */
+  public Registration onIntents(Consumer<? super List<LocalIntent>> listener) {
+    return intentListeners.add(listener);
+  }
+
+  private void tellOfIntents() {
+    IntentBook intents = ledger.sources().intents();
+    if (intents.takeChanged()) {
+      intentListeners.tell(intents.all());
+    }
+    verdictWaiters
+        .entrySet()
+        .removeIf(
+            waiter -> {
+              Optional<KeptIntent> intent = intents.find(waiter.getKey());
+              return intent.isEmpty()
+                  ? waiter
+                      .getValue()
+                      .completeExceptionally(
+                          new IllegalArgumentException(
+                              "id: this buffer has no intent " + waiter.getKey()))
+                  : !intent.get().isPending() && waiter.getValue().complete(intent.get().told());
+            });
+    if (intents.question().isPresent()) {
+      status.push().signal().raise();
+    }
+  }
+
   // --- status ---
 
   /** How the buffer is doing. */
@@ -339,6 +439,7 @@ public final class LocalBuffer implements AutoCloseable {
     ClientClosedException reason = new ClientClosedException("the buffer was closed");
     sources.values().forEach(source -> source.closed(reason));
     landedWaiters.forEach(waiter -> waiter.completeExceptionally(reason));
+    verdictWaiters.values().forEach(waiter -> waiter.completeExceptionally(reason));
   }
 
   // --- within ---
@@ -359,6 +460,7 @@ public final class LocalBuffer implements AutoCloseable {
         source.changed();
       }
     }
+    tellOfIntents();
     status.mayHaveChanged();
   }
 

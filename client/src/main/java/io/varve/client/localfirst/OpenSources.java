@@ -6,6 +6,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Kept;
 import io.varve.client.localfirst.BufferStore.Landed;
+import io.varve.sources.Intents;
 import io.varve.sources.OwnType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,10 +26,12 @@ final class OpenSources {
 
   private final BufferStore store;
   private final BufferIdentity identity;
+  private final IntentBook intents;
   private final Map<String, SourceState<?>> open = new TreeMap<>();
 
   /** None is open yet. */
-  OpenSources(BufferStore store, BufferIdentity identity) {
+  OpenSources(BufferStore store, BufferIdentity identity, IntentBook intents) {
+    this.intents = intents;
     this.store = store;
     this.identity = identity;
   }
@@ -47,6 +50,7 @@ final class OpenSources {
     sources.forEach(SourceState::hold);
     try {
       changes.run();
+      intents.show(open, false);
     } finally {
       sources.forEach(SourceState::release);
     }
@@ -60,6 +64,19 @@ final class OpenSources {
     store.states(source.number(), (key, json) -> source.restore(EventJson.readRecorded(json)));
     source.position(store.source(source.name()).orElseThrow().position());
     overlay(source);
+    intents.show(open, true);
+  }
+
+  /** Follows the client's verdicts from now on. */
+  void openVerdicts() {
+    String name = intents.verdictSource();
+    if (!isOpen(name)) {
+      open(new SourceState<>(name, number(name, intents.kind()), intents));
+    }
+  }
+
+  IntentBook intents() {
+    return intents;
   }
 
   /** The number a source has here; one that was never opened, or folded otherwise, starts anew. */
@@ -108,6 +125,9 @@ final class OpenSources {
   void landed(String json, long number, long position, boolean cameBack) {
     NewEvent event = EventJson.read(json);
     dequeued(event, number);
+    if (Intents.areIn(event.source())) {
+      intents.landed(event.id(), position);
+    }
     // Of a source that was never opened here nothing is shown, so nothing must be kept on top.
     long pulled = store.source(event.source()).map(Kept::position).orElse(Long.MAX_VALUE);
     if (!cameBack && position > pulled) {
@@ -207,6 +227,7 @@ final class OpenSources {
   /** Drops what is kept of erased events, and folds the rest anew. */
   private void forget(SourceState<?> source, Set<Long> positions) {
     List<String> erased = new ArrayList<>();
+    intents.erased(positions);
     source.resetMerged();
     store.states(
         source.number(),
@@ -264,6 +285,7 @@ final class OpenSources {
    * is read they never come back themselves.
    */
   private void cameBack(SourceState<?> source, Event event) {
+    intents.came(event);
     if (event.clientId().equals(identity.clientId())
         && event.bufferId().equals(identity.bufferId())
         && store

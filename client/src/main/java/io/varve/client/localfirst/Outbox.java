@@ -4,6 +4,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.OverloadedException;
 import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.StoreThread.RefusedException;
+import io.varve.sources.Intents;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ final class Outbox {
     store.enqueue(number, json);
     sources.queued(event, number);
     return number;
+  }
+
+  /** Queues what is pushed for an intent. */
+  void append(NewEvent intent) {
+    long unused = append(intent, EventJson.writeExactly(intent));
   }
 
   // --- pushing ---
@@ -145,6 +151,21 @@ final class Outbox {
     if (run.bufferId().equals(identity.bufferId()) && store.queued(number).isPresent()) {
       rejected.put(number, problem);
       store.problem(number, problem);
+      store
+          .queued(number)
+          .filter(json -> !json.isEmpty())
+          .map(EventJson::read)
+          .filter(event -> Intents.areIn(event.source()))
+          .ifPresent(
+              intent -> {
+                // The refusal is its verdict, so it holds back nothing.
+                discard(number);
+                sources.together(
+                    () ->
+                        sources
+                            .intents()
+                            .refused(intent.id(), problem.code() + ": " + problem.detail()));
+              });
     }
   }
 

@@ -2,9 +2,12 @@ package io.varve.client.localfirst;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.varve.client.Event;
+import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Pushes what is queued, one run after the other, in order. Used by one thread. */
@@ -31,7 +34,7 @@ final class Pushing implements SyncLoop.Round {
       push(run);
     } else if (loop.link().state() != Link.State.UP) {
       sayHello(run);
-    } else {
+    } else if (!askForAVerdict()) {
       loop.signal().await(seen);
     }
   }
@@ -172,6 +175,39 @@ final class Pushing implements SyncLoop.Round {
               || e.field().startsWith("events");
       default -> false;
     };
+  }
+
+  /** Asks what became of an intent whose verdict may have been missed; false if there is none. */
+  private boolean askForAVerdict() throws GatewayException, InterruptedException {
+    Optional<IntentBook.Question> question =
+        sync.read(ledger -> ledger.sources().intents().question());
+    if (question.isEmpty()) {
+      return false;
+    }
+    String id = question.get().id();
+    Answers.Fields answer =
+        Answers.fields(
+            sync.gateways()
+                .get(
+                    "/v1/intents/"
+                        + question.get().position()
+                        + new Gateways.Query().add("id", id).add("clientId", sync.clientId())));
+    if (sync.requireSameLog(answer.logIdentity())) {
+      boolean decided = answer.truth("decided");
+      Optional<Event> verdict =
+          Optional.ofNullable(answer.byName().get("verdict"))
+              .map(json -> EventJson.readRecorded(json.toString()));
+      sync.changeForGood(
+          ledger -> {
+            IntentBook intents = ledger.sources().intents();
+            if (answer.byName().containsKey("lost")) {
+              intents.lost(id).ifPresent(ledger.outbox()::append);
+            }
+            ledger.sources().together(() -> intents.answered(id, decided, verdict));
+            return true;
+          });
+    }
+    return true;
   }
 
   /** With nothing to push: whether a gateway lets this client in, and what the log has of it. */

@@ -24,6 +24,7 @@ final class SourceState<S> {
   private final ReentrantLock lock = new ReentrantLock();
   private final TreeMap<Long, LocalEvent> landed = new TreeMap<>();
   private final TreeMap<Long, LocalEvent> queued = new TreeMap<>();
+  private List<LocalEvent> wishes = List.of();
   private long position;
   private boolean caughtUp;
   private @Nullable LocalView<S> view;
@@ -64,6 +65,7 @@ final class SourceState<S> {
         List<LocalEvent> overlay = new ArrayList<>(landed.values());
         // Events that have landed lie before those that have not.
         overlay.addAll(queued.values());
+        overlay.addAll(wishes);
         known = new LocalView<>(fold.with(overlay), queued.size(), position, caughtUp);
         view = known;
       }
@@ -182,6 +184,13 @@ final class SourceState<S> {
     List<Long> numbers = List.copyOf(queued.headMap(number, true).keySet());
     numbers.forEach(this::dequeued);
     return numbers;
+  }
+
+  /** The pending intents that show here, on top of all else. */
+  void wishes(List<LocalEvent> now) {
+    if (!now.equals(wishes)) {
+      change(() -> wishes = now);
+    }
   }
 
   void landed(long at, LocalEvent event) {

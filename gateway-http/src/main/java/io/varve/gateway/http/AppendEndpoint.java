@@ -26,6 +26,7 @@ import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
+import io.varve.sources.Intents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -157,7 +158,10 @@ final class AppendEndpoint implements Endpoint {
     // A reaction holds back those to earlier events of its source.
     body.reaction().ifPresent(any -> Access.requireService(caller, "to react to a delivery"));
     for (int i = 0; i < body.events().size(); i++) {
-      Access.requireAppend(caller, body.events().get(i), "events[" + i + "]");
+      // The nodes check that a verdict belongs to its reaction.
+      if (body.reaction().isEmpty() || !Intents.verdictsAreIn(body.events().get(i).source())) {
+        Access.requireAppend(caller, body.events().get(i), "events[" + i + "]");
+      }
     }
     return body;
   }

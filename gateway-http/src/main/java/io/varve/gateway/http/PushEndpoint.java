@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
+import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.gateway.cluster.ServedLogs;
@@ -15,6 +16,7 @@ import io.varve.gateway.web.FieldNames;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
+import io.varve.sources.Intents;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -60,8 +62,12 @@ final class PushEndpoint implements Endpoint {
     for (int i = 0; i < body.elements().size(); i++) {
       if (body.elements().get(i).event().isPresent()) {
         try {
-          Access.requireAppend(
-              exchange.caller(), body.elements().get(i).event().get(), "events[" + i + "]");
+          NewEvent event = body.elements().get(i).event().get();
+          if (Intents.areIn(event.source())) {
+            PushedIntents.check(exchange.caller(), client, event, "events[" + i + "]");
+          } else {
+            Access.requireAppend(exchange.caller(), event, "events[" + i + "]");
+          }
         } catch (ProblemException e) {
           throw new ProblemException(e.problem().clientSeq(body.firstSequence() + i));
         }
@@ -74,7 +80,11 @@ final class PushEndpoint implements Endpoint {
     PushBody body = run.body();
     AppendRequest request =
         AppendRequest.builder()
-            .events(body.events().stream().map(exchange.caller()::attributed).toList())
+            .events(
+                body.events().stream()
+                    .map(exchange.caller()::attributed)
+                    .map(event -> PushedIntents.withAsker(exchange.caller(), event))
+                    .toList())
             .origin(body.origin(run.client()))
             .build();
     // The client is taken after the wait: the one from before may have been closed meanwhile.

@@ -149,6 +149,10 @@ public final class Routes implements AutoCloseable {
                             new AppendEndpoint(parsing, appends),
                             AppendEndpoint.PARAMETERS)
                         .repeating("tag")))));
+    read(
+        server,
+        "/v1/intents/{position}",
+        Operation.of("intent", new IntentEndpoint(reading), IntentEndpoint.PARAMETERS));
     EventEndpoint events = new EventEndpoint();
     read(server, "/v1/events/{position}", Operation.of("event", events::event));
     read(server, "/v1/events/{position}/data", Operation.of("event-data", events::data));

@@ -1,6 +1,7 @@
 package io.varve.gateway.identity;
 
 import io.varve.gateway.web.Permissions;
+import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
 import java.nio.charset.StandardCharsets;
@@ -114,6 +115,14 @@ public record Grants(
   @Override
   public boolean mayAppend(String source) {
     return !OwnSource.isReserved(source) && covers(append, source);
+  }
+
+  @Override
+  public boolean mayIntend(String clientId) {
+    return append.contains(EVERYTHING)
+        || append.stream()
+            .anyMatch(
+                prefix -> Intents.areIn(prefix) && (Intents.SOURCES + clientId).startsWith(prefix));
   }
 
   @Override

@@ -3,8 +3,10 @@ package io.varve.gateway.web;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
+import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
+import java.util.Optional;
 
 /** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
 public final class Access {
@@ -39,8 +41,11 @@ public final class Access {
     }
   }
 
-  /** Passes if a source may be read. */
+  /** Passes if a source may be read. Every client may read its own verdicts. */
   public static void requireRead(Caller caller, String source, String field) {
+    if (caller.clientId().map(id -> Intents.VERDICT_SOURCES + id).equals(Optional.of(source))) {
+      return;
+    }
     if (OwnSource.isReserved(source)) {
       requireReadEverything(caller, "to read a source that begins with '" + OwnSource.PREFIX + "'");
     } else if (!caller.grants().mayRead(source)) {
@@ -109,6 +114,26 @@ public final class Access {
     if (!caller.grants().mayAppend(source)) {
       throw ungranted(caller, "no grant lets this client append to source '" + source + "'", field);
     }
+    requireType(caller, event, path);
+  }
+
+  /** Passes if a client may write an intent, which must be in its own source. */
+  public static void requireIntent(Caller caller, String client, NewEvent intent, String path) {
+    if (!intent.source().equals(Intents.SOURCES + client)) {
+      throw denied(
+          "this client's source of intents is '" + Intents.SOURCES + client + "'",
+          path + ".source");
+    }
+    if (!caller.grants().mayIntend(client)) {
+      throw ungranted(
+          caller,
+          "intents need the grant to append to '" + Intents.SOURCES + "'",
+          path + ".source");
+    }
+    requireType(caller, intent, path);
+  }
+
+  private static void requireType(Caller caller, NewEvent event, String path) {
     if (!caller.grants().mayAppendType(event.type())) {
       throw denied(
           "no grant lets this client append events of type '" + event.type() + "'", path + ".type");

@@ -1,7 +1,7 @@
 package io.varve.gateway.web;
 
 import io.varve.client.NewEvent;
-import io.varve.sources.OwnSource;
+import io.varve.sources.Intents;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +27,6 @@ public record Caller(
     String ungranted,
     boolean renewable) {
 
-  /** What the tag begins with that names the user who wrote an event. */
-  private static final String USER_TAG = OwnSource.PREFIX + "user:";
-
   public Caller {
     Objects.requireNonNull(clientId, "clientId");
     Objects.requireNonNull(grants, "grants");
@@ -43,13 +40,14 @@ public record Caller(
 
   /** An event as it enters the log: tagged with its user, and with no other that it claims. */
   public NewEvent attributed(NewEvent event) {
-    if (user.isEmpty() && event.tags().stream().noneMatch(tag -> tag.startsWith(USER_TAG))) {
+    if (user.isEmpty()
+        && event.tags().stream().noneMatch(tag -> tag.startsWith(Intents.USER_TAG))) {
       return event;
     }
     List<String> tags =
         Stream.concat(
-                event.tags().stream().filter(tag -> !tag.startsWith(USER_TAG)),
-                user.map(id -> USER_TAG + id).stream())
+                event.tags().stream().filter(tag -> !tag.startsWith(Intents.USER_TAG)),
+                user.map(id -> Intents.USER_TAG + id).stream())
             .toList();
     return event.toBuilder().clearTags().tags(tags).build();
   }

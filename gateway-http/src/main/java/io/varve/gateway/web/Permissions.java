@@ -23,6 +23,15 @@ public interface Permissions {
   /** Whether events of a type may be appended, where the source may. */
   boolean mayAppendType(String type);
 
+  /** Whether a client may write intents. */
+  boolean mayIntend(String clientId);
+
+  /** The prefixes of the sources that may be read; {@code *} = all. */
+  List<String> read();
+
+  /** Those of the sources that may be appended to. */
+  List<String> append();
+
   /** Whether the other grants are for a log. */
   boolean mayUse(String log);
 

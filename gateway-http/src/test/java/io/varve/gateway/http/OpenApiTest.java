@@ -85,19 +85,18 @@ class OpenApiTest extends RouteTest {
     client.get("/v1/groups");
     client.get(group);
     JsonNode delivery = client.post(group + "/fetch", "").json().at("/deliveries/0");
-    for (int times = 0; times < 2; times++) {
-      client.post(
-          "/v1/events?source=r",
-          "{\"reaction\":"
-              + delivery.at("/events/0/reaction")
-              + ",\"events\":[{\"source\":\"r\",\"type\":\"R\"}]}");
-    }
+    client.post(
+        "/v1/events?source=r",
+        "{\"reaction\":"
+            + delivery.at("/events/0/reaction")
+            + ",\"events\":[{\"source\":\"r\",\"type\":\"R\"}]}");
     client.post(
         group + "/answers", "{\"refuse\":[{\"delivery\":" + delivery.get("delivery") + "}]}");
     assertThat(client.get(group).json().path("parked")).hasSize(1);
     client.post(group + "/skip?upToVersion=1&source=" + source, "");
     client.post(group + "/resume", "");
     client.get("/v1/groups/none");
+    client.get("/v1/intents/1?id=none&clientId=c");
   }
 
   /** Everything that routes answer: results, conflicts, refusals. */

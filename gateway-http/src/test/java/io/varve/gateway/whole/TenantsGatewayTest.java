@@ -78,6 +78,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
             .replace("{id}", UUID.randomUUID().toString());
     String query =
         switch (path) {
+          case "/v1/intents/1" -> "&id=i";
           case "/v1/origin" -> "&bufferId=b";
           case "/v1/source", "/v1/latest" -> "&source=secret";
           // It would not end otherwise: a position above the head ends it.

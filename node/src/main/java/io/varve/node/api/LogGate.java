@@ -69,6 +69,7 @@ final class LogGate {
   Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
         .or(() -> checkOwnSources(log, append))
+        .or(() -> IntentAppends.check(append, reader::formatLevel))
         .or(
             () ->
                 append.hasRecorded()
@@ -113,7 +114,7 @@ final class LogGate {
               "append.origin", "append.origin is set; with gateway tokens on, only gateways may"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
-      if (OwnSource.isReserved(append.getEvents(i).getSource())) {
+      if (OwnSource.hasRecords(append.getEvents(i).getSource())) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             denied(
@@ -136,7 +137,7 @@ final class LogGate {
         return Optional.of(
             Errors.invalid(field, field + " is " + type + ", which only Varve itself writes"));
       }
-      if (!log.isEmpty() && OwnSource.isReserved(source)) {
+      if (!log.isEmpty() && OwnSource.hasRecords(source)) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             Errors.of(

@@ -10,6 +10,7 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreException;
@@ -162,7 +163,9 @@ final class Backlog {
           foundOldest = true;
           waits(event);
           holdsCheckpoint(event.isMissing() ? StandIns.firstPosition(event) : event.position());
-          if (events.isUnfiltered() && events.log().gone().newestExpired() <= event.position()) {
+          if (events.isUnfiltered()
+              && events.log().gone().newestExpired() <= event.position()
+              && !ownSources(events.log()).more()) {
             addAllAfter(event.position(), events.log(), parked);
             return;
           }
@@ -179,16 +182,17 @@ final class Backlog {
                 ? 0
                 : log.version(source) - log.versionAt(source, position, Direction.BACKWARD);
     long others =
-        log.sources(OwnSource.PREFIX, "", MOST_LISTED).sources().stream()
-            .map(ListedSource::source)
-            .mapToLong(after)
-            .sum();
+        ownSources(log).sources().stream().map(ListedSource::source).mapToLong(after).sum();
     for (ParkedSource.Builder source : parked.values()) {
       long its = after.applyAsLong(source.getSource());
       source.setEvents(source.getEvents() + its);
       others += its;
     }
     counts.setWaiting(counts.getWaiting() + log.head() - position - others);
+  }
+
+  private static SourcePage ownSources(LogReader log) {
+    return log.sources(OwnSource.PREFIX, "", MOST_LISTED);
   }
 
   private boolean givesUp() {

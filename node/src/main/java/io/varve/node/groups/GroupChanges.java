@@ -19,12 +19,14 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ResumeSourcesResponse;
 import io.varve.proto.v1.RewindGroupResponse;
 import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
 /** What operators do to groups, between two rounds of the {@link Coordinator} and on its thread. */
@@ -152,8 +154,22 @@ final class GroupChanges {
   }
 
   SkipEventsResponse skip(Reach reach, String source, long upToVersion) {
+    String log = reach.only().orElseThrow();
+    BiConsumer<Long, Long> refuseIntents =
+        (from, to) -> {
+          if (Intents.areIn(source)) {
+            SkippedIntents.refuse(
+                leader,
+                log,
+                coordinator.journal().records().log(log).orElseThrow(),
+                source,
+                from,
+                to);
+          }
+        };
     return SkipEventsResponse.newBuilder()
-        .setSkipped(change(reach, lane -> lane.skip(source, upToVersion) ? 1 : 0) > 0)
+        .setSkipped(
+            change(reach, lane -> lane.skip(source, upToVersion, refuseIntents) ? 1 : 0) > 0)
         .build();
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * How far one group has come in one log. Not thread-safe.
@@ -269,13 +270,19 @@ final class Lane {
     return chosen.size();
   }
 
-  /** Gives up a parked source's events up to a version; returns whether there were any. */
-  boolean skip(String name, long upToVersion) {
+  /**
+   * Gives up a parked source's events up to a version; returns whether there were any.
+   *
+   * @param before told the first and the last of those versions, while they are not given up yet
+   */
+  boolean skip(String name, long upToVersion, BiConsumer<Long, Long> before) {
     Behind source = behind.get(name);
     if (source == null || !source.isParked() || source.next > upToVersion) {
       return false;
     }
-    source.advanceTo(Math.min(upToVersion, source.last) + 1);
+    long last = Math.min(upToVersion, source.last);
+    before.accept(source.next, last);
+    source.advanceTo(last + 1);
     unpark(source);
     return true;
   }

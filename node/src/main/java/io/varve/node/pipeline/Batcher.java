@@ -143,7 +143,7 @@ final class Batcher {
   private static boolean protects(Append append) {
     return append.getEventsCount() > 0
         && append.getEventsList().stream()
-            .allMatch(event -> OwnSource.isReserved(event.getSource()));
+            .allMatch(event -> OwnSource.hasRecords(event.getSource()));
   }
 
   private void answer(PendingAppend append, PipelineAnswer answer, long nowNanos) {

@@ -47,7 +47,7 @@ public final class Erasure {
     }
     for (int i = 0; i < request.getWholeSourcesCount(); i++) {
       if (request.getWholeSources(i).isEmpty()
-          || OwnSource.isReserved(request.getWholeSources(i))) {
+          || OwnSource.hasRecords(request.getWholeSources(i))) {
         throw Fields.invalid(
             "whole_sources[" + i + "]", "is empty or one of Varve's own, which cannot be erased");
       }

@@ -46,14 +46,14 @@ public final class RuleChanges {
       throw Fields.invalid("rule", "is required");
     }
     Fields.requireAtMost("rule.prefix", rule.getPrefixBytes().size(), MOST_PREFIX_BYTES, "bytes");
-    if (OwnSource.isReserved(rule.getPrefix())
+    if (OwnSource.hasRecords(rule.getPrefix())
         && Stream.of(OwnSource.values())
             .noneMatch(own -> own.mayExpire() && own.source().startsWith(rule.getPrefix()))) {
       throw Fields.invalid(
           "rule.prefix",
           "names records of Varve's own that must stay; only "
               + OwnSource.TOKENS.source()
-              + " may expire");
+              + ", intents and verdicts may expire");
     }
     long seconds = rule.getMaxAge().getSeconds();
     if (rule.hasMaxAge()
@@ -143,6 +143,12 @@ public final class RuleChanges {
                   + version));
     }
     leader.requireLevel();
+    long decided = ExpiryPass.mayExpireUpTo(log, request.getSource());
+    if (request.getUpToVersion() > decided) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          "intents stay until they have a verdict, and these have one up to version " + decided);
+    }
     return request.getDryRun() ? count(request, log) : remove(request, log);
   }
 

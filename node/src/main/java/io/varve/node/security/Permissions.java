@@ -187,7 +187,13 @@ public final class Permissions {
       return denied(grant, field, "may not append to " + source + ", which only nodes write");
     }
     return right(
-        grant, writer == OwnSource.Writer.GATEWAY ? Right.GATEWAY : Right.ADMINISTER, field);
+        grant,
+        switch (writer) {
+          case GATEWAY -> Right.GATEWAY;
+          case HANDLER -> Right.CONSUME;
+          case CLUSTER, NODE, ADMINISTRATOR -> Right.ADMINISTER;
+        },
+        field);
   }
 
   private static Optional<Error> read(Grant grant, String source, String field) {

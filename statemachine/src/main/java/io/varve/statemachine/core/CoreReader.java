@@ -3,6 +3,7 @@ package io.varve.statemachine.core;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -155,6 +156,13 @@ final class CoreReader implements LogReader {
   @Override
   public List<SourcePage.ListedSource> kept(String source, long fromVersion, int most) {
     return log.kept(source, fromVersion, most, head());
+  }
+
+  @Override
+  public long mark(Reaction reaction) {
+    long version = log.mark(reaction);
+    awaitPublished();
+    return version;
   }
 
   @Override

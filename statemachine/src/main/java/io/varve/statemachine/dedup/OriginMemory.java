@@ -1,7 +1,10 @@
 package io.varve.statemachine.dedup;
 
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.sources.Intents;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
@@ -53,7 +56,10 @@ public final class OriginMemory {
       boolean same =
           run.isVoid()
               ? position == 0
-              : gone || (landed != null && encoded.isIn(landed, run.event()));
+              : gone
+                  || (landed != null
+                      && (encoded.isIn(landed, run.event())
+                          || isSameIntent(landed, append.getEvents(run.event()))));
       if (!same) {
         return diverged(run, position);
       }
@@ -80,6 +86,19 @@ public final class OriginMemory {
         false,
         positions,
         uncompared);
+  }
+
+  /**
+   * The gateway writes the client's rights into an intent, and they may change between two
+   * attempts.
+   */
+  private boolean isSameIntent(StoredEvent landed, NewEvent again) {
+    return Intents.areIn(landed.source())
+        && FormatLevel.LOGS.isIn(log.formatLevel())
+        && landed.source().equals(again.getSource())
+        && landed.id().equals(again.getId())
+        && landed.type().equals(again.getType())
+        && landed.data().equals(again.getData());
   }
 
   private static Refused gap(Origin origin, long expected) {

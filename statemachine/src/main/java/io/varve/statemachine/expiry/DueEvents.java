@@ -20,6 +20,7 @@ final class DueEvents {
   private final String source;
   private final Limits limits;
   private final long surplus;
+  private final long lastVersion;
   private long nextVersion = 1;
   private boolean ended;
   private long[] found = {};
@@ -29,6 +30,7 @@ final class DueEvents {
     this.log = log;
     this.source = source.source();
     this.limits = limits;
+    this.lastVersion = ExpiryPass.mayExpireUpTo(log, this.source);
     long maxCount = limits.rule().getMaxCount();
     this.surplus = maxCount == 0 ? 0 : source.version() - maxCount;
     this.ended = surplus <= 0 && limits.old() == 0 && !limits.rule().getNewestPerKey();
@@ -69,7 +71,9 @@ final class DueEvents {
     for (ListedSource event : kept) {
       long position = event.lastPosition();
       boolean surely = event.version() <= surplus || position <= limits.old();
-      if (position > limits.ripe() || (!surely && !limits.rule().getNewestPerKey())) {
+      if (position > limits.ripe()
+          || event.version() > lastVersion
+          || (!surely && !limits.rule().getNewestPerKey())) {
         ended = true;
         break;
       }

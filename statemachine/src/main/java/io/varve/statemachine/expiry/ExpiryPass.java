@@ -2,6 +2,7 @@ package io.varve.statemachine.expiry;
 
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Rule;
+import io.varve.sources.Intents;
 import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
@@ -62,6 +63,13 @@ public final class ExpiryPass {
   /** How many positions stretches have. */
   public static long size(List<Stretch> stretches) {
     return stretches.stream().mapToLong(one -> one.getLast() - one.getFirst() + 1).sum();
+  }
+
+  /**
+   * The highest version of a source that may be removed: an intent stays until it has a verdict.
+   */
+  public static long mayExpireUpTo(LogReader log, String source) {
+    return Intents.areIn(source) ? log.mark(Intents.reaction(source, 1)) : Long.MAX_VALUE;
   }
 
   /** What the next command removes; empty at the end. */

@@ -3,6 +3,7 @@ package io.varve.statemachine.snapshot;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -136,6 +137,11 @@ final class SwitchingReader implements LogReader {
   @Override
   public List<SourcePage.ListedSource> kept(String source, long fromVersion, int most) {
     return read(reader -> reader.kept(source, fromVersion, most));
+  }
+
+  @Override
+  public long mark(Reaction reaction) {
+    return read(reader -> reader.mark(reaction));
   }
 
   @Override

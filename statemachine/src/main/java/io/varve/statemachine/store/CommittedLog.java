@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -119,6 +120,11 @@ public final class CommittedLog {
           }
           return kept;
         });
+  }
+
+  /** See {@link LogReader#mark}. */
+  public long mark(Reaction reaction) {
+    return reading(() -> log.marks().version(MarksColumn.key(reaction)));
   }
 
   /** See {@link LogReader#newestOfKey}. */

@@ -43,7 +43,7 @@ public final class Erasing {
 
   /** Whether an event is one that can be erased, and is not yet. */
   public static boolean canErase(StoredEvent event) {
-    return !OwnSource.isReserved(event.source()) && !OwnType.isOwn(event.type());
+    return !OwnSource.hasRecords(event.source()) && !OwnType.isOwn(event.type());
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
@@ -129,7 +130,7 @@ public final class RestoredStore {
               mark -> {
                 Optional<LogColumns> read =
                     LogNames.isDefault(mark.getLog())
-                        ? Optional.of(store.defaultLog())
+                        ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
                         : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
                 long version =
                     read.map(

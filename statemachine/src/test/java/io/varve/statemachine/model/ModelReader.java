@@ -3,6 +3,7 @@ package io.varve.statemachine.model;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
@@ -216,6 +217,11 @@ final class ModelReader implements LogReader {
         .limit(most)
         .map(event -> new ListedSource(source, event.version(), event.position()))
         .toList();
+  }
+
+  @Override
+  public long mark(Reaction reaction) {
+    throw new UnsupportedOperationException("the model has no marks");
   }
 
   @Override

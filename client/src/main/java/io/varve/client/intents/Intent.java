@@ -1,0 +1,79 @@
+package io.varve.client.intents;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.Event;
+import io.varve.sources.Intents;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What a device wants, and who asked. A gateway has written {@code client}, {@code user} and {@code
+ * rights}, so the device cannot forge them. It has chosen everything else.
+ *
+ * @param id the device's name for it
+ * @param client the id of the client that wrote it
+ * @param user who had logged in there; empty for a client that has only its key
+ * @param rights what the client was granted when the intent landed
+ * @param buildsOn the id of an earlier intent of that client, which was accepted
+ * @param log the name of its log
+ * @param event the intent as the log holds it
+ */
+public record Intent(
+    String id,
+    String client,
+    Optional<String> user,
+    Rights rights,
+    Optional<String> buildsOn,
+    String log,
+    Event event) {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * A client's grants.
+   *
+   * @param read prefixes of the sources that it may read; {@code *} = all
+   * @param append prefixes of those that it may append to
+   */
+  public record Rights(List<String> read, List<String> append) {
+    public Rights {
+      read = List.copyOf(read);
+      append = List.copyOf(append);
+    }
+
+    /** Whether the client may read a source. */
+    public boolean mayRead(String source) {
+      return covers(read, source);
+    }
+
+    /** Whether it may append to one by itself. */
+    public boolean mayAppend(String source) {
+      return covers(append, source);
+    }
+
+    private static boolean covers(List<String> prefixes, String source) {
+      return prefixes.stream().anyMatch(prefix -> prefix.equals("*") || source.startsWith(prefix));
+    }
+  }
+
+  static Intent of(String log, Event event) throws JsonProcessingException {
+    JsonNode metadata = JSON.readTree(event.metadata().toUtf8());
+    JsonNode asker = metadata.path(Intents.ASKER);
+    return new Intent(
+        event.id(),
+        event.clientId(),
+        Optional.ofNullable(asker.path("user").textValue()),
+        new Rights(texts(asker.path("read")), texts(asker.path("append"))),
+        Optional.ofNullable(metadata.path(Intents.BUILDS_ON).textValue()),
+        log,
+        event);
+  }
+
+  private static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(one -> texts.add(one.asText()));
+    return texts;
+  }
+}

@@ -1,0 +1,110 @@
+package io.varve.client.intents;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.Event;
+import io.varve.client.LatestOptions;
+import io.varve.client.NewEvent;
+import io.varve.client.Reaction;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Rejection;
+import io.varve.client.json.Json;
+import io.varve.client.serialization.JsonEventSerializer;
+import io.varve.sources.Intents;
+import io.varve.sources.LogNames;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads and makes the verdicts of one intent's client. */
+final class Verdicts {
+  private final VarveClient log;
+  private final Event intent;
+  private final String key;
+
+  /**
+   * For an intent.
+   *
+   * @param key that of its verdict
+   */
+  Verdicts(VarveClient log, Event intent, String key) {
+    this.log = log;
+    this.intent = intent;
+    this.key = key;
+  }
+
+  /** The verdict of the client's intent with an id, unless there is none or it is gone. */
+  Optional<Event> find(String id) {
+    return log
+        .readLatestPageAsync(
+            LatestOptions.builder(Intents.verdictSource(intent.source()))
+                .keyPrefix(id)
+                .pageSize(1)
+                .build())
+        .join()
+        .events()
+        .stream()
+        .filter(verdict -> verdict.key().equals(id))
+        .findFirst();
+  }
+
+  /** What makes the verdict land once. */
+  Reaction reaction() {
+    return new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version());
+  }
+
+  /** Appends a refusal that rests on nothing else. */
+  void refuse(String reason) {
+    AppendResult unused =
+        log.append(
+            AppendRequest.of(conclude(List.of(), Optional.of(Rejection.because(reason))), List.of())
+                .reactingTo(reaction()));
+  }
+
+  /** The decided events, each tagged with the intent, and the verdict behind them. */
+  List<NewEvent> conclude(List<NewEvent> decided, Optional<Rejection> rejection) {
+    List<NewEvent> events = new ArrayList<>();
+    decided.forEach(event -> events.add(event.toBuilder().tags(Intents.TAG + intent.id()).build()));
+    String data =
+        Json.object(
+            out -> {
+              out.writeNumberField("intentPosition", intent.position());
+              if (rejection.isEmpty()) {
+                out.writeNumberField("events", decided.size());
+              } else {
+                writeReason(out, rejection.get());
+              }
+            });
+    events.add(
+        NewEvent.builder(
+                Intents.verdictSource(intent.source()),
+                rejection.isEmpty() ? Intents.ACCEPTED : Intents.REFUSED)
+            .key(key)
+            // Erasing a user then finds the verdict too.
+            .tags(intent.tags().stream().filter(tag -> tag.startsWith(Intents.USER_TAG)).toList())
+            .data(data)
+            .build());
+    return events;
+  }
+
+  private static void writeReason(JsonGenerator out, Rejection rejection) throws IOException {
+    if (rejection instanceof Rejection.Because because) {
+      out.writeStringField("reason", because.reason());
+    } else {
+      out.writeStringField("reason", rejection.getClass().getSimpleName());
+      out.writeFieldName("details");
+      out.writeRawValue(fields(rejection));
+    }
+  }
+
+  private static String fields(Rejection rejection) {
+    try {
+      return JsonEventSerializer.standard().serialize(rejection).toUtf8();
+    } catch (Exception e) {
+      throw new IllegalStateException(
+          "a " + rejection.getClass().getName() + " cannot be written: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.varve.gateway.http;
+
+import io.varve.client.Bytes;
+import io.varve.client.NewEvent;
+import io.varve.client.json.Json;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.ProblemException;
+import io.varve.sources.Intents;
+import java.util.List;
+import java.util.Map;
+
+/** Checks the intents of a push, and writes into each who asked. */
+final class PushedIntents {
+  private PushedIntents() {}
+
+  /** Throws a {@link ProblemException} unless a client may push this intent. */
+  static void check(Caller caller, String client, NewEvent intent, String path) {
+    Access.requireIntent(caller, client, intent, path);
+    if (!Intents.isId(intent.id())) {
+      throw ProblemException.invalid(path + ".id", "an intent needs an id of " + Intents.ID_RULE);
+    }
+    if (!intent.key().isEmpty()) {
+      throw ProblemException.invalid(path + ".key", "an intent has no key");
+    }
+    String field = path + ".metadata";
+    try {
+      JsonReader.object(
+          metadata(intent),
+          (name, value) -> {
+            if (name.equals(Intents.ASKER)) {
+              throw ProblemException.invalid(
+                  field, "'" + Intents.ASKER + "' is the gateway's to write");
+            } else if (name.equals(Intents.BUILDS_ON) && !Intents.isId(value.text(name))) {
+              throw ProblemException.invalid(
+                  field, "'" + Intents.BUILDS_ON + "' is an intent's id");
+            }
+            value.skip();
+          });
+    } catch (ProblemException e) {
+      throw ProblemException.invalid(
+          field, "an intent's metadata is a JSON object, and here: " + e.problem().detail());
+    }
+  }
+
+  /** A checked intent as it enters the log; any other event as it is. */
+  static NewEvent withAsker(Caller caller, NewEvent event) {
+    if (!Intents.areIn(event.source())) {
+      return event;
+    }
+    String asker =
+        Json.object(
+            out -> {
+              if (caller.user().isPresent()) {
+                out.writeStringField("user", caller.user().get());
+              }
+              for (Map.Entry<String, List<String>> right :
+                  List.of(
+                      Map.entry("read", caller.grants().read()),
+                      Map.entry("append", caller.grants().append()))) {
+                out.writeFieldName(right.getKey());
+                out.writeArray(right.getValue().toArray(String[]::new), 0, right.getValue().size());
+              }
+            });
+    // The device's own entries keep their bytes: a parser would round their numbers.
+    String own = metadata(event).substring(1);
+    return event.toBuilder()
+        .metadata(
+            Bytes.utf8("{\"" + Intents.ASKER + "\":" + asker + (own.equals("}") ? "" : ",") + own))
+        .build();
+  }
+
+  private static String metadata(NewEvent intent) {
+    return intent.metadata().isEmpty()
+        ? "{}"
+        : Json.compact(intent.metadata().asByteBuffer()).orElse("");
+  }
+}

@@ -1,0 +1,302 @@
+package io.varve.gateway.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.Erasures;
+import io.varve.client.GroupStart;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Key;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.intents.IntentHandlers;
+import io.varve.client.localfirst.LocalBuffer;
+import io.varve.client.localfirst.LocalEvent;
+import io.varve.client.localfirst.LocalIntent;
+import io.varve.client.localfirst.LocalSource;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
+import io.varve.gateway.Gateway;
+import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.http.Http;
+import io.varve.gateway.identity.Device;
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.identity.IdentityOptions;
+import io.varve.sources.Intents;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.SnippetPage;
+import io.varve.testkit.AwaitGroup;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Intents of Java buffers and of plain HTTP, through a whole gateway, decided by commands. */
+@Timeout(120)
+class IntentsGatewayTest extends WholeGatewayTest {
+  @TempDir Path directory;
+
+  @Override
+  IdentityOptions identity() {
+    return super.identity()
+        .withDefaultGrants(new Grants(List.of("hall/"), List.of(Intents.SOURCES)));
+  }
+
+  @Test
+  void thePageShowsExactlyTheseSnippets() throws IOException {
+    SnippetPage.assertShows(
+        Checkout.file("docs/intents.md"),
+        Path.of("src/test/java/io/varve/gateway/whole/IntentsGatewayTest.java"));
+  }
+
+  // snippet: command
+  @EventType("SeatWanted")
+  record SeatWanted(String hall, String seat) {}
+
+  @EventType("SeatTaken")
+  record SeatTaken(String by) {}
+
+  record AlreadyTaken(String seat) implements Rejection {}
+
+  @Command
+  record TakeSeat(@Key String hall, String seat, String client) {
+    Object handle(Decision decision) {
+      boolean taken =
+          decision.events(EventSourceId.of(hall)).stream()
+              .anyMatch(one -> one.event().key().equals(seat));
+      return taken ? new AlreadyTaken(seat) : EventWith.of(new SeatTaken(client)).key(seat);
+    }
+  }
+
+  // end
+
+  private GroupConsumer boxOffice() {
+    VarveClient varve = log;
+    // snippet: handlers
+    IntentHandlers handlers =
+        IntentHandlers.builder(EventTypes.of(SeatWanted.class, SeatTaken.class))
+            .on(
+                SeatWanted.class,
+                (wish, intent) -> new TakeSeat(wish.hall(), wish.seat(), intent.client()))
+            .build();
+    GroupConsumer boxOffice = handlers.consumer(varve, "box-office").concurrency(8).start();
+    // end
+    return boxOffice;
+  }
+
+  @BeforeAll
+  void parkAtOnce() {
+    log.groups().create("box-office", IntentHandlers.settings().withAttempts(1));
+  }
+
+  private LocalBuffer open(String name) {
+    return LocalBuffer.builder().gateway(gateway.uri()).directory(directory.resolve(name)).open();
+  }
+
+  private static NewEvent wish(String hall, String seat) {
+    return NewEvent.builder(hall, "SeatWanted")
+        .key(seat)
+        .data("{\"hall\":\"" + hall + "\",\"seat\":\"" + seat + "\"}")
+        .build();
+  }
+
+  private static LocalIntent verdict(LocalBuffer buffer, LocalIntent intent) {
+    return buffer.verdict(intent.id()).join();
+  }
+
+  @Test
+  void oneOfTwoDevicesGetsTheSeatAndTheOtherIsToldWhyAfterARestartToo() {
+    String hall = fresh("hall/");
+    LocalIntent late;
+    try (LocalBuffer grace = open("grace")) {
+      grace.simulateOffline(true);
+      late = grace.intend(wish(hall, "12A"));
+      grace.intend(wish(hall, "12B"), late);
+      assertThat(grace.source(hall).state()).containsOnlyKeys("12A", "12B");
+    }
+    try (GroupConsumer unused = boxOffice()) {
+      try (LocalBuffer buffer = open("ada")) {
+        List<List<String>> shown = new CopyOnWriteArrayList<>();
+        LocalSource<List<String>> types =
+            buffer.source(
+                hall,
+                List.<String>of(),
+                (all, event) -> Stream.concat(all.stream(), Stream.of(event.type())).toList());
+        types.caughtUp().join();
+        types.onChange(view -> shown.add(view.state()));
+        // snippet: intend
+        LocalIntent intent = buffer.intend(wish(hall, "12A"));
+        LocalIntent decided = buffer.verdict(intent.id()).join();
+        // end
+        assertThat(decided.positions()).containsExactly(log.source(hall).lastPosition());
+        Eventually.holds(() -> shown.contains(List.of("SeatTaken")));
+        assertThat(shown.stream().dropWhile(List::isEmpty))
+            .as("never both, never neither")
+            .allMatch(state -> state.size() == 1);
+      }
+      try (LocalBuffer grace = open("grace")) {
+        LocalSource<Map<String, LocalEvent>> seats = grace.source(hall);
+        assertThat(verdict(grace, grace.intents().get(1)).reason())
+            .isEqualTo("builds on an intent that was not accepted");
+        seats.caughtUp().join();
+        assertThat(seats.state())
+            .containsOnlyKeys("12A")
+            .allSatisfy((seat, event) -> assertThat(event.pending()).isFalse());
+      }
+    }
+    try (LocalBuffer grace = open("grace")) {
+      grace.simulateOffline(true);
+      assertThat(verdict(grace, late))
+          .extracting(LocalIntent::state, LocalIntent::reason, LocalIntent::details)
+          .containsExactly(
+              LocalIntent.State.REFUSED, "AlreadyTaken", Optional.of("{\"seat\":\"12A\"}"));
+    }
+    assertThat(log.version(hall)).isOne();
+  }
+
+  @Test
+  void anIntentThatNobodyDecidesParksItsDeviceAloneAndSkippingRefusesIt() {
+    String hall = fresh("hall/");
+    try (LocalBuffer odd = open("odd");
+        LocalBuffer other = open("other");
+        GroupConsumer unused = boxOffice()) {
+      LocalIntent unknown = odd.intend(NewEvent.builder(hall, "EncoreWanted").data("{}").build());
+      LocalIntent unreadable = odd.intend(NewEvent.builder(hall, "SeatWanted").data("[7]").build());
+      String source = Intents.SOURCES + odd.clientId();
+      Eventually.holds(
+          () ->
+              log.groups().describe("box-office").parked().stream()
+                  .anyMatch(
+                      one -> one.source().equals(source) && one.error().contains("EncoreWanted")));
+      assertThat(verdict(other, other.intend(wish(hall, "1A"))).state())
+          .isEqualTo(LocalIntent.State.ACCEPTED);
+      assertThatThrownBy(() -> log.rules().trim(source, 1))
+          .hasMessageContaining("until they have a verdict");
+
+      log.groups().skip("box-office", source, 1);
+      assertThat(verdict(odd, unknown).reason()).isEqualTo("skipped by an operator");
+      assertThat(verdict(odd, unreadable).reason())
+          .isEqualTo("its data cannot be read as SeatWanted");
+      assertThat(log.rules().trim(source, 2)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void anErasedIntentIsRefusedAndAVerdictThatExpiresUnseenIsUnknown() {
+    String hall = fresh("hall/");
+    try (LocalBuffer buffer = open("away")) {
+      LocalIntent expiring = buffer.intend(wish(hall, "1A"));
+      LocalIntent erased = buffer.intend(wish(hall, "2A"));
+      buffer.landed().join();
+      buffer.simulateOffline(true);
+      long position = log.source(Intents.SOURCES + buffer.clientId()).lastPosition();
+      log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "asked");
+      try (GroupConsumer unused = boxOffice()) {
+        AwaitGroup.done(log, "box-office");
+        log.groups().rewind("box-office", GroupStart.first());
+        AwaitGroup.done(log, "box-office");
+      }
+      String verdicts = Intents.VERDICT_SOURCES + buffer.clientId();
+      assertThat(log.version(verdicts)).as("one each, though they came twice").isEqualTo(2);
+      log.rules().trim(verdicts, 1);
+
+      buffer.simulateOffline(false);
+      assertThat(verdict(buffer, erased).reason()).isEqualTo("erased");
+      assertThat(verdict(buffer, expiring).state()).isEqualTo(LocalIntent.State.UNKNOWN);
+    }
+  }
+
+  @Test
+  void aHandlerLearnsWhoAskedAndADeviceCannotForgeIt() {
+    Device device = new Device();
+    Http caller = http.as(token(http, device));
+    String own = Intents.SOURCES + device.clientId();
+    String intent = run("b", 1, own, ",\"id\":\"i\",\"metadata\":{\"n\":12345678901234567890.10}");
+    refused("403 PERMISSION_DENIED", "events[0].source", () -> asBob.post("/v1/push", intent));
+    refused(
+        "403 PERMISSION_DENIED",
+        "events[0].source",
+        () ->
+            caller.post("/v1/push", run("b", 1, Intents.VERDICT_SOURCES + device.clientId(), "")));
+    refused(
+        "403 PERMISSION_DENIED",
+        "",
+        () -> asBob.get("/v1/events?source=" + Intents.VERDICT_SOURCES + device.clientId()));
+    refused(
+        "400 INVALID_ARGUMENT",
+        "events[0].id",
+        () -> caller.post("/v1/push", run("b", 1, own, "")));
+    refused(
+        "400 INVALID_ARGUMENT",
+        "events[0].metadata",
+        () ->
+            caller.post(
+                "/v1/push",
+                run(
+                    "b",
+                    1,
+                    own,
+                    ",\"id\":\"i\",\"metadata\":{\"\\u005fvarve\":{\"user\":\"root\"}}")));
+    assertThatThrownBy(() -> log.append(NewEvent.builder(own, "SeatWanted").build()))
+        .hasMessageContaining("only what its own client pushes");
+    assertThatThrownBy(
+            () ->
+                log.append(
+                    NewEvent.builder(Intents.VERDICT_SOURCES + device.clientId(), Intents.ACCEPTED)
+                        .key("i")
+                        .build()))
+        .hasMessageContaining("a verdict is the last event");
+
+    long position = caller.post("/v1/push", intent).json().at("/positions/0/position").asLong();
+    assertThat(
+            log.readAsync(ReadOptions.builder().source(own).limit(1).build())
+                .join()
+                .get(0)
+                .metadata()
+                .toUtf8())
+        .isEqualTo(
+            "{\"_varve\":{\"read\":[\"hall/\"],\"append\":[\"_varve/intents/\"]},\"n\":12345678901234567890.10}");
+    assertThat(
+            caller.get("/v1/intents/" + position + "?id=i").json().path("decided").asBoolean(true))
+        .isFalse();
+    assertThat(asBob.get("/v1/intents/" + position + "?id=i").json().has("lost")).isTrue();
+
+    grant(device, Grants.everything());
+    Http withOtherRights = http.as(token(http, device));
+    Eventually.holds(() -> withOtherRights.get("/v1/events?source=elsewhere").status() == 200);
+    assertThat(withOtherRights.post("/v1/push", intent).json().at("/positions/0/position").asLong())
+        .as("a retry")
+        .isEqualTo(position);
+    try (GroupConsumer unused = boxOffice()) {
+      AwaitGroup.idle(log.groups(), "box-office", Eventually.PATIENCE);
+      log.groups().skip("box-office", own, 1);
+    }
+  }
+
+  @Test
+  void anIntentThatTheGatewayRefusesHoldsBackNothing() {
+    Gateway strict = start(config -> GatewayConfig.of(List.of(varve.target()), super.identity()));
+    try (LocalBuffer buffer =
+        LocalBuffer.builder().gateway(strict.uri()).directory(directory).open()) {
+      LocalIntent intent = buffer.intend(wish("hall/1", "1A"));
+      buffer.append(NewEvent.builder(fresh("canvas/"), "Painted").build());
+      assertThat(verdict(buffer, intent).reason()).contains("PERMISSION_DENIED", Intents.SOURCES);
+      buffer.landed().join();
+      assertThat(buffer.rejected()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package io.varve.node.api;
+
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Reaction;
+import io.varve.sources.Intents;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.FormatLevel;
+import java.util.Optional;
+import java.util.function.IntSupplier;
+
+/** Refuses appends that would forge an intent, or give one no verdict or two. */
+final class IntentAppends {
+  private IntentAppends() {}
+
+  static Optional<Error> check(Append append, IntSupplier formatLevel) {
+    boolean decides = Intents.isVerdict(append.getReaction());
+    int last = append.getEventsCount() - 1;
+    for (int i = 0; i <= last; i++) {
+      NewEvent event = append.getEvents(i);
+      Optional<String> wrong =
+          Intents.areIn(event.getSource())
+              ? checkIntent(append, event, formatLevel.getAsInt())
+              : Intents.verdictsAreIn(event.getSource()) || (decides && i == last)
+                  ? checkVerdict(append.getReaction(), event, decides && i == last)
+                  : Optional.empty();
+      if (wrong.isPresent()) {
+        String field = "append.events[" + i + "].source";
+        return Optional.of(Errors.invalid(field, field + ": " + wrong.get()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> checkIntent(Append append, NewEvent intent, int level) {
+    if (!FormatLevel.LOGS.isIn(level)) {
+      return Optional.of("it is a source of intents; " + FormatLevel.LOGS.lackedAt(level));
+    }
+    return append.hasOrigin()
+            && intent.getSource().equals(Intents.SOURCES + append.getOrigin().getClientId())
+        ? Optional.empty()
+        : Optional.of("a source of intents takes only what its own client pushes");
+  }
+
+  private static Optional<String> checkVerdict(
+      Reaction reaction, NewEvent verdict, boolean isWhereOneBelongs) {
+    boolean right =
+        isWhereOneBelongs
+            && LogNames.isDefault(reaction.getLog())
+            && Intents.areIn(reaction.getSource())
+            && verdict.getSource().equals(Intents.verdictSource(reaction.getSource()))
+            && (verdict.getType().equals(Intents.ACCEPTED)
+                || verdict.getType().equals(Intents.REFUSED))
+            && !verdict.getKey().isEmpty();
+    return right
+        ? Optional.empty()
+        : Optional.of(
+            "a verdict is the last event of an append that reacts to its intent under the mark of intents; it stands in that client's source of verdicts, with a key and the type "
+                + Intents.ACCEPTED
+                + " or "
+                + Intents.REFUSED);
+  }
+}

@@ -1,0 +1,56 @@
+package io.varve.node.groups;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.membership.RosterLog;
+import io.varve.node.removal.Leading;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.Intents;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import java.util.Optional;
+
+/** Refuses the intents that an operator skips: their devices would wait for ever. */
+final class SkippedIntents {
+  private SkippedIntents() {}
+
+  /**
+   * Appends a refusal for each intent of a source that has no verdict, from one version to another.
+   */
+  static void refuse(
+      Leading leader, String logName, LogReader log, String source, long from, long to) {
+    try (EventCursor cursor = log.source(source, from, LogReader.Direction.FORWARD)) {
+      for (Optional<StoredEvent> next = cursor.next();
+          next.isPresent() && next.get().version() <= to;
+          next = cursor.next()) {
+        StoredEvent intent = next.get();
+        if (intent.isErased() || !OwnType.isOwn(intent.type())) {
+          Command.Builder command =
+              RosterLog.command(refusal(log, intent), leader.now()).toBuilder();
+          command.getAppendBatchBuilder().addLogs(logName);
+          leader.replicate(command);
+        }
+      }
+    }
+  }
+
+  private static Append.Builder refusal(LogReader log, StoredEvent intent) {
+    String verdicts = Intents.verdictSource(intent.source());
+    boolean hasOwnId = !intent.id().isEmpty() && log.newestOfKey(verdicts, intent.id()) == 0;
+    return Append.newBuilder()
+        .setReaction(Intents.reaction(intent.source(), intent.version()))
+        .addEvents(
+            NewEvent.newBuilder()
+                .setSource(verdicts)
+                .setType(Intents.REFUSED)
+                .setKey(hasOwnId ? intent.id() : Intents.keyAt(intent.position()))
+                .setData(
+                    ByteString.copyFromUtf8(
+                        "{\"intentPosition\":"
+                            + intent.position()
+                            + ",\"reason\":\"skipped by an operator\"}")));
+  }
+}
