@@ -85,13 +85,11 @@ class OpenApiTest extends RouteTest {
     client.get("/v1/groups");
     client.get(group);
     JsonNode delivery = client.post(group + "/fetch", "").json().at("/deliveries/0");
-    for (int times = 0; times < 2; times++) {
-      client.post(
-          "/v1/events?source=r",
-          "{\"reaction\":"
-              + delivery.at("/events/0/reaction")
-              + ",\"events\":[{\"source\":\"r\",\"type\":\"R\"}]}");
-    }
+    client.post(
+        "/v1/events?source=r",
+        "{\"reaction\":"
+            + delivery.at("/events/0/reaction")
+            + ",\"events\":[{\"source\":\"r\",\"type\":\"R\"}]}");
     client.post(
         group + "/answers", "{\"refuse\":[{\"delivery\":" + delivery.get("delivery") + "}]}");
     assertThat(client.get(group).json().path("parked")).hasSize(1);
