@@ -45,6 +45,7 @@ const node = ['process'];
 const both = ['console', 'setTimeout', 'clearTimeout', 'URL', 'TextEncoder', 'TextDecoder', 'Buffer', 'Blob', 'File', 'structuredClone', 'performance'];
 
 export default [
+  // client/typescript/eslint.config.mjs holds the TypeScript to these rules, and to those that need its types.
   { ignores: ['**/target/**', '**/node_modules/**', ...OLDER] },
   {
     files: ['**/*.js', '**/*.mjs'],

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
+import io.varve.testing.TypeScriptPackage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Holds the project's JavaScript to {@code eslint.config.mjs} and {@code tsconfig.json}, which say
- * what is older than they are.
+ * what is older than they are, and the TypeScript client to its own two such files.
  */
 @Tag("lint")
 class JavaScriptRulesTest {
@@ -55,6 +56,22 @@ class JavaScriptRulesTest {
     assertThat(said(directory, "eslint", "--config", RULES, "gateway-http"))
         .contains("new.js", "no-undef")
         .doesNotContain("varve.js");
+  }
+
+  /** One run shows both: what the rules find in a wrong file, and that they find nothing else. */
+  @Test
+  void theTypeScriptClientKeepsThemAndAWrongFileIsFound(@TempDir Path copy)
+      throws IOException, InterruptedException {
+    Path client = TypeScriptPackage.copy(copy);
+    Files.writeString(
+        client.resolve("test/wrong.ts"), "Promise.resolve(process.argv[0] == process.argv[1]);\n");
+
+    ProgramRun lint =
+        ProgramRun.of(client, Duration.ofMinutes(5), "npm", "run", "--silent", "lint");
+
+    assertThat(lint.output())
+        .contains(
+            "wrong.ts", "no-floating-promises", "eqeqeq", " 2 problems (2 errors, 0 warnings)");
   }
 
   private String said(Path in, String program, String... arguments)

@@ -1,0 +1,22 @@
+// The project's rules, and typescript-eslint's strict ones, which need the generated types: 'npm run lint' makes them.
+import typescript from 'typescript-eslint';
+import project from '../../eslint.config.mjs';
+
+export default [
+  { ignores: ['target', 'src/generated', 'eslint.config.mjs'] },
+  ...project.filter((part) => part.rules).map((part) => ({ ...part, files: ['**/*.ts'] })),
+  ...typescript.configs.strictTypeChecked,
+  {
+    languageOptions: { parserOptions: { projectService: true } },
+    rules: {
+      // The compiler finds uses that come too early; those in closures are sound.
+      'no-use-before-define': 'off',
+      '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
+      '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
+      '@typescript-eslint/no-floating-promises': [
+        'error',
+        { allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: 'test' }] },
+      ],
+    },
+  },
+];

@@ -1,0 +1,162 @@
+import type { Appended, AppendId, AppendOptions, Condition } from './append/types.js';
+import { integer, invalid } from './checks.js';
+import { ConflictError, hasCode, VarveError } from './errors.js';
+import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
+import type { Filter } from './filters.js';
+import type { CallOptions } from './options.js';
+import type { Read, ReadOptions } from './read/read.js';
+import { Backoff, type Signals, sleep } from './waiting.js';
+
+/** Reads for one attempt of a decision. All that it reads becomes a condition of the append. */
+export interface Decision {
+  /** Counts the attempts, from 1. */
+  readonly attempt: number;
+  /** All events of a source, or all that match a filter of `anyOf`, oldest first. */
+  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]>;
+  /** A source's version, without reading its events; `0n` if it has none. */
+  version(source: string): Promise<bigint>;
+}
+
+/** Reads, and returns the events to append, or none. It runs again after a conflict, so it must have no other effect. */
+export type Decider = (decision: Decision) => Promise<NewEvent | readonly NewEvent[]> | NewEvent | readonly NewEvent[];
+
+/** Here `timeoutMs` holds for each read and append. */
+export interface DecideOptions extends CallOptions {
+  /** How often to decide before the last `ConflictError` is thrown, 1 to 1,000,000. Default: 20. */
+  attempts?: number;
+  /** Whether `read` returns events of the types `OwnType.ERASED` and `OwnType.MISSING`. Otherwise it throws `EVENTS_GONE`. */
+  includeGone?: boolean;
+  /** If an append with this id has landed, its answer is returned and nothing is decided. */
+  appendId?: AppendId;
+}
+
+/**
+ * What a decision needs of a log.
+ *
+ * @internal
+ */
+export interface DecisionLog {
+  signals: Signals;
+  /** Whether appends are reactions, which the log may answer as done before. */
+  reacts: boolean;
+  read(options: ReadOptions): Read;
+  version(source: string): Promise<bigint>;
+  append(events: readonly NewEvent[], options: AppendOptions): Promise<Appended>;
+  getAppend(id: AppendId): Promise<Appended | undefined>;
+}
+
+class Attempt implements Decision {
+  readonly conditions: Condition[] = [];
+  unfinished = 0;
+
+  constructor(
+    readonly attempt: number,
+    private readonly log: DecisionLog,
+    private readonly options: DecideOptions,
+  ) {}
+
+  read(what: { source: string } | { filter: Filter }): Promise<RecordedEvent[]> {
+    return this.track(async () => {
+      const selection = 'filter' in what ? { filter: what.filter } : { source: what.source };
+      if (!selection.filter && !selection.source) throw invalid('source', 'a decision reads a source or a filter');
+      const { signal, timeoutMs, includeGone } = this.options;
+      const read = this.log.read({ ...selection, signal, timeoutMs, tellMissing: true });
+      const events = [];
+      for await (const event of read.events()) events.push(event);
+      if (selection.filter) this.conditions.push({ filter: selection.filter, after: read.head ?? 0n });
+      else this.expect(selection.source, events.at(-1)?.version ?? 0n);
+      const gone = includeGone
+        ? undefined
+        : events.find(({ type }) => type === OwnType.ERASED || type === OwnType.MISSING);
+      if (gone) {
+        const how =
+          gone.type === OwnType.ERASED
+            ? `the event at position ${gone.position} is erased`
+            : `events up to position ${gone.position} have expired`;
+        throw new VarveError(
+          'EVENTS_GONE',
+          `the decision reads ${selection.source ?? 'a filter'}, but ${how}; set includeGone to decide all the same`,
+        );
+      }
+      return events;
+    });
+  }
+
+  version(source: string): Promise<bigint> {
+    return this.track(async () => {
+      const version = await this.log.version(source);
+      this.expect(source, version);
+      return version;
+    });
+  }
+
+  /** Two different versions of one source both stay, so that the append conflicts. */
+  private expect(source: string, version: bigint): void {
+    const known = this.conditions.some(
+      (other) => 'version' in other && other.source === source && other.version === version,
+    );
+    if (!known) this.conditions.push({ source, version });
+  }
+
+  private async track<T>(reading: () => Promise<T>): Promise<T> {
+    this.unfinished++;
+    try {
+      return await reading();
+    } finally {
+      this.unfinished--;
+    }
+  }
+}
+
+/** @internal */
+export async function decide(
+  log: DecisionLog,
+  decider: Decider,
+  options: DecideOptions,
+): Promise<Appended | undefined> {
+  const attempts = integer('attempts', options.attempts ?? 20, 1, 1_000_000);
+  const { appendId } = options;
+  const backoff = new Backoff();
+  for (let number = 1; ; number++) {
+    const landed = appendId && (await log.getAppend(appendId));
+    if (landed) return landed;
+    try {
+      return await decideOnce(log, decider, new Attempt(number, log, options), options);
+    } catch (error) {
+      // The id is in use if the same command, decided elsewhere, has just landed.
+      const overtaken = error instanceof ConflictError || (appendId && hasCode(error, 'APPEND_ID_REUSED'));
+      if (!overtaken || number === attempts) throw error;
+      await sleep(number === 1 ? 0 : backoff.next(), log.signals);
+    }
+  }
+}
+
+async function decideOnce(
+  log: DecisionLog,
+  decider: Decider,
+  attempt: Attempt,
+  options: DecideOptions,
+): Promise<Appended | undefined> {
+  const { conditions } = attempt;
+  const call = { conditions, signal: options.signal, timeoutMs: options.timeoutMs };
+
+  // Several reads may show different moments, and a repeated command or reaction may have read its own events.
+  // An append without events tells whether a refusal rests on either.
+  async function checkReads(): Promise<Appended | undefined> {
+    const checked = conditions.length > (log.reacts ? 0 : 1) ? await log.append([], call) : undefined;
+    return checked?.doneBefore ? checked : options.appendId && log.getAppend(options.appendId);
+  }
+
+  let decided;
+  try {
+    decided = await decider(attempt);
+  } catch (refusal) {
+    const done = refusal instanceof VarveError && refusal.code !== 'EVENTS_GONE' ? undefined : await checkReads();
+    if (done) return done;
+    throw refusal;
+  }
+  if (attempt.unfinished > 0)
+    throw invalid('decider', `returned while ${attempt.unfinished} of its reads were under way; await them`);
+  const events = [decided].flat();
+  return events.length === 0 ? checkReads() : log.append(events, { ...call, appendId: options.appendId });
+}

@@ -1,0 +1,99 @@
+import type { AppendId, FailedCondition } from './append/types.js';
+
+/** What went wrong. An append that fails with any code but `OUTCOME_UNKNOWN` and `FATE_UNKNOWN` has appended nothing. */
+export type ErrorCode =
+  /** The caller's `AbortSignal` has ended the call; its reason is the `cause`. */
+  | 'ABORTED'
+  /** This append id was used for other events. */
+  | 'APPEND_ID_REUSED'
+  | 'CLIENT_CLOSED'
+  /** A condition did not hold: see {@link ConflictError}. */
+  | 'CONFLICT'
+  | 'DEADLINE_EXCEEDED'
+  /** Events that were asked for have expired, or a decision has read erased ones. */
+  | 'EVENTS_GONE'
+  /** The cluster, as it is now, cannot do this; the message says what is in the way. */
+  | 'FAILED_PRECONDITION'
+  /** The append id is so old that the log may have forgotten it. An earlier attempt may have landed. */
+  | 'FATE_UNKNOWN'
+  | 'GROUP_NOT_FOUND'
+  /** A fault of Varve's own. */
+  | 'INTERNAL'
+  /** The request is malformed or over a limit; `field` says where. */
+  | 'INVALID_ARGUMENT'
+  /** The log was restored or replaced, so positions from before mean nothing. */
+  | 'LOG_IDENTITY_MISMATCH'
+  | 'LOG_NOT_FOUND'
+  /** A position is above the head. */
+  | 'OUT_OF_RANGE'
+  /** The append may have landed, or may land yet: see {@link OutcomeUnknownError}. */
+  | 'OUTCOME_UNKNOWN'
+  /** A node, or this client's queue, has too much to do. */
+  | 'OVERLOADED'
+  | 'PERMISSION_DENIED'
+  /** A concurrency scope takes the log too long to check, even after the client has looked through it. */
+  | 'SCOPE_TOO_WIDE'
+  /** No majority of the nodes has room on its disks. */
+  | 'STORAGE_FULL'
+  /** The token is missing, unknown, revoked or expired. */
+  | 'UNAUTHENTICATED'
+  /** No node, or no majority, was reached in time. */
+  | 'UNAVAILABLE'
+  /** The node runs a release that lacks this call. */
+  | 'UNIMPLEMENTED';
+
+/** Every failure of this client. */
+export class VarveError extends Error {
+  override readonly name: string = 'VarveError';
+  /** The field at fault, such as `append.events[3].source`; empty if no one field is. */
+  readonly field: string;
+  /** How long the node asks to wait before another attempt; 0 if it has not said. */
+  readonly retryAfterMs: number;
+
+  constructor(
+    readonly code: ErrorCode,
+    message: string,
+    details: { field?: string; retryAfterMs?: number; cause?: unknown } = {},
+  ) {
+    super(message, 'cause' in details ? { cause: details.cause } : {});
+    this.field = details.field ?? '';
+    this.retryAfterMs = details.retryAfterMs ?? 0;
+  }
+}
+
+/** Conditions did not hold, and nothing was appended. */
+export class ConflictError extends VarveError {
+  override readonly name = 'ConflictError';
+
+  /** @param failed the conditions that failed, in the order of the request */
+  constructor(readonly failed: readonly FailedCondition[]) {
+    super('CONFLICT', failed.map(describe).join('; '));
+  }
+}
+
+/** The append may have landed, or may land yet. Repeat it with `appendId`, and it lands once. */
+export class OutcomeUnknownError extends VarveError {
+  override readonly name = 'OutcomeUnknownError';
+
+  constructor(
+    readonly appendId: AppendId,
+    cause: VarveError,
+  ) {
+    // A node speaks of the attempt that it saw; an earlier one may have landed.
+    const why = cause.message.replace('; nothing was appended', '');
+    super('OUTCOME_UNKNOWN', `the append ${appendId.id} may have landed: ${why}`, { cause });
+  }
+}
+
+/** Whether something that was thrown is a {@link VarveError} with this code. */
+export function hasCode(error: unknown, code: ErrorCode): boolean {
+  return error instanceof VarveError && error.code === code;
+}
+
+function describe({ index, condition, foundVersion, newest }: FailedCondition): string {
+  const found =
+    'source' in condition
+      ? `${condition.source} is at version ${foundVersion}`
+      : `an event matches at position ${newest?.position ?? 0n}`;
+  return `conditions[${index}] does not hold: ${found}`;
+}

@@ -1,0 +1,122 @@
+import { atMostOne, invalid, list, text } from './checks.js';
+import type * as pb from './generated/varve/v1/event.js';
+import { asBuffer, NO_BYTES, toDate, toMillis, toTimestamp } from './wire.js';
+
+/** What events to append and recorded events share. Names have at most 512 bytes; an empty one is not set. */
+export interface EventFields {
+  /** What the event is about. */
+  source: string;
+  /** What happened, such as `PaymentProcessed`. */
+  type: string;
+  /** A label that filters can name, such as `Customer`. */
+  sourceType: string;
+  /** A label, such as `Transactions`. */
+  streamType: string;
+  /** A label, such as `2026-11`. */
+  streamId: string;
+  /** At most 32 labels, such as `order:42`. */
+  tags: readonly string[];
+  /** The entity within the source that this event overwrites: see `readLatest`. */
+  key: string;
+  /** Whether the event removes its key. */
+  tombstone: boolean;
+  /** The payload's media type; empty means JSON. */
+  contentType: string;
+  /** When it happened, by the caller's clock. Orders nothing. */
+  occurred: Date | undefined;
+  /** The application's own id of the event. Not interpreted. */
+  id: string;
+}
+
+/** An event to append. Strings in `data` and `metadata` are stored as UTF-8. */
+export interface NewEvent extends Partial<EventFields> {
+  source: string;
+  type: string;
+  /** The payload, at most 1 MiB. */
+  data?: Uint8Array | string;
+  /** Instead of `data`: a value for `JSON.stringify`. */
+  json?: unknown;
+  /** At most 16 KiB; by convention a JSON object. */
+  metadata?: Uint8Array | string;
+}
+
+/** An event as the log holds it. */
+export interface RecordedEvent extends Readonly<EventFields> {
+  /** Its place in the log, from 1. */
+  readonly position: bigint;
+  /** Its place in its source, from 1. */
+  readonly version: bigint;
+  /** When the log recorded it, cut to milliseconds. */
+  readonly recorded: Date;
+  readonly data: Buffer;
+  readonly metadata: Buffer;
+  /** Which device wrote it, if it is a local-first event. */
+  readonly origin: { clientId: string; bufferId: string; sequence: bigint } | undefined;
+  /** Parses the payload. Throws a `SyntaxError` if it is not JSON. */
+  json(): unknown;
+}
+
+/** The event types that are Varve's own. */
+export const OwnType = {
+  /** What is left of an erased event: its position, version, recorded time and source. */
+  ERASED: '_varve/Erased',
+  /** Follows an erasure in each source that it touched. */
+  ERASURE_NOTICE: '_varve/ErasureNotice',
+  /** Stands for expired events. */
+  MISSING: '_varve/Missing',
+} as const;
+
+/** @internal */
+export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {
+  atMostOne(event, 'data', 'json');
+  const label = (name: keyof NewEvent) => (event[name] === undefined ? '' : text(`${field}.${name}`, event[name]));
+  return {
+    source: text(`${field}.source`, event.source),
+    type: text(`${field}.type`, event.type),
+    sourceType: label('sourceType'),
+    streamType: label('streamType'),
+    streamId: label('streamId'),
+    tags: event.tags === undefined ? [] : list(`${field}.tags`, event.tags, text),
+    key: label('key'),
+    tombstone: Boolean(event.tombstone),
+    data: event.json === undefined ? copy(`${field}.data`, event.data) : toJson(`${field}.json`, event.json),
+    contentType: label('contentType'),
+    metadata: copy(`${field}.metadata`, event.metadata),
+    occurred: event.occurred && toTimestamp(`${field}.occurred`, event.occurred),
+    id: label('id'),
+  };
+}
+
+/** A retry must send the same bytes, whatever the caller does with its own meanwhile. */
+function copy(field: string, value: unknown): Buffer {
+  if (value === undefined) return NO_BYTES;
+  if (value instanceof Uint8Array) return Buffer.from(value);
+  if (typeof value === 'string') return Buffer.from(text(field, value));
+  throw invalid(field, `must be a Uint8Array or a string, but is of the type ${typeof value}`);
+}
+
+function toJson(field: string, value: unknown): Buffer {
+  try {
+    return Buffer.from(JSON.stringify(value));
+  } catch (error) {
+    throw invalid(field, `cannot be written as JSON: ${String(error)}`);
+  }
+}
+
+function json(this: RecordedEvent): unknown {
+  return JSON.parse(this.data.toString());
+}
+
+/** @internal */
+export function toRecordedEvent(event: pb.RecordedEvent): RecordedEvent {
+  const { clientId, bufferId, clientSequence: sequence, ...fields } = event;
+  return {
+    ...fields,
+    data: asBuffer(event.data),
+    metadata: asBuffer(event.metadata),
+    occurred: toDate(event.occurred),
+    recorded: new Date(toMillis(event.recorded)),
+    origin: sequence === 0n ? undefined : { clientId, bufferId, sequence },
+    json,
+  };
+}

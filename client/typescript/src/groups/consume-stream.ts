@@ -1,0 +1,97 @@
+import { type ClientDuplexStream, status as Status, type StatusObject } from '@grpc/grpc-js';
+import type { VarveError } from '../errors.js';
+import {
+  type Answer,
+  type ConsumeRequest,
+  type ConsumeResponse,
+  GroupServiceService,
+  type Join,
+  Verdict,
+} from '../generated/varve/v1/group_service.js';
+import type { Cluster } from '../transport/cluster.js';
+import { fromStatus, unavailable } from '../transport/failure.js';
+
+const MAX_ANSWERS = 4096;
+/** A node says something every 2 seconds. */
+const SILENT_SECONDS = 10;
+
+/** One call of Consume. It gathers answers and credit into messages, and notices a silent node. */
+export class ConsumeStream {
+  /** Credit that the node has and no delivery has used yet. */
+  credit = 0;
+  /** Whether the call is over. */
+  ended = false;
+  /** Why it is over; undefined if the node has ended it in good order after `leave`. */
+  failure: VarveError | undefined;
+  private answers: Answer[] = [];
+  /** The deliveries whose acknowledgements are neither confirmed nor late yet. */
+  private readonly acknowledged = new Set<bigint>();
+  private left = false;
+  /** Counted by a timer's ticks, so that a handler which blocks the process does not look like a silent node. */
+  private silentSeconds = 0;
+  private readonly call: ClientDuplexStream<ConsumeRequest, ConsumeResponse>;
+
+  /**
+   * @param join goes with the first message
+   * @param heard takes each message, whose `confirmed` lists only acknowledgements
+   */
+  constructor(
+    cluster: Cluster,
+    readonly address: string,
+    private join: Join | undefined,
+    heard: (response: ConsumeResponse) => void,
+    private readonly changed: () => void,
+  ) {
+    this.call = cluster.stream(address, GroupServiceService.consume, cluster.signals());
+    const timer = setInterval(() => {
+      if (++this.silentSeconds >= SILENT_SECONDS)
+        this.end(unavailable(`${address} has been silent for ${SILENT_SECONDS} s`));
+    }, 1000);
+    this.call.on('data', (response: ConsumeResponse) => {
+      if (this.ended) return;
+      this.silentSeconds = 0;
+      this.credit -= response.deliveries.length;
+      const confirmed = response.confirmed.filter((number) => this.acknowledged.delete(number));
+      for (const number of response.late) this.acknowledged.delete(number);
+      heard({ ...response, confirmed });
+      changed();
+    });
+    this.call.on('status', (status: StatusObject) => {
+      clearInterval(timer);
+      this.end(this.left && status.code === Status.OK ? undefined : fromStatus(address, status));
+    });
+  }
+
+  /** Keeps an answer for the next `flush`. */
+  readonly answer = (answer: Answer): void => {
+    if (this.ended || this.left) return;
+    if (answer.verdict === Verdict.VERDICT_ACKNOWLEDGE) this.acknowledged.add(answer.delivery);
+    this.answers.push(answer);
+    this.changed();
+  };
+
+  /** Sends the answers, and raises the node's credit to `wanted`. */
+  flush(wanted: number): void {
+    let credit = Math.max(0, wanted - this.credit);
+    this.credit += credit;
+    while (!this.left && (this.join || credit > 0 || this.answers.length > 0)) {
+      this.call.write({ join: this.join, credit, answers: this.answers.splice(0, MAX_ANSWERS) });
+      this.join = undefined;
+      credit = 0;
+    }
+  }
+
+  /** Closes the sending side: the node confirms what it has, takes all other deliveries back, and ends the call. */
+  leave(): void {
+    if (!this.left) this.call.end();
+    this.left = true;
+  }
+
+  end(failure: VarveError | undefined): void {
+    if (this.ended) return;
+    this.ended = true;
+    this.failure = failure;
+    this.call.cancel();
+    this.changed();
+  }
+}

@@ -1,0 +1,72 @@
+import type { VarveClient } from '../client.js';
+import { hasCode, VarveError } from '../errors.js';
+import type { RecordedEvent } from '../events.js';
+import type { Reaction } from '../generated/varve/v1/append.js';
+import type { Log } from '../log.js';
+import type { OpenDelivery } from './open-delivery.js';
+import type { HandlerContext } from './types.js';
+
+/** The context of one call of a handler. Its functions are bound, so that handlers can destructure it. */
+export class EventContext implements HandlerContext {
+  readonly log: string;
+  readonly delivery: bigint;
+  /** The logs in which a reaction is under way, has landed, or may have. */
+  private readonly reactedIn = new Set<Log>();
+  private readonly underWay = new Set<Promise<unknown>>();
+  private over = false;
+
+  constructor(
+    private readonly client: VarveClient,
+    private readonly open: OpenDelivery,
+    private readonly event: RecordedEvent,
+    readonly attempt: number,
+  ) {
+    this.log = open.message.log || 'default';
+    this.delivery = open.message.number;
+  }
+
+  get signal(): AbortSignal {
+    return this.open.signal;
+  }
+
+  readonly moreTime = (): void => {
+    if (!this.over) this.open.moreTime();
+  };
+
+  readonly append: HandlerContext['append'] = (events, options = {}) =>
+    this.react(options.log, (log, reaction) => log.appendFor(reaction, events, options));
+
+  readonly decide: HandlerContext['decide'] = (decider, options = {}) =>
+    this.react(options.log, (log, reaction) => log.decideFor(reaction, decider, options));
+
+  /** Waits for reactions that the handler has not awaited, and throws if one fails: the event must come again then. */
+  async finish(): Promise<void> {
+    this.over = true;
+    for (const outcome of await Promise.allSettled(this.underWay))
+      if (outcome.status === 'rejected') throw outcome.reason;
+  }
+
+  private async react<T>(name: string | undefined, act: (log: Log, reaction: Reaction) => Promise<T>): Promise<T> {
+    const log = this.client.log(name ?? this.log);
+    const { source, version } = this.event;
+    if (this.over || this.reactedIn.has(log)) {
+      const why = this.over
+        ? 'its handler has returned'
+        : `it has a reaction in the log ${log.name}; append all events in one call`;
+      throw new VarveError('FAILED_PRECONDITION', `version ${version} of ${source} takes no further reaction: ${why}`);
+    }
+    this.reactedIn.add(log);
+    const acting = act(log, { groupId: this.open.message.groupId, log: this.open.message.log, source, version });
+    this.underWay.add(acting);
+    try {
+      const outcome = await acting;
+      if (outcome === undefined) this.reactedIn.delete(log);
+      return outcome;
+    } catch (error) {
+      if (!hasCode(error, 'OUTCOME_UNKNOWN') && !hasCode(error, 'FATE_UNKNOWN')) this.reactedIn.delete(log);
+      throw error;
+    } finally {
+      this.underWay.delete(acting);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+// Converts groups to and from the wire.
+import { DAY_MS, integer, invalid, position, text } from '../checks.js';
+import { VarveError } from '../errors.js';
+import { fromFilter, toFilter } from '../filters.js';
+import type * as pb from '../generated/varve/v1/group_service.js';
+import { NO_BYTES, toDuration, toMillis, toTimestamp } from '../wire.js';
+import type { Group, GroupName, GroupSettings, GroupStart } from './types.js';
+
+export function toGroupName(group: GroupName, ownLog: string): pb.GroupName {
+  const { name, log, logPrefix } =
+    typeof group === 'string' ? { name: group, log: undefined, logPrefix: undefined } : group;
+  return {
+    name: text('group.name', name),
+    log: text('group.log', log ?? (logPrefix ? '' : ownLog)),
+    logPrefix: text('group.logPrefix', logPrefix ?? ''),
+  };
+}
+
+export function toGroupStart(start: GroupStart): pb.GroupStart {
+  if (start === 'first') return {};
+  if (start === 'head') return { afterHead: true };
+  if (start instanceof Date) return { afterTime: toTimestamp('start', start) };
+  if (typeof start === 'bigint') return { afterPosition: position('start', start) };
+  throw invalid('start', `must be 'first', 'head', a bigint or a Date, but is ${String(start)}`);
+}
+
+export function toGroup(name: pb.GroupName, settings: Partial<GroupSettings>): pb.Group {
+  const duration = (field: 'timeToAnswerMs' | 'backoffMs' | 'maxBackoffMs', min: number) =>
+    settings[field] === undefined ? undefined : toDuration(integer(field, settings[field], min, DAY_MS));
+  const count = (field: 'attempts' | 'maxBehind', max: number) =>
+    settings[field] === undefined ? 0 : integer(field, settings[field], 1, max);
+  return {
+    name,
+    filter: settings.filter && toFilter('filter', settings.filter),
+    timeToAnswer: duration('timeToAnswerMs', 100),
+    attempts: count('attempts', 1_000_000),
+    backoff: duration('backoffMs', 0),
+    maxBackoff: duration('maxBackoffMs', 0),
+    maxBehind: count('maxBehind', 4096),
+    id: NO_BYTES,
+  };
+}
+
+export function fromGroup(group: pb.Group | undefined): Group {
+  if (!group?.name) throw new VarveError('INTERNAL', "the node's answer has no group");
+  const { name, log, logPrefix } = group.name;
+  return {
+    name,
+    log: logPrefix ? undefined : log || 'default',
+    logPrefix: logPrefix || undefined,
+    filter: group.filter && fromFilter(group.filter),
+    timeToAnswerMs: toMillis(group.timeToAnswer),
+    attempts: group.attempts,
+    backoffMs: toMillis(group.backoff),
+    maxBackoffMs: toMillis(group.maxBackoff),
+    maxBehind: group.maxBehind,
+  };
+}

@@ -1,0 +1,138 @@
+import type { Appended, AppendOptions } from '../append/types.js';
+import type { DecideOptions, Decider } from '../decide.js';
+import type { NewEvent, RecordedEvent } from '../events.js';
+import type { Filter } from '../filters.js';
+import type { CallOptions } from '../options.js';
+
+/** Names a group. A string alone names a group of the client's own log. */
+export type GroupName =
+  | string
+  | {
+      /** 1 to 128 characters of `A-Za-z0-9._-`. */
+      name: string;
+      /** The group's log. With `logPrefix`: the one log of the group that the call is about; default: all. */
+      log?: string;
+      /** For a group of all logs whose names begin with this, later ones too. */
+      logPrefix?: string;
+    };
+
+/** What a group delivers, and how. */
+export interface GroupSettings {
+  /** Which events. Default: all. It never changes. */
+  filter: Filter | undefined;
+  /** How long a delivery stays open, 100 ms to a day. Default: 30,000. */
+  timeToAnswerMs: number;
+  /** After so many failures of one event its source is parked, 1 to 1,000,000. Default: 10. */
+  attempts: number;
+  /** The pause after an event's first failure, which doubles with each further one; up to a day. Default: 1,000. */
+  backoffMs: number;
+  /** The longest such pause, up to a day. Default: 60,000, or `backoffMs` if that is longer. */
+  maxBackoffMs: number;
+  /** How many sources of one log may be delivered, pausing or parked at a time, 1 to 4,096. Default: 4,096. */
+  maxBehind: number;
+}
+
+/** A group that exists. It can be given as a `GroupName`. */
+export interface Group extends GroupSettings {
+  name: string;
+  log: string | undefined;
+  logPrefix: string | undefined;
+}
+
+/** Where a group begins: at the first event, after the head, after a position, or after a time. */
+export type GroupStart = 'first' | 'head' | bigint | Date;
+
+export interface CreateGroupOptions extends Partial<GroupSettings>, CallOptions {
+  /** Default: `'first'`. */
+  start?: GroupStart;
+  /** Whether a group that exists takes these settings. */
+  update?: boolean;
+}
+
+/** How a group stands. */
+export interface GroupDescription {
+  group: Group;
+  /** Matching events that are not acknowledged, without those of parked sources. */
+  waiting: bigint;
+  /** Whether counting was given up, so that there may be more than the numbers say. */
+  atLeast: boolean;
+  /** When the oldest waiting event was recorded. */
+  oldest: Date | undefined;
+  /** For one log: all matching events up to this position are acknowledged or skipped. */
+  checkpoint: bigint;
+  /** Who is connected, and how many deliveries each has not answered. */
+  consumers: { name: string; open: number }[];
+  parkedSources: bigint;
+  /** How many matching events the parked sources hold. */
+  parkedEvents: bigint;
+  /** At most 1,000 parked sources, from `parkedOffset` on. */
+  parked: ParkedSource[];
+  /** Logs in which `maxBehind` sources are parked, so that nothing is delivered. */
+  stalledLogs: string[];
+}
+
+/** A source whose event has failed too often. `version` and `position` are that event's. */
+export interface ParkedSource {
+  log: string;
+  source: string;
+  version: bigint;
+  position: bigint;
+  attempts: number;
+  /** Why it failed the last time. */
+  error: string;
+  /** When that was. */
+  since: Date | undefined;
+  /** How many matching events the source holds, with that one. */
+  events: bigint;
+}
+
+/** Handles one event. Returning acknowledges it; throwing refuses it, and operators see the error's message. */
+export type Handler = (event: RecordedEvent, context: HandlerContext) => unknown;
+
+/** Where a reaction goes. */
+export interface ReactionOptions {
+  /** The log to append to. Default: the event's. */
+  log?: string;
+}
+
+/**
+ * What a handler can do about its event. A *reaction* lands once, however often the event is delivered; a repeated one
+ * is answered with `doneBefore`. So an event has one reaction in each log, and a second throws `FAILED_PRECONDITION`.
+ */
+export interface HandlerContext {
+  /** The event's log. */
+  readonly log: string;
+  /** The delivery's number. It rises within the group, so another system can refuse an older delivery's writes by it. */
+  readonly delivery: bigint;
+  /** 1 more than how often this event has failed. */
+  readonly attempt: number;
+  /** Aborts when the delivery is lost: its time has passed, or its stream has ended. The event comes again then. */
+  readonly signal: AbortSignal;
+  /** Keeps the delivery open for the group's `timeToAnswerMs` from now. */
+  readonly moreTime: () => void;
+  /** Reacts as `Log.append` does. */
+  readonly append: (
+    events: NewEvent | readonly NewEvent[],
+    options?: Omit<AppendOptions, 'appendId'> & ReactionOptions,
+  ) => Promise<Appended>;
+  /** Reacts as `Log.decide` does, reading the log that it appends to. */
+  readonly decide: (
+    decider: Decider,
+    options?: Omit<DecideOptions, 'appendId'> & ReactionOptions,
+  ) => Promise<Appended | undefined>;
+}
+
+export interface ConsumeOptions {
+  /** How many handlers run at a time, each for another source; 1 to 1,024. Default: 1. */
+  concurrency?: number;
+  /** How many events of one source a delivery may have, 1 to 1,000. They share its time to answer. Default: 1. */
+  batchEvents?: number;
+  /** What operators see of this consumer, at most 128 bytes. Default: the host's name and the process id. */
+  consumer?: string;
+  /** Whether to stop once all events are acknowledged or parked. */
+  untilIdle?: boolean;
+  /** Stops the consumer: running handlers finish and are answered, and all other deliveries are handed back. */
+  signal?: AbortSignal;
+  /** Hears the number of each delivery whose acknowledgement is durable: its events never come again. Must not throw. */
+  onConfirmed?: (delivery: bigint) => void;
+}

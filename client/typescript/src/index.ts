@@ -1,0 +1,13 @@
+export type { Appended, AppendId, AppendOptions, Condition, FailedCondition } from './append/types.js';
+export { VarveClient } from './client.js';
+export type { DecideOptions, Decider, Decision } from './decide.js';
+export { ConflictError, type ErrorCode, hasCode, OutcomeUnknownError, VarveError } from './errors.js';
+export { type EventFields, type NewEvent, OwnType, type RecordedEvent } from './events.js';
+export type { Filter, FilterItem, Selection } from './filters.js';
+export type { Groups } from './groups/groups.js';
+export type * from './groups/types.js';
+export type { Log, SourceState } from './log.js';
+export type { LogDescription, Logs } from './logs.js';
+export type { CallOptions, ClientOptions, FreshnessOptions, TlsOptions } from './options.js';
+export type { ReadOptions } from './read/read.js';
+export type { SubscribeOptions } from './read/subscribe.js';

@@ -1,0 +1,194 @@
+import { randomUUID } from 'node:crypto';
+import { Appender } from './append/appender.js';
+import { toAppend, toAppended, toAppendId } from './append/messages.js';
+import type { Appended, AppendId, AppendOptions } from './append/types.js';
+import { narrowScopes } from './append/wide-scopes.js';
+import { text } from './checks.js';
+import { decide, type DecideOptions, type Decider } from './decide.js';
+import { hasCode } from './errors.js';
+import { type NewEvent, type RecordedEvent, toRecordedEvent } from './events.js';
+import type { Reaction } from './generated/varve/v1/append.js';
+import { LogServiceService as Service } from './generated/varve/v1/log_service.js';
+import type { CallOptions, FreshnessOptions } from './options.js';
+import { Read, type ReadOptions, toConsistency } from './read/read.js';
+import { subscribe, type SubscribeOptions } from './read/subscribe.js';
+import type { Cluster, Method } from './transport/cluster.js';
+import type { LogState } from './transport/log-state.js';
+import { formatUuid } from './wire.js';
+
+/** More looks through a wide scope never help: what comes between two is not what makes it wide. */
+const MAX_LOOKS = 3;
+
+/** A source and how far it has come. Both numbers are `0n` if it has no event. */
+export interface SourceState {
+  source: string;
+  version: bigint;
+  /** The position of its newest event. */
+  lastPosition: bigint;
+}
+
+/** One log of a cluster. Every method that calls a node rejects, or ends its iteration, with a `VarveError`. */
+export class Log {
+  private readonly appender: Appender;
+  /** @internal */
+  readonly cluster: Cluster;
+  /** @internal */
+  readonly state: LogState;
+
+  /** @internal */
+  constructor(cluster: Cluster, state: LogState) {
+    this.cluster = cluster;
+    this.state = state;
+    this.appender = new Appender(cluster, state);
+  }
+
+  get name(): string {
+    return this.state.name;
+  }
+
+  /** The log's identity, a UUID, once it is known. A log with another one is `LOG_IDENTITY_MISMATCH`. */
+  get identity(): string | undefined {
+    return this.state.identity.length > 0 ? formatUuid(this.state.identity) : undefined;
+  }
+
+  /** Accepts whatever log answers next, as after a restore. Positions from before may mean nothing then. */
+  forgetIdentity(): void {
+    this.state.forget();
+  }
+
+  /**
+   * Appends up to 4,096 events of together 4 MiB: all land, or none. The client repeats the append under its id until
+   * it has an answer. Appends are sent in the order of the calls; one that a busy node refuses lands after those that
+   * were already sent behind it.
+   *
+   * @throws ConflictError if a condition does not hold
+   * @throws OutcomeUnknownError if the append may have landed
+   */
+  append(events: NewEvent | readonly NewEvent[], options: AppendOptions = {}): Promise<Appended> {
+    return this.appendFor(undefined, events, options);
+  }
+
+  /**
+   * Runs the decider, and appends its events under the conditions of all that it has read. After a conflict it runs the
+   * decider again. Returns undefined if the decider returns no event, and throws what the decider throws.
+   */
+  decide(decider: Decider, options: DecideOptions = {}): Promise<Appended | undefined> {
+    return this.decideFor(undefined, decider, options);
+  }
+
+  /** An id for an append that the caller may repeat itself, for example after a restart. */
+  async newAppendId(options: CallOptions = {}): Promise<AppendId> {
+    return { id: randomUUID(), knownPosition: await this.head(options) };
+  }
+
+  /** The answer of the append with this id, or undefined if it has not landed so far. */
+  async getAppend(id: AppendId, options: CallOptions = {}): Promise<Appended | undefined> {
+    const { appended } = await this.call(Service.getAppend, { ...this.state.named, appendId: toAppendId(id) }, options);
+    return appended && toAppended(appended);
+  }
+
+  /** The events that exist when the iteration begins. If a node is lost, the read goes on with another. */
+  async *read(options: ReadOptions = {}): AsyncGenerator<RecordedEvent, void> {
+    yield* new Read(this.cluster, this.state, options).events();
+  }
+
+  /**
+   * The events that exist and then those to come, without a gap or a duplicate. It outlasts any outage, and waits for a
+   * slow caller. End it by `break` or by its signal.
+   */
+  subscribe(options: SubscribeOptions = {}): AsyncGenerator<RecordedEvent, void> {
+    return subscribe(this.cluster, this.state, options);
+  }
+
+  /** The position of the newest event; `0n` if the log is empty. */
+  async head(options: FreshnessOptions = {}): Promise<bigint> {
+    return (await this.call(Service.getHead, this.fresh(options), options)).head;
+  }
+
+  /** How far a source has come. */
+  async source(source: string, options: FreshnessOptions = {}): Promise<SourceState> {
+    const request = { ...this.fresh(options), source: text('source', source) };
+    const { version, lastPosition } = await this.call(Service.getSource, request, options);
+    return { source, version, lastPosition };
+  }
+
+  /** The sources whose names begin with `prefix`, by name. */
+  async *listSources(options: FreshnessOptions & { prefix?: string } = {}): AsyncGenerator<SourceState, void> {
+    const prefix = text('prefix', options.prefix ?? '');
+    for (let afterSource = '', more = true; more;) {
+      const page = await this.call(
+        Service.listSources,
+        { ...this.fresh(options), prefix, afterSource, limit: 0 },
+        options,
+      );
+      afterSource = page.sources.at(-1)?.source ?? afterSource;
+      more = page.more;
+      yield* page.sources;
+    }
+  }
+
+  /**
+   * The newest event of each of a source's keys that begin with `keyPrefix`, by key, without tombstones. To keep up from
+   * there, take the `head()` before this call, subscribe after it, and let the higher position win.
+   */
+  async *readLatest(
+    source: string,
+    options: FreshnessOptions & { keyPrefix?: string } = {},
+  ): AsyncGenerator<RecordedEvent, void> {
+    const asked = { source: text('source', source), keyPrefix: text('keyPrefix', options.keyPrefix ?? ''), limit: 0 };
+    for (let place = { afterKey: '', asOf: 0n }, more = true; more;) {
+      const page = await this.call(Service.readLatest, { ...this.fresh(options), ...asked, ...place }, options);
+      place = { afterKey: page.lastKey, asOf: page.asOf };
+      more = page.more;
+      yield* page.events.map(toRecordedEvent);
+    }
+  }
+
+  /** @internal */
+  async appendFor(
+    reaction: Reaction | undefined,
+    events: NewEvent | readonly NewEvent[],
+    options: AppendOptions,
+  ): Promise<Appended> {
+    const append = toAppend(events, options, reaction);
+    for (let looks = 0; ; looks++) {
+      try {
+        return await this.appender.append(append, options);
+      } catch (error) {
+        if (!hasCode(error, 'SCOPE_TOO_WIDE') || looks === MAX_LOOKS) throw error;
+      }
+      const conditions = await narrowScopes(this, options.conditions ?? [], options);
+      append.conditions = toAppend([], { conditions }).conditions;
+    }
+  }
+
+  /** @internal */
+  decideFor(reaction: Reaction | undefined, decider: Decider, options: DecideOptions): Promise<Appended | undefined> {
+    return decide(
+      {
+        signals: this.cluster.signals(options),
+        reacts: reaction !== undefined,
+        read: (what) => new Read(this.cluster, this.state, what),
+        version: async (source) => (await this.source(source, options)).version,
+        append: (events, how) => this.appendFor(reaction, events, how),
+        getAppend: (id) => this.getAppend(id, options),
+      },
+      decider,
+      options,
+    );
+  }
+
+  private fresh(options: FreshnessOptions) {
+    return { ...this.state.named, consistency: toConsistency(options) };
+  }
+
+  private async call<Q, R extends { logIdentity: Uint8Array; head?: bigint; asOf?: bigint }>(
+    method: Method<Q, R>,
+    request: Q,
+    options: CallOptions,
+  ): Promise<R> {
+    const answer = await this.cluster.call(method, request, options);
+    this.state.learn(answer.logIdentity, answer.head ?? answer.asOf ?? 0n);
+    return answer;
+  }
+}

@@ -1,0 +1,114 @@
+import { atMostOne, optionalPosition } from '../checks.js';
+import { VarveError } from '../errors.js';
+import { type RecordedEvent, toRecordedEvent } from '../events.js';
+import { type Selection, toSelection } from '../filters.js';
+import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
+import type { Cluster } from '../transport/cluster.js';
+import { isRetriable, unavailable } from '../transport/failure.js';
+import type { LogState } from '../transport/log-state.js';
+import { Backoff, sleep, throwIfAborted } from '../waiting.js';
+import { answersOf, checkOrder, mayResume } from './resume.js';
+
+/** A node that is cut off sends nothing, like one with nothing to send. After so long, the head tells which it is. */
+const SILENCE_MS = 5_000;
+/** A node says within 1.5 s how far it is, also when a filter skips all that is new. */
+const LAST_WORDS_MS = 2_000;
+
+/** Which events to follow. */
+export interface SubscribeOptions extends Selection {
+  /** Begin after this position, at most the head. Default: `0n`. For new events only, give `await log.head()`. */
+  afterPosition?: bigint;
+  /** Instead, begin after this version of `source`. */
+  afterVersion?: bigint;
+  /**
+   * Hears, between two events, that all matching events up to a position have been handed over: a place to resume
+   * after. `caughtUp` says that it was the head. The subscription waits for a promise that this returns.
+   */
+  onProgress?: (progress: { position: bigint; caughtUp: boolean }) => unknown;
+  /** Ends the subscription with `ABORTED`. */
+  signal?: AbortSignal;
+}
+
+/**
+ * One subscription, whatever nodes serve it: without a gap or a duplicate.
+ *
+ * @internal
+ */
+export async function* subscribe(
+  cluster: Cluster,
+  log: LogState,
+  options: SubscribeOptions,
+): AsyncGenerator<RecordedEvent, void> {
+  atMostOne(options, 'afterPosition', 'afterVersion');
+  const selection = toSelection(options);
+  let afterVersion = optionalPosition('afterVersion', options.afterVersion);
+  let reached = optionalPosition('afterPosition', options.afterPosition) ?? 0n;
+  const over = new AbortController();
+  const signals = cluster.signals(options);
+  const backoff = new Backoff();
+
+  async function isStuck(heardAny: boolean): Promise<boolean> {
+    if (!heardAny) return true;
+    try {
+      const { head } = await cluster.call(LogServiceService.getHead, GetHeadRequest.create(log.named), over);
+      await sleep(LAST_WORDS_MS, cluster.signals(over));
+      return head > reached;
+    } catch (error) {
+      // An error that lasts ends the subscription when it subscribes anew.
+      if (isRetriable(error)) {
+        const message = `a subscription to the log ${log.name} may be behind, since no node tells the head`;
+        cluster.warn(new VarveError('UNAVAILABLE', message, { cause: error }));
+      }
+      return true;
+    }
+  }
+
+  try {
+    for (;;) {
+      const address = cluster.nodes.any();
+      const start = afterVersion === undefined ? { afterPosition: reached } : { afterVersion };
+      const request = SubscribeRequest.create({ ...log.named, ...selection, ...start });
+      const answers = answersOf(
+        cluster,
+        address,
+        LogServiceService.subscribe,
+        request,
+        { millis: SILENCE_MS, isStuck },
+        signals,
+      );
+      try {
+        for (;;) {
+          // Only what the nodes throw is caught: an error of onProgress belongs to the caller.
+          const next = await answers.next().catch((error: unknown) => {
+            if (!mayResume(error, reached, log.knownHead)) throw error;
+            return { done: true as const, value: error };
+          });
+          if (next.done) {
+            const lost = next.value ?? unavailable(`${address} ended the stream`);
+            cluster.blame(address, lost);
+            await cluster.pauseEndless(`a subscription to the log ${log.name}`, backoff, lost, signals);
+            break;
+          }
+          const { logIdentity, batch, caughtUp, checkpoint } = next.value;
+          const position = (batch?.events.at(-1) ?? caughtUp ?? checkpoint)?.position ?? 0n;
+          log.learn(logIdentity, position);
+          backoff.reset();
+          for (const event of batch?.events ?? []) {
+            throwIfAborted(signals);
+            checkOrder(options, reached, event, 1n);
+            reached = event.position;
+            if (options.source !== undefined) afterVersion = event.version;
+            yield toRecordedEvent(event);
+          }
+          if (position > reached) reached = position;
+          if (caughtUp ?? checkpoint)
+            await options.onProgress?.({ position: reached, caughtUp: caughtUp !== undefined });
+        }
+      } finally {
+        await answers.return();
+      }
+    }
+  } finally {
+    over.abort();
+  }
+}

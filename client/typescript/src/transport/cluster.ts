@@ -1,0 +1,156 @@
+import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc-js';
+import { DAY_MS, integer, invalid } from '../checks.js';
+import { VarveError } from '../errors.js';
+import type { CallOptions, ClientOptions } from '../options.js';
+import { Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
+import { type Connection, Connections } from './connections.js';
+import { fromStatus, isRetriable } from './failure.js';
+import { Nodes } from './nodes.js';
+
+/** A method of a generated service. */
+export interface Method<Q, R> {
+  path: string;
+  requestSerialize: (request: Q) => Buffer;
+  responseDeserialize: (bytes: Buffer) => R;
+}
+
+/** What one node made of one call, and whom it named the leader. */
+export type Reply<R> = { leader?: string } & ({ answer: R; error?: undefined } | { error: VarveError });
+
+/** After so long a call turns to another node. It doubles whenever it was used up, so that slow answers arrive too. */
+export const FIRST_ATTEMPT_MS = 3_000;
+/** After so many failures in a row, a call that never gives up warns. */
+const LOUD_FAILURES = 10;
+
+/** What all logs of a client share: the nodes, the connections, the settings, and the calls that any node answers. */
+export class Cluster {
+  readonly nodes: Nodes;
+  readonly appendWindow: number;
+  readonly appendQueue: number;
+  readonly warn: (warning: VarveError) => void;
+  private readonly timeoutMs: number;
+  private readonly connections: Connections;
+  private readonly headers = new Metadata();
+  private readonly closing = new AbortController();
+
+  constructor(options: ClientOptions) {
+    this.nodes = new Nodes(options.targets, options.learnAddresses ?? true);
+    this.appendWindow = integer('appendWindow', options.appendWindow ?? 1024, 1, 65_536);
+    this.appendQueue = integer('appendQueue', options.appendQueue ?? 16_384, 0, 1_048_576);
+    this.timeoutMs = integer('timeoutMs', options.timeoutMs ?? 10_000, 1, DAY_MS);
+    this.warn = options.onWarning ?? process.emitWarning.bind(process);
+    this.connections = new Connections(options.tls);
+    this.headers.set('varve-features', 'frames');
+    if (options.token !== undefined) {
+      if (!/^[!-~]+$/.test(options.token)) throw invalid('token', 'must be printable ASCII without blanks');
+      this.headers.set('authorization', `Bearer ${options.token}`);
+    }
+  }
+
+  signals({ signal }: CallOptions = {}): Signals {
+    return [this.closing.signal, signal];
+  }
+
+  timeout({ timeoutMs }: CallOptions): number {
+    return timeoutMs === undefined ? this.timeoutMs : integer('timeoutMs', timeoutMs, 1, DAY_MS);
+  }
+
+  /** Calls one node after the other until one answers, one refuses for good, or the time is over. */
+  async call<Q, R>(method: Method<Q, R>, request: Q, options: CallOptions): Promise<R> {
+    const deadline = performance.now() + this.timeout(options);
+    const signals = this.signals(options);
+    const backoff = new Backoff();
+    for (let attemptMs = FIRST_ATTEMPT_MS; ;) {
+      const address = this.nodes.any();
+      const began = performance.now();
+      const reply = await this.ask(address, method, request, Math.min(attemptMs, deadline - began), signals);
+      if (!reply.error) return reply.answer;
+      if (!isRetriable(reply.error)) throw reply.error;
+      this.blame(address, reply.error);
+      if (performance.now() - began > attemptMs / 2) attemptMs *= 2;
+      const pause = backoff.next(reply.error.retryAfterMs);
+      if (performance.now() + pause >= deadline) throw reply.error;
+      await sleep(pause, signals);
+    }
+  }
+
+  /** Calls one node once. Rejects only if a signal aborts. */
+  ask<Q, R>(address: string, method: Method<Q, R>, request: Q, timeoutMs: number, signals: Signals): Promise<Reply<R>> {
+    return new Promise((resolve, reject) => {
+      throwIfAborted(signals);
+      let leader: string | undefined;
+      const connection = this.connection(address);
+      const call = connection.client.makeUnaryRequest(
+        method.path,
+        method.requestSerialize,
+        method.responseDeserialize,
+        request,
+        this.headers.clone(),
+        { deadline: Date.now() + timeoutMs },
+        (status, answer) => {
+          unlisten();
+          connection.calls--;
+          if (!status) resolve({ answer: answer as R, leader });
+          else resolve({ error: fromStatus(address, status), leader: this.nodes.learn(status.metadata) ?? leader });
+        },
+      );
+      call.on('metadata', (headers: Metadata) => (leader = this.nodes.learn(headers)));
+      const unlisten = onAbort(signals, (error) => {
+        reject(error);
+        call.cancel();
+      });
+    });
+  }
+
+  /** Opens a stream to a node, which a signal cancels. Its event `status` tells how it ended. */
+  stream<Q, R>(address: string, method: Method<Q, R>, signals: Signals): ClientDuplexStream<Q, R> {
+    throwIfAborted(signals);
+    const connection = this.connection(address);
+    const call = connection.client.makeBidiStreamRequest(
+      method.path,
+      method.requestSerialize,
+      method.responseDeserialize,
+      this.headers.clone(),
+    );
+    const unlisten = onAbort(signals, () => {
+      call.cancel();
+    });
+    call.on('error', () => undefined);
+    call.on('metadata', (headers: Metadata) => this.nodes.learn(headers));
+    call.on('status', (status: StatusObject) => {
+      unlisten();
+      connection.calls--;
+      this.nodes.learn(status.metadata);
+    });
+    return call;
+  }
+
+  /** Turns away from a node that has failed. One that is merely busy keeps its callers. */
+  blame(address: string, error: VarveError): void {
+    if (error.code !== 'OVERLOADED') this.nodes.failed(address);
+  }
+
+  /** Waits before the next attempt of a call that never gives up, and warns once if it keeps failing. */
+  async pauseEndless(what: string, backoff: Backoff, cause: VarveError, signals: Signals): Promise<void> {
+    if (backoff.failures === LOUD_FAILURES) {
+      this.warn(
+        new VarveError(
+          cause.code,
+          `${what} has failed ${LOUD_FAILURES} times in a row, and goes on trying: ${cause.message}`,
+          { cause },
+        ),
+      );
+    }
+    await sleep(backoff.next(cause.retryAfterMs), signals);
+  }
+
+  close(): void {
+    this.closing.abort(new VarveError('CLIENT_CLOSED', 'the client is closed'));
+    this.connections.closeIf(() => true);
+  }
+
+  private connection(address: string): Connection {
+    this.connections.closeIf((one) => one.calls === 0 && !this.nodes.all().includes(one.address));
+    return this.connections.take(address);
+  }
+}

@@ -1,0 +1,34 @@
+// A consumer for fault tests: node fault-consumer.js TARGETS GROUP REACTION_LOG
+// It reacts to each event once, prints one line for each fact, and stops in good order on SIGTERM.
+import { writeSync } from 'node:fs';
+import { VarveClient } from '../src/index.js';
+
+const [targets, group, log] = process.argv.slice(2);
+if (!targets || !group || !log) throw new Error('usage: node fault-consumer.js TARGETS GROUP REACTION_LOG');
+
+/** Writes at once, so that a kill loses no fact. */
+function print(line: string): void {
+  writeSync(1, `${line}\n`);
+}
+
+const stop = new AbortController();
+process.once('SIGTERM', () => {
+  stop.abort();
+});
+
+const client = new VarveClient({ targets });
+await client.groups.consume(
+  group,
+  async ({ source, version }, context) => {
+    print(`delivered ${context.delivery} ${source} ${version}`);
+    await context.append({ source, type: 'Reacted', data: `{"version":${version}}` }, { log });
+  },
+  {
+    concurrency: 4,
+    signal: stop.signal,
+    onConfirmed: (delivery) => {
+      print(`confirmed ${delivery}`);
+    },
+  },
+);
+client.close();

@@ -1,0 +1,96 @@
+// A node whose calls a test answers by hand.
+import type { TestContext } from 'node:test';
+import { setTimeout } from 'node:timers/promises';
+import * as grpc from '@grpc/grpc-js';
+import type { Append } from '../src/generated/varve/v1/append.js';
+import { RecordedEvent } from '../src/generated/varve/v1/event.js';
+import {
+  type ConsumeRequest,
+  type ConsumeResponse,
+  GroupServiceService,
+} from '../src/generated/varve/v1/group_service.js';
+import {
+  type AppendStreamRequest,
+  AppendStreamResponse,
+  type DeepPartial,
+  GetHeadResponse,
+  LogServiceService,
+  type ReadRequest,
+  ReadResponse,
+} from '../src/generated/varve/v1/log_service.js';
+import { type ClientOptions, VarveClient, type VarveError } from '../src/index.js';
+
+export type AppendAnswer = DeepPartial<AppendStreamResponse>;
+export type ConsumeCall = grpc.ServerDuplexStream<ConsumeRequest, ConsumeResponse>;
+
+export class MockNode {
+  address = '';
+  head = 0n;
+  readonly frames: AppendStreamRequest[] = [];
+  readonly appends: Append[] = [];
+  readonly reads: ReadRequest[] = [];
+  readonly warnings: VarveError[] = [];
+  /** Undefined holds the answer back. */
+  onAppend: (append: Append) => AppendAnswer | undefined = () => ({
+    appended: { firstPosition: ++this.head, lastPosition: this.head },
+  });
+  onRead: (request: ReadRequest) => DeepPartial<RecordedEvent>[] = () => [];
+  onConsume: (call: ConsumeCall) => void = () => undefined;
+
+  /** Starts a node and a client of it, which both end with the test. */
+  static async start(context: TestContext, options: Partial<ClientOptions> = {}): Promise<[MockNode, VarveClient]> {
+    const node = new MockNode();
+    const server = node.server();
+    const port = await new Promise<number>((resolve) => {
+      server.bindAsync('127.0.0.1:0', grpc.ServerCredentials.createInsecure(), (_error, bound) => resolve(bound));
+    });
+    node.address = `127.0.0.1:${port}`;
+    const onWarning = (warning: VarveError) => node.warnings.push(warning);
+    const client = new VarveClient({ targets: node.address, timeoutMs: 60_000, onWarning, ...options });
+    context.after(() => {
+      client.close();
+      server.forceShutdown();
+    });
+    return [node, client];
+  }
+
+  private server(): grpc.Server {
+    const server = new grpc.Server({ 'grpc.max_concurrent_streams': 128 });
+    server.addService(LogServiceService, {
+      getHead: (_call: unknown, answer: grpc.sendUnaryData<GetHeadResponse>) =>
+        answer(null, GetHeadResponse.create({ head: this.head })),
+      appendStream: (call: grpc.ServerDuplexStream<AppendStreamRequest, AppendStreamResponse>) =>
+        this.appendStream(call),
+      read: (call: grpc.ServerWritableStream<ReadRequest, ReadResponse>) => {
+        this.reads.push(call.request);
+        call.write(ReadResponse.create({ head: this.head, events: this.onRead(call.request) }));
+        call.end();
+      },
+      subscribe: (call: grpc.ServerWritableStream<unknown, unknown>) => {
+        call.write({ logIdentity: Buffer.alloc(0), batch: { events: [RecordedEvent.create({ position: 1n })] } });
+      },
+    });
+    server.addService(GroupServiceService, { consume: (call: ConsumeCall) => this.onConsume(call) });
+    return server;
+  }
+
+  private appendStream(call: grpc.ServerDuplexStream<AppendStreamRequest, AppendStreamResponse>): void {
+    call.sendMetadata(grpc.Metadata.fromHttp2Headers({ 'varve-features': 'frames,read-batch' }));
+    call.on('data', (frame: AppendStreamRequest) => {
+      this.frames.push(frame);
+      const appends = [frame, ...frame.further].map(({ append }) => append as Append);
+      this.appends.push(...appends);
+      const [first, ...further] = appends.flatMap((append) => this.onAppend(append) ?? []);
+      if (first) call.write(AppendStreamResponse.create({ ...first, further }));
+    });
+  }
+}
+
+/** Waits for a condition, for a minute at most. */
+export async function until(holds: () => unknown): Promise<void> {
+  const deadline = performance.now() + 60_000;
+  while (!holds()) {
+    if (performance.now() > deadline) throw new Error(`waited in vain for ${holds.toString()}`);
+    await setTimeout(2);
+  }
+}
