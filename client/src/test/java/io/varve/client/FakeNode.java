@@ -85,6 +85,9 @@ final class FakeNode implements AutoCloseable {
   private static final Metadata.Key<String> LEADER =
       Metadata.Key.of("varve-leader", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final Metadata.Key<String> MEMBERS =
+      Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Kept so that it stays silenced: a node that is meant to die says so at length. */
   private static final List<Logger> NOISE =
       List.of(
@@ -155,6 +158,9 @@ final class FakeNode implements AutoCloseable {
 
   /** Whom the node names as the leader; null = nobody. */
   volatile Supplier<@Nullable String> leader = () -> null;
+
+  /** The header by which the node tells of the members; null = it does not. */
+  volatile @Nullable String toldMembers;
 
   volatile List<Member> members = List.of();
   volatile String leaderId = "";
@@ -292,6 +298,10 @@ final class FakeNode implements AutoCloseable {
               String named = leader.get();
               if (named != null) {
                 to.put(LEADER, named);
+              }
+              String told = toldMembers;
+              if (told != null) {
+                to.put(MEMBERS, told);
               }
             }
           },

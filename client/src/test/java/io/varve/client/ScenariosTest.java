@@ -1,0 +1,104 @@
+package io.varve.client;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Holds the Java client to {@code client/scenarios}, and shows that they find wrong clients. */
+class ScenariosTest {
+
+  @ParameterizedTest
+  @MethodSource("io.varve.client.Scenario#all")
+  void theJavaClientPasses(Scenario scenario) throws Exception {
+    try (JavaDriver driver = new JavaDriver(UnaryOperator.identity())) {
+      ScenarioPlayer.play(scenario, driver);
+    }
+  }
+
+  @Test
+  void aClientThatRepeatsAnAppendUnderANewIdIsFound() throws IOException {
+    isFound(
+        "an append whose answer is lost lands once",
+        builder -> builder.retry(RetryPolicy.none()),
+        client ->
+            call -> {
+              List<String> results = client.perform(call);
+              return results.contains("OUTCOME_UNKNOWN") ? client.perform(call) : results;
+            },
+        "appended 2");
+  }
+
+  @Test
+  void aClientThatTakesANewIdOnlyAfterARefusalIsFound() throws IOException {
+    isFound(
+        "an overloaded leader keeps its callers",
+        builder -> builder.retry(RetryPolicy.none()),
+        ScenariosTest::repeatingAtOnce,
+        "the append ids of 'one'");
+  }
+
+  @Test
+  void aClientThatEndsAReadAtACutIsFound() throws IOException {
+    isFound(
+        "a read goes on behind each cut",
+        builder -> builder.retry(RetryPolicy.none()),
+        client -> call -> client.perform(call).stream().filter(one -> one.matches("\\d+")).toList(),
+        "\"read\"");
+  }
+
+  @Test
+  void aClientThatSubscribesAnewFromTheFirstEventIsFound() throws IOException {
+    isFound(
+        "a subscription goes on behind each cut",
+        UnaryOperator.identity(),
+        client ->
+            call -> {
+              if (call.has("count")) {
+                client.perform(call.<ObjectNode>deepCopy().put("call", "subscribe"));
+              }
+              return client.perform(call);
+            },
+        "\"count\":3");
+  }
+
+  @Test
+  void aClientThatIgnoresNewMembersIsFound() throws IOException {
+    isFound(
+        "a client goes on when all nodes that it was started with are gone",
+        builder -> builder.learnAddresses(false).retry(RetryPolicy.none()),
+        client -> client,
+        "UNAVAILABLE");
+  }
+
+  private static Scenario.Driver repeatingAtOnce(Scenario.Driver client) {
+    return call -> {
+      List<String> results = client.perform(call);
+      while (results.contains("OVERLOADED")) {
+        results = client.perform(call);
+      }
+      return results;
+    };
+  }
+
+  private static void isFound(
+      String name,
+      UnaryOperator<VarveClient.Builder> settings,
+      Function<Scenario.Driver, Scenario.Driver> fault,
+      String finding)
+      throws IOException {
+    Scenario scenario =
+        Scenario.all().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+    try (JavaDriver driver = new JavaDriver(settings)) {
+      assertThatThrownBy(() -> ScenarioPlayer.play(scenario, fault.apply(driver)))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContaining(finding);
+    }
+  }
+}
