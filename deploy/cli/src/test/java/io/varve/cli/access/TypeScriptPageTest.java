@@ -1,0 +1,104 @@
+package io.varve.cli.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.testing.Checkout;
+import io.varve.testing.Markdown;
+import io.varve.testing.NodePackages;
+import io.varve.testing.ProgramRun;
+import io.varve.testing.TypeScriptPackage;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Packs the TypeScript client as docs/typescript-client.md says, installs it in an empty folder,
+ * and compiles and runs the page's examples against real nodes, secured ones too.
+ */
+@Tag("system")
+class TypeScriptPageTest {
+  private static final Path PAGE = Checkout.file("docs/typescript-client.md");
+
+  @TempDir static Path clone;
+  @TempDir Path directory;
+
+  private static Path packed;
+
+  @BeforeAll
+  static void pack() throws IOException, InterruptedException {
+    packed = TypeScriptPackage.copy(clone);
+    run(clone, "sh", "-ec", Markdown.blocks(PAGE, "sh").get(0));
+  }
+
+  @Test
+  void theExamplesWork() throws Exception {
+    String archive = "varve-client-0.1.0.tgz";
+    assertThat(PAGE).content().contains(archive);
+    NodePackages.add(packed.resolve(archive).toString(), directory);
+    // The default timeout is for a machine that is not shared with six nodes and their tests.
+    String examples =
+        String.join("\n", Markdown.blocks(PAGE, "ts"))
+            .replace("new VarveClient({", "new VarveClient({ timeoutMs: 60_000,");
+    Files.writeString(directory.resolve("page.mts"), examples);
+    String compiler = packed.resolve("node_modules/.bin/tsc").toString();
+    run(directory, compiler, "--strict", "--module", "node16", "--types", "node", "page.mts");
+
+    try (TestCluster cluster = TestCluster.whole(directory.resolve("plain"), 3);
+        SecuredNodes secured = new SecuredNodes(directory)) {
+      cluster.start().awaitReady();
+      String token = secured.administer("access create billing --rights append --prefix invoices/");
+      String printed =
+          run(
+              directory,
+              "env",
+              "VARVE_TARGET=" + cluster.target(),
+              "SECURED_TARGET=" + secured.nodes.addresses(),
+              "VARVE_TOKEN=" + token,
+              "node",
+              "--disable-warning=DEP0123",
+              "page.mjs");
+
+      assertThat(printed)
+          .matches(
+              """
+              account-1 is at version 1
+              conditions\\[0] does not hold: account-1 is at version 1
+              fulfilled, rejected
+              read Opened \\{"owner":"Ada"}
+              followed version 4
+              followed version 5
+              sender is bank@example.org
+              0 waiting
+              landed at \\d+
+              """);
+    }
+  }
+
+  @Test
+  void whatTheExamplesLeaveOutWorksToo() throws Exception {
+    try (TestCluster cluster = TestCluster.whole(directory, 3)) {
+      cluster.start().awaitReady();
+
+      assertThat(
+              run(
+                  packed,
+                  "node",
+                  "--test-reporter=tap",
+                  "target/test/real-nodes.js",
+                  cluster.target()))
+          .containsPattern("# pass [1-9]");
+    }
+  }
+
+  private static String run(Path in, String... command) throws IOException, InterruptedException {
+    ProgramRun run = ProgramRun.of(in, Duration.ofMinutes(5), command);
+    assertThat(run.exit()).as(run.output()).isZero();
+    return run.output();
+  }
+}
