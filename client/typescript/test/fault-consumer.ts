@@ -22,6 +22,7 @@ await client.groups.consume(
   async ({ source, version }, context) => {
     print(`delivered ${context.delivery} ${source} ${version}`);
     await context.append({ source, type: 'Reacted', data: `{"version":${version}}` }, { log });
+    print(`handled ${context.delivery} ${source} ${version}`);
   },
   {
     concurrency: 4,

@@ -42,7 +42,7 @@ public final class GroupChecker {
   /** How many times an event was delivered that had been delivered before. */
   public synchronized long redeliveries() {
     List<Item> all = delivered.values().stream().flatMap(List::stream).toList();
-    return all.size() - Set.copyOf(all).size();
+    return (long) all.size() - Set.copyOf(all).size();
   }
 
   /**

@@ -1,0 +1,124 @@
+package io.varve.faults;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.Event;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.testing.GroupChecker;
+import io.varve.testing.GroupChecker.Item;
+import io.varve.testing.processes.QuickJava;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A consumer of a group as a process that can be killed and started again. It reacts to each event
+ * in another log, and prints a line for each fact that a {@link GroupChecker} needs.
+ */
+final class ConsumerProcess implements AutoCloseable {
+  private final List<String> command;
+  private final Path facts;
+  private Process process;
+
+  private ConsumerProcess(List<String> program, Path facts, List<String> arguments)
+      throws IOException {
+    this.command = new ArrayList<>(program);
+    this.command.addAll(arguments);
+    this.facts = facts;
+    this.process = launch();
+  }
+
+  /** With the Java client. The arguments are the target, the group and the log of reactions. */
+  static ConsumerProcess inJava(Path facts, List<String> arguments) throws IOException {
+    List<String> program = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m"));
+    program.add(ConsumerProcess.class.getName());
+    return new ConsumerProcess(program, facts, arguments);
+  }
+
+  /** The same with the built package of the TypeScript client. */
+  static ConsumerProcess inTypeScript(Path built, Path facts, List<String> arguments)
+      throws IOException {
+    String script = built.resolve("target/test/fault-consumer.js").toString();
+    return new ConsumerProcess(List.of("node", script), facts, arguments);
+  }
+
+  private Process launch() throws IOException {
+    return new ProcessBuilder(command)
+        .redirectOutput(Redirect.appendTo(facts.toFile()))
+        .redirectError(Redirect.appendTo(Path.of(facts + ".errors").toFile()))
+        .start();
+  }
+
+  /** Kills it, and starts another. */
+  void killAndStart() throws IOException {
+    close();
+    process = launch();
+  }
+
+  /** How many answers were confirmed to it and those before it. */
+  long confirmed() throws IOException {
+    return Files.readAllLines(facts).stream().filter(line -> line.startsWith("confirmed ")).count();
+  }
+
+  /** Tells what it and those before it have printed. */
+  void tell(GroupChecker checker) throws IOException {
+    for (String line : Files.readAllLines(facts)) {
+      String[] words = line.split(" ", -1);
+      switch (words[0]) {
+        case "delivered" -> checker.delivered(Long.parseLong(words[1]), item(words));
+        case "handled" -> checker.handled(Long.parseLong(words[1]), item(words));
+        case "confirmed" -> checker.confirmed(Long.parseLong(words[1]));
+        default -> {} // The client's own warnings.
+      }
+    }
+  }
+
+  private static Item item(String[] words) {
+    return new Item(words[2], Long.parseLong(words[3]));
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+
+  /** Consumes until standard input ends. */
+  public static void main(String[] arguments) throws IOException {
+    try (VarveClient client = VarveClient.builder().target(arguments[0]).build();
+        GroupConsumer unused =
+            GroupConsumer.builder(client, arguments[1])
+                .concurrency(4)
+                .batchEvents(3)
+                .otherwise(
+                    delivered -> {
+                      Event event = delivered.event();
+                      String fact =
+                          delivered.delivery().number()
+                              + " "
+                              + event.source()
+                              + " "
+                              + event.version();
+                      System.out.println("delivered " + fact);
+                      NewEvent reaction =
+                          NewEvent.builder(event.source(), "Reacted")
+                              .data("{\"version\":" + event.version() + "}")
+                              .build();
+                      delivered.append(
+                          client.log(arguments[2]), AppendRequest.of(List.of(reaction), List.of()));
+                      System.out.println("handled " + fact);
+                    })
+                .onReceipt(
+                    receipt ->
+                        receipt
+                            .confirmed()
+                            .forEach(number -> System.out.println("confirmed " + number)))
+                .start()) {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    }
+  }
+}
