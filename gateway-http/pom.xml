@@ -115,11 +115,11 @@
                   <filelist dir="src/main/js" files="
                       index.js, limits.js, errors.js, waiting.js, encoding.js,
                       numbers.js, json.js, event-body.js, sse-parser.js, identity.js,
-                      gateway.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
+                      gateway.js, intent-record.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
                       places.js, users.js, pace.js,
                       folds.js, own-types.js, source-view.js, push-loop.js, stream-loop.js,
                       tabs.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
-                      varve.js, open.js"/>
+                      intent-body.js, intents.js, verdicts.js, varve.js, open.js"/>
                   <filterchain>
                     <linecontainsregexp negate="true">
                       <regexp pattern="^import .* from '\./|^export \{ "/>

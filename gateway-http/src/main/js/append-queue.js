@@ -19,10 +19,10 @@ class AppendQueue {
   }
 
   /** Resolves once the event and its number are durable. The body is its JSON, or a promise of that. */
-  add(source, body) {
+  add(source, body, intent) {
     if (typeof body !== 'string') body.catch(() => {}); // #read reports it
     return new Promise((resolve, reject) => {
-      this.#queue.push({ source, body, resolve, reject });
+      this.#queue.push({ source, body, intent, resolve, reject });
       this.storing ??= this.#store();
     });
   }
@@ -36,7 +36,7 @@ class AppendQueue {
       const gateways = this.#host.places.mark;
       try {
         if (this.#host.users?.followsToken) await this.#host.users.confirm();
-        const entries = await this.#host.store.append(items.map(({ source, body }) => ({ source, body, ...(gateways && { gateways }) })));
+        const entries = await this.#host.store.append(items.map(({ source, body, intent }) => ({ source, body, ...(gateways && { gateways }), ...(intent && { intent }) })));
         this.error = null;
         this.#onStored(entries);
         const saved = Promise.resolve();

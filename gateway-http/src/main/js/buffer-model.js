@@ -1,4 +1,5 @@
 import { utf8Length } from './encoding.js';
+import { applyIntentChanges, intentRecord } from './intent-record.js';
 
 /**
  * @typedef {object} Entry one buffered event
@@ -12,6 +13,7 @@ import { utf8Length } from './encoding.js';
  * @property {number} [seenAt] where a cached state has it, though no push has told that it landed
  * @property {object} [problem] why it was rejected
  * @property {number} [voidedAt] the log has its number as a void since then: it is kept here for somebody to decide
+ * @property {object} [intent] what is kept beside it, if it is an intent
  * @property {string[]} [gateways] whose log it is for, when the buffer may be another log's
  */
 
@@ -68,6 +70,7 @@ class BufferModel {
   sent = null; // the highest number that may have been sent; null: any may
   logIdentity = null;
   entries = new Map();
+  intents = new Map(); // id → record
   latest = new Map(); // source → {logIdentity, position, events: Map key → event}
   folds = new Map(); // source → Map name → {logIdentity, position, state}
 
@@ -88,6 +91,19 @@ class BufferModel {
   op_add(source, body, gateways) {
     const seq = this.nextSeq++;
     this.entries.set(seq, { seq, bufferId: this.bufferId, source, body, state: 'pending', ...(gateways && { gateways }) });
+  }
+
+  op_intend(source, body, gateways, intent) {
+    this.op_add(source, body, gateways);
+    this.op_intent(intentRecord(Object.assign(this.entries.get(this.nextSeq - 1), { intent })));
+  }
+
+  op_intent(record) {
+    this.intents.set(record.id, record);
+  }
+
+  op_intents(changes) {
+    applyIntentChanges(this.intents, changes);
   }
 
   op_sent(seq) {
@@ -203,6 +219,7 @@ class BufferModel {
     yield ['buffer', this.bufferId, this.nextSeq, this.logIdentity];
     if (this.sent !== null) yield ['sent', this.sent];
     for (const entry of this.entries.values()) yield ['entry', entry];
+    for (const record of this.intents.values()) yield ['intent', record];
     for (const [source, { logIdentity, position, events }] of this.latest) {
       const all = [...events.values()];
       // In pieces, so that no one line of a journal grows without bound.

@@ -3,7 +3,7 @@ export class VarveError extends Error {
   /**
    * @param {string} code one of the gateway's codes, or one of this module's own (see VarveErrorCode)
    * @param {string} detail for people: names the field, the limit and the value
-   * @param {object} [more] status, field, retryAfterMs, expectedSeq, clientSeq, cause
+   * @param {object} [more] status, field, retryAfterMs, expectedSeq, clientSeq, pointer, rule, cause
    */
   constructor(code, detail, more = {}) {
     super(`${code}: ${detail}`, more.cause === undefined ? undefined : { cause: more.cause });
@@ -11,7 +11,7 @@ export class VarveError extends Error {
     this.code = code;
     this.detail = detail;
     this.status = more.status ?? 0;
-    for (const name of ['field', 'retryAfterMs', 'expectedSeq', 'clientSeq']) {
+    for (const name of ['field', 'retryAfterMs', 'expectedSeq', 'clientSeq', 'pointer', 'rule']) {
       if (more[name] !== undefined) this[name] = more[name];
     }
   }
@@ -25,7 +25,7 @@ const closedError = () => new VarveError('CLOSED', 'this varve was closed');
 function plainError(error) {
   if (error === null || error === undefined) return undefined;
   const plain = { code: error.code ?? 'INTERNAL', detail: error.detail ?? String(error.message ?? error) };
-  for (const name of ['status', 'field', 'retryAfterMs', 'clientSeq']) {
+  for (const name of ['status', 'field', 'retryAfterMs', 'clientSeq', 'pointer', 'rule']) {
     if (error[name] !== undefined && error[name] !== 0) plain[name] = error[name];
   }
   return plain;

@@ -6,7 +6,7 @@ function facade(target) {
     ? { read: ['source', 'state', 'pending', 'pendingEvents', 'position', 'caughtUp', 'loaded', 'error', 'ready'], call: ['append', 'onChange', 'close'] }
     : {
         read: ['clientId', 'publicKey', 'bufferId', 'logIdentity', 'status'],
-        call: ['source', 'onStatus', 'simulateOffline', 'rejected', 'discard', 'retry', 'drained', 'signOut', 'close'],
+        call: ['source', 'intend', 'intents', 'onIntents', 'verdict', 'forget', 'onStatus', 'simulateOffline', 'rejected', 'discard', 'retry', 'drained', 'signOut', 'close'],
       };
   const shown = {};
   for (const key of names.read) Object.defineProperty(shown, key, { enumerable: true, get: () => target[key] });

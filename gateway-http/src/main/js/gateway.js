@@ -23,6 +23,8 @@ function problemOf(status, text, headers) {
       retryAfterMs: problem.retryAfterMs ?? (retryAfter > 0 ? retryAfter * 1000 : undefined),
       expectedSeq: problem.expectedSeq,
       clientSeq: problem.clientSeq,
+      pointer: problem.pointer,
+      rule: problem.rule,
     },
   );
 }

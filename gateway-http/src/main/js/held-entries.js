@@ -116,6 +116,10 @@ class HeldEntries {
     return [...sources];
   }
 
+  holdsUnsent(intentId) {
+    return [...this.#entries.values()].some(({ entry }) => entry.intent?.id === intentId && entry.state === 'pending');
+  }
+
   entry(clientSeq) {
     return this.#entries.get(clientSeq)?.entry;
   }

@@ -1,6 +1,7 @@
 import { fits, land, movable, RunTaker } from './buffer-model.js';
 import { closedError, VarveError } from './errors.js';
 import { uuid } from './identity.js';
+import { changedIntent, intentRecord } from './intent-record.js';
 import { lostNumbers } from './memory-store.js';
 
 const asPromise = (request) =>
@@ -202,11 +203,13 @@ class IndexedDbStore {
 
   async load() {
     return this.#read(['meta', 'entries'], async (tx) => {
-      const [buffer, entries] = await Promise.all([
+      const [buffer, entries, intents] = await Promise.all([
         asPromise(tx.objectStore('meta').get('buffer')),
         asPromise(tx.objectStore('entries').getAll()),
+        // In `meta`: a new table would need a new version of the database, which pages of earlier releases cannot open.
+        asPromise(tx.objectStore('meta').getAll(this.#keysOf('intent'))),
       ]);
-      return { ...buffer, entries };
+      return { ...buffer, entries, intents };
     });
   }
 
@@ -217,6 +220,7 @@ class IndexedDbStore {
       const entries = items.map((item, i) => ({ ...item, seq: buffer.nextSeq + i, bufferId: buffer.bufferId, state: 'pending' }));
       meta.put({ ...buffer, nextSeq: buffer.nextSeq + items.length }, 'buffer');
       for (const entry of entries) tx.objectStore('entries').add(entry);
+      for (const entry of entries) if (entry.intent) meta.put(intentRecord(entry), ['intent', entry.intent.id]);
       return entries;
     });
   }
@@ -289,8 +293,24 @@ class IndexedDbStore {
     await this.#inBuffer(bufferId, this.#write, async (tx) => {
       const entries = tx.objectStore('entries');
       const entry = await asPromise(entries.get(seq));
-      if (entry?.state === 'pending') entries.put({ ...entry, state: 'rejected', problem });
+      if (entry?.state !== 'pending') return;
+      entries.put(entry.intent ? { ...entry, state: 'void' } : { ...entry, state: 'rejected', problem });
+      if (entry.intent) await this.#changeIntents(tx, [[entry.intent.id, { state: 'refused', problem }]]);
     });
+  }
+
+  async changeIntents(changes) {
+    await this.#cache(['meta'], (tx) => this.#changeIntents(tx, changes));
+  }
+
+  async #changeIntents(tx, changes) {
+    const meta = tx.objectStore('meta');
+    for (const [id, fields] of changes) {
+      const record = await asPromise(meta.get(['intent', id]));
+      if (record === undefined) continue;
+      if (fields === null) meta.delete(['intent', id]);
+      else meta.put(changedIntent(record, fields), ['intent', id]);
+    }
   }
 
   async discard(seq) {

@@ -10,6 +10,7 @@ const LIMITS = Object.freeze({
   sseBytes: 16 * 1024 * 1024, // one message of a stream
   sources: 64, // sources that one stream follows
   keptLanded: 1000, // landed events kept for the cached state of a source that nobody has open
+  keptIntents: 1000, // decided intents; older ones are forgotten
   retryAfterMs: 5 * 60_000, // the longest that a gateway may tell us to wait
   refusedMs: 30_000, // between attempts of a client that is not known or was revoked
   tokenMarginMs: 30_000, // a token is renewed this long before it ends

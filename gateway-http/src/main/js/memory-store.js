@@ -73,14 +73,14 @@ class MemoryStore {
   }
 
   async load() {
-    const { bufferId, nextSeq, logIdentity, entries } = this.model;
-    return { bufferId, nextSeq, logIdentity, entries: [...entries.values()].map((entry) => ({ ...entry })) };
+    const { bufferId, nextSeq, logIdentity, entries, intents } = this.model;
+    return { bufferId, nextSeq, logIdentity, entries: [...entries.values()].map((entry) => ({ ...entry })), intents: [...intents.values()] };
   }
 
   async append(items) {
     const first = this.model.nextSeq;
     const { bufferId } = this.model;
-    await this.commit(items.map(({ source, body, gateways }) => ['add', source, body, ...(gateways ? [gateways] : [])]));
+    await this.commit(items.map(({ source, body, gateways, intent }) => (intent ? ['intend', source, body, gateways ?? null, intent] : ['add', source, body, ...(gateways ? [gateways] : [])])));
     return items.map((item, i) => ({ ...item, seq: first + i, bufferId, state: 'pending' }));
   }
 
@@ -115,7 +115,12 @@ class MemoryStore {
   async reject(bufferId, seq, problem) {
     const entry = this.model.entries.get(seq);
     if (bufferId !== this.model.bufferId || entry?.state !== 'pending') return;
-    await this.commit([['reject', seq, problem]]);
+    await this.commit(entry.intent ? [['void', seq], ['intents', [[entry.intent.id, { state: 'refused', problem }]]]] : [['reject', seq, problem]]);
+  }
+
+  async changeIntents(changes) {
+    const known = changes.filter(([id]) => this.model.intents.has(id));
+    if (known.length > 0) await this.commit([['intents', known]]);
   }
 
   async discard(seq) {

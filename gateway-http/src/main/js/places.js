@@ -88,14 +88,15 @@ class Places {
 
   /** Moves events that are not for this buffer's log to the place of the gateways that they are for. */
   async leave(store, entries) {
-    for (const { seq, bufferId, source, body, gateways } of entries) {
+    for (const { seq, bufferId, source, body, gateways, intent } of entries) {
       const isTheirs = (place) => place.gateways?.some((gateway) => gateways.includes(gateway));
       const places = await this.#store.setPlaces((all) => (all.some(isTheirs) ? all : [...all, { gateways, logIdentity: null }]));
       const other = await this.#opened(places.findIndex(isTheirs));
-      await other.append([{ source, body }]);
+      await other.append([{ source, body, ...(intent && { intent }) }]);
       if (other !== this.#store) await other.close();
       await store.reject(bufferId, seq, { code: 'OTHER_LOG', detail: 'it went to the buffer of its own log' });
       await store.discard(seq);
+      if (intent !== undefined) await store.changeIntents([[intent.id, null]]);
     }
   }
 

@@ -196,6 +196,7 @@ class PushLoop {
     this.#limit = Math.min(LIMITS.batchEvents, this.#limit * 2);
     const pairs = (positions ?? []).map(({ clientSeq, position }) => [clientSeq, position]);
     const last = batch[batch.length - 1].seq;
+    await this.#host.verdicts.landed(batch, pairs);
     // Beyond the run, the log may have a copy's events under numbers that are given out here only now.
     await this.#host.landed(bufferId, Math.min(landedThrough, last), pairs, head);
     if (landedThrough < last) throw new VarveError('NETWORK', `the gateway took the run up to ${last} and says that ${landedThrough} has landed`);

@@ -28,6 +28,8 @@ class SourceView {
   #closing = new AbortController();
   #own = new Map(); // number → own event on top, in order
   #pending = 0; // of them
+  #wishes = []; // events that stand for intents
+  #baseAt = null; // the position of the base that is shown, also while another is loaded
   #listeners = new Set();
   #notifying = false;
   #persisting = null;
@@ -77,6 +79,8 @@ class SourceView {
     return this.#pending;
   }
 
+  selects = (event) => event.source === this.source;
+
   onChange(listener) {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -106,6 +110,8 @@ class SourceView {
         const epoch = this.#epoch;
         if (this.#isDefault) await this.#replace(new Map(), cached.events);
         else this.#fold.setBase(cached.state);
+        this.#replacing = false;
+        this.#baseAt = cached.position;
         if (epoch === this.#epoch) {
           this.#position = this.#persisted = cached.position;
           this.#logIdentity = cached.logIdentity;
@@ -116,11 +122,12 @@ class SourceView {
       this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a cached state could not be read'));
     }
     this.#started = true;
+    this.refreshWishes();
     if (this.#position !== null) this.#shown();
     this.catchUp();
   }
 
-  /** Makes these events, and the raw ones, the state. In slices, between which the page runs. */
+  /** Makes these events, and the raw ones, the state. In slices, between which the page runs. The caller ends `#replacing`. */
   async #replace(events, raw = []) {
     let steps = 0;
     const isDue = () => ++steps % LIMITS.keysAtOnce === 0;
@@ -131,7 +138,6 @@ class SourceView {
       if (isDue()) await pause();
     }
     for (const keys = this.#fold.replace(events); !keys.next().done; ) if (isDue()) await pause();
-    this.#replacing = false;
   }
 
   #shown() {
@@ -224,8 +230,27 @@ class SourceView {
     if (own.length < this.#own.size) this.#owes = true;
     this.#own = new Map(own.map((event) => [event.clientSeq, event]));
     this.#pending = own.filter((event) => event.pending).length;
-    this.#fold.setOwn(this.#host.overlay ? own : []);
+    this.#showOnTop();
+  }
+
+  /** Shows the intents whose decided events the base does not have. */
+  refreshWishes() {
+    if (!this.#started || this.#wishes.length + this.#host.wished.records.size === 0) return;
+    const wishes = this.#host.wished.wishes(this.selects, this.#baseAt);
+    if (wishes.length === this.#wishes.length && wishes.every((wish, i) => wish === this.#wishes[i])) return;
+    this.#wishes = wishes;
+    this.#showOnTop();
+  }
+
+  #showOnTop() {
+    const number = (event) => (event.bufferId === this.#host.bufferId ? event.clientSeq : 0);
+    this.#fold.setOwn(this.#host.overlay ? [...this.#wishes, ...this.#own.values()].sort((a, b) => number(a) - number(b)) : []);
     this.#notify();
+  }
+
+  #tellIntents(events) {
+    this.#host.wished.pulled(events);
+    this.#host.verdicts.pulled(events);
   }
 
   /** Entries of this source have landed: the store may drop those that the base has. */
@@ -251,6 +276,7 @@ class SourceView {
   }
 
   #take(events, to) {
+    this.#tellIntents(events.filter((event) => event.position > this.#position));
     for (const event of events) {
       if (event.position <= this.#position) continue;
       if (event.type === NOTICE && !this.#isDefault) {
@@ -264,7 +290,9 @@ class SourceView {
       this.#position = event.position;
     }
     if (to > this.#position) this.#position = to;
+    this.#baseAt = this.#position;
     this.dropCovered();
+    this.refreshWishes();
     if (events.some((event) => event.type === NOTICE)) this.#scrubAfter(this.persist());
     else this.#persistSoon();
   }
@@ -331,6 +359,7 @@ class SourceView {
         ? await this.#pull('/v1/latest', { asOf: begun.position, afterKey: begun.lastKey })
         : await this.#pull('/v1/events', { after: begun.position ?? 0, missing: this.#takesMissing || undefined });
       if (epoch !== this.#epoch) return;
+      this.#tellIntents(page.events);
       // An earlier page may have had what was erased since.
       begun.head ??= page.head;
       if (page.events.some((event) => event.type === NOTICE && event.position > begun.head)) return this.#loadAgain();
@@ -344,6 +373,9 @@ class SourceView {
     const { position, own } = begun;
     if (this.#isDefault) await this.#replace(begun.state);
     else this.#fold.setBase(begun.state);
+    this.#replacing = false;
+    this.#baseAt = position;
+    this.refreshWishes();
     if (epoch !== this.#epoch) return;
     this.#begun = null;
     this.#position = position;
@@ -395,6 +427,8 @@ class SourceView {
   async persist() {
     clearTimeout(this.#persisting);
     this.#persisting = null;
+    // A cached state must not be ahead of what the store knows of the intents.
+    while (this.#host.wished.isUnsaved) await this.#host.wished.saved();
     if (this.#position === null || this.#logIdentity !== this.#host.logIdentity) return;
     this.#persistedAt = Date.now();
     const [logIdentity, to, epoch] = [this.#logIdentity, this.#position, this.#epoch];
@@ -428,6 +462,7 @@ class SourceView {
     if (epoch !== this.#epoch) return;
     this.#persisted = to;
     this.#owes = false;
+    this.#host.wished.cached(this.selects, to);
   }
 
   // --- telling

@@ -1,4 +1,5 @@
 import { asVarveError, refusesSource, VarveError } from './errors.js';
+import { decidedFor } from './intent-record.js';
 import { LIMITS } from './limits.js';
 import { parseEvents } from './numbers.js';
 import { SseParser } from './sse-parser.js';
@@ -174,6 +175,9 @@ class StreamLoop {
   }
 
   #publish(chunk, logIdentity) {
+    // The events decided for an own intent replace it in one step: their verdict is the end of them.
+    const { verdicts, wished } = this.#host;
+    if (wished.records.has(chunk.lastDecidedFor) && this.#streaming.includes(verdicts.source)) return;
     const { events, to, caughtUp } = chunk.drain();
     if (to === 0) return;
     const from = this.#cursor;
@@ -241,6 +245,12 @@ class ChunkOfStream {
         break;
       default: // a newer gateway's, and nothing to us
     }
+  }
+
+  /** The intent that the newest event was decided for, if the stream has not gone on behind it. */
+  get lastDecidedFor() {
+    const last = this.#events.at(-1);
+    return last?.position === this.#to && !last.source.startsWith('_varve/') ? decidedFor(last) : undefined;
   }
 
   drain() {

@@ -4,6 +4,8 @@ import { eventBody, name } from './event-body.js';
 import { facade } from './facade.js';
 import { ownEvent } from './folds.js';
 import { HeldEntries } from './held-entries.js';
+import { intentBody } from './intent-body.js';
+import { Intents } from './intents.js';
 import { LIMITS } from './limits.js';
 import { unsentError } from './places.js';
 import { PushLoop, REFUSED_CLIENT } from './push-loop.js';
@@ -11,6 +13,7 @@ import { SleepWatch } from './sleep-watch.js';
 import { SourceView } from './source-view.js';
 import { StreamLoop } from './stream-loop.js';
 import { Alone, Tabs } from './tabs.js';
+import { Verdicts } from './verdicts.js';
 import { Backoff, deadline, inOwnTask } from './waiting.js';
 
 /** One opened buffer in one tab. What its users see of it is described in varve-local.d.ts. */
@@ -72,6 +75,8 @@ class Varve {
     this.#together = () => (shared ? new Tabs(`varve:${name}`, id, (message) => this.#receive(message)) : new Alone());
     this.#tabs = this.#together();
     this.entries = new HeldEntries(this.clientId, (source) => this.#viewsOf(source));
+    this.wished = new Intents(this, () => this.#intentsChanged());
+    this.verdicts = new Verdicts(this, this.wished);
     this.#appends = new AppendQueue(this, (entries) => this.#stored(entries));
     this.#sleep = new SleepWatch({
       isAside: () => this.#aside,
@@ -138,9 +143,33 @@ class Varve {
     }
     const open = new Set([...this.#views].map((view) => view.source)).add(source);
     if (open.size > LIMITS.sources) throw invalid('source', `at most ${LIMITS.sources} sources can be open: close one first`);
-    const view = new SourceView(this, source, options);
-    this.#views.add(view);
-    return facade(view);
+    return facade(this.openView(source, options));
+  }
+
+  async intend(wish) {
+    this.#mustBeOpen();
+    const source = `_varve/intents/${this.clientId}`;
+    const { seed, body } = intentBody(source, wish, this.#limits);
+    await this.#enqueue(source, body, seed);
+    return this.wished.get(seed.id);
+  }
+
+  intents() {
+    return this.wished.list();
+  }
+
+  onIntents(listener) {
+    return this.wished.listen(listener);
+  }
+
+  async verdict(id) {
+    this.#mustBeOpen();
+    return this.wished.verdict(id);
+  }
+
+  async forget(id) {
+    this.#mustBeOpen();
+    await this.wished.forget(id);
   }
 
   simulateOffline(on) {
@@ -189,6 +218,7 @@ class Varve {
 
   async #close() {
     this.#sleep.stop();
+    this.verdicts.close();
     await this.#appends.storing;
     for (const view of [...this.#views]) {
       await view.persist().catch(() => {});
@@ -199,6 +229,7 @@ class Varve {
     this.#network.abort();
     this.gateway?.close();
     await this.#leading;
+    await this.wished.close();
     this.#leave();
     while (this.#reloading !== null) await this.#reloading;
     this.#checkDrained();
@@ -217,15 +248,19 @@ class Varve {
   /** Resolves once the event and its number are durable. */
   async append(source, event) {
     this.#mustBeOpen();
-    const body = eventBody(source, event, this.#limits);
+    return this.#enqueue(source, eventBody(source, event, this.#limits));
+  }
+
+  #enqueue(source, body, intent) {
     if (this.#status.pending + this.#appends.length >= LIMITS.unsentEvents) {
       throw new VarveError('BUFFER_FULL', `${LIMITS.unsentEvents} events wait to be sent already: sync first`);
     }
-    return this.#appends.add(source, body);
+    return this.#appends.add(source, body, intent);
   }
 
   #stored(entries) {
     this.adopt(entries);
+    this.wished.appended(entries);
     this.#tabs.post({ t: 'appended', entries });
     // In a task of its own, after the page has reacted: a transaction that is open while a dialogue is shown stops other tabs.
     inOwnTask(() => this.#push?.wake());
@@ -243,6 +278,11 @@ class Varve {
     return [...this.#views].filter((view) => view.source === source);
   }
 
+  #intentsChanged() {
+    for (const view of this.#views) view.refreshWishes();
+    this.verdicts.wake();
+  }
+
   /** Reads the entries again; what is asked for meanwhile is done once more. */
   #reload() {
     this.#reloadAgain = this.#reloading !== null;
@@ -250,6 +290,7 @@ class Varve {
       try {
         do {
           this.#reloadAgain = false;
+          this.wished.reloading();
           this.#replaceEntries(await this.store.load());
         } while (this.#reloadAgain);
       } catch (error) {
@@ -261,9 +302,10 @@ class Varve {
     return this.#reloading;
   }
 
-  #replaceEntries({ bufferId, nextSeq, logIdentity, entries }) {
+  #replaceEntries({ bufferId, nextSeq, logIdentity, entries, intents }) {
     this.entries.replace(bufferId, nextSeq, entries);
     this.logIdentity ??= logIdentity;
+    this.wished.replace(intents);
     for (const view of this.#views) view.refreshOwn();
     this.statusChanged();
   }
@@ -275,12 +317,21 @@ class Varve {
     this.#tabs.post(message);
   }
 
+  /** To the other tabs only. */
+  post(message) {
+    this.#tabs.post(message);
+  }
+
   #receive(message) {
     if (this.#stop.signal.aborted) return;
     switch (message.t) {
       case 'appended':
         this.adopt(message.entries);
+        this.wished.appended(message.entries);
         this.#push?.wake();
+        break;
+      case 'intents':
+        this.wished.stored(message.changes);
         break;
       case 'landed':
         this.#receiveLanded(message);
@@ -395,6 +446,12 @@ class Varve {
 
   /** The log refused an event for good: all applications are told, and whoever leads decides what becomes of it. */
   async refused(entry) {
+    if (entry.intent !== undefined) {
+      // The store has made it a void, and the intent has the problem.
+      this.publish({ t: 'reload' });
+      await this.#reloading;
+      return;
+    }
     this.publish({ t: 'rejected', entry });
     // A closing tab ignores messages, so tell its application directly: it may be the only one.
     if (this.#stop.signal.aborted) this.#tellRejected(entry);
@@ -513,6 +570,17 @@ class Varve {
     }
   }
 
+  openView(source, options) {
+    const view = new SourceView(this, source, options);
+    this.#views.add(view);
+    return view;
+  }
+
+  /** Whether a view of this tab would show an event of that source and key. */
+  isShown(event) {
+    return [...this.#views].some((view) => view.selects(event));
+  }
+
   viewClosed(view) {
     this.#views.delete(view);
     this.#pullFailures.delete(view);
@@ -601,6 +669,7 @@ class Varve {
 
   #wakeViews() {
     for (const view of this.#views) view.wake();
+    this.verdicts.wake();
   }
 
   // --- sleeping and waking up

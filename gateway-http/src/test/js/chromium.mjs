@@ -41,6 +41,10 @@ async function run(host) {
       const timer = setTimeout(() => reject(new Error(`no end within ${LIMIT_MS} ms: ${reported}`)), LIMIT_MS);
       browser.once('error', reject);
       gateway.fault = ({ path, text }) => {
+        if (path === '/decide') {
+          for (const intent of gateway.undecided) gateway.decide(intent, intent.data === 'no' ? { reason: 'no' } : [{ source: 's', type: 'Granted', key: intent.data }]);
+          return { status: 204 };
+        }
         if (path !== '/report') return null;
         reported.push(text);
         if (text === 'END' || text.startsWith('FAILED')) {
@@ -64,8 +68,8 @@ async function run(host) {
 
 try {
   const secure = await run('localhost');
-  assert.deepEqual(secure.lines, ['ok 15 tests of the store', 'ok the first release', 'ok three tabs, one buffer', 'ok another tab takes over', 'ok offline in all tabs', 'END']);
-  assert.deepEqual(secure.gateway.events.map((e) => e.clientSeq), [1, 2, 3, 4, 5, ...Array.from({ length: 123 }, (_, i) => i + 1)]);
+  assert.deepEqual(secure.lines, ['ok 16 tests of the store', 'ok the first release', 'ok three tabs, one buffer', 'ok another tab takes over', 'ok offline in all tabs', 'ok intents in all tabs', 'END']);
+  assert.deepEqual(secure.gateway.events.flatMap((e) => e.clientSeq ?? []), [1, 2, 3, 4, 5, ...Array.from({ length: 125 }, (_, i) => i + 1)]);
   const insecure = await run('varve.test');
   assert.deepEqual(insecure.lines, ['ok insecure-context INSECURE_CONTEXT INSECURE_CONTEXT true', 'END']);
   console.log('all of it held');

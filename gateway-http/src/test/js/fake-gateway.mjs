@@ -27,6 +27,8 @@ export class FakeGateway {
   now = () => Date.now();
   /** (path, response) → whether it was a file, and was answered */
   files = () => false;
+  #verdicts = new Map(); // an intent's position → its verdict's
+  #goneKeys = new Map(); // position → the key of the event that is gone from there
 
   async start(port = 0) {
     // Only its clients close idle connections: neither side meets one that the other is closing.
@@ -64,10 +66,43 @@ export class FakeGateway {
     return this.append({ ...event, data: new JsonText(text) });
   }
 
+  /** The intents that have no verdict, in order. */
+  get undecided() {
+    return this.events.filter((event) => event.source.startsWith('_varve/intents/') && !this.#verdicts.has(event.position));
+  }
+
+  /** Decides an intent in one append: accepts it with these events, or refuses it with `{reason, details}`. */
+  decide(intent, outcome) {
+    const isAccepted = Array.isArray(outcome);
+    for (const event of isAccepted ? outcome : []) this.#add({ ...event, tags: [`_varve/intent:${intent.id}`] });
+    const data = { intentPosition: intent.position, ...(isAccepted ? { events: outcome.length } : outcome) };
+    const source = intent.source.replace('/intents/', '/verdicts/');
+    this.#verdicts.set(intent.position, this.head + 1);
+    return this.append({ source, type: isAccepted ? 'IntentAccepted' : 'IntentRefused', key: intent.id ?? `@${intent.position}`, data });
+  }
+
+  /** Leaves a stub of an event, and tells its source. */
+  erase(position) {
+    const { source } = this.#stub(position, '_varve/Erased');
+    this.append({ source, type: '_varve/ErasureNotice', data: { positions: [position] } });
+  }
+
+  /** Lets an event expire: only readers that ask for `missing` get past it. */
+  expire(position) {
+    this.#stub(position, '_varve/Missing');
+  }
+
+  #stub(position, type) {
+    const { source, key, version } = this.events[position - 1];
+    if (key !== undefined) this.#goneKeys.set(position, key);
+    return (this.events[position - 1] = { position, source, version, type });
+  }
+
   /** A restored log: only the first `positions` of its history, under a new identity. */
   restore(positions) {
     this.events = this.events.slice(0, positions);
     for (const [key, numbers] of this.origins) this.origins.set(key, numbers.filter((n) => n.position <= positions));
+    for (const [intent, verdict] of this.#verdicts) if (verdict > positions) this.#verdicts.delete(intent);
     this.logIdentity = randomUUID();
     for (const stream of [...this.streams]) {
       this.#send(stream, `event: reset\ndata: ${JSON.stringify({ logIdentity: this.logIdentity, reason: 'restored' })}\n\n`);
@@ -142,6 +177,7 @@ export class FakeGateway {
     if (expected !== undefined && expected !== this.logIdentity) {
       return this.#problem(response, 409, 'LOG_IDENTITY_MISMATCH', `the log is ${this.logIdentity}`);
     }
+    if (route.startsWith('GET /v1/intents/')) return this.#intent(Number(seen.path.split('/').at(-1)), caller, response);
     switch (route) {
       case 'POST /v1/push':
         return this.#push(body, caller, response);
@@ -209,7 +245,7 @@ export class FakeGateway {
       if (events[i].void || events[i].clientSeq <= numbers.length) continue;
       const refused = digests[i].length > LIMIT_EVENT_BYTES ? { status: 413, code: 'PAYLOAD_TOO_LARGE' } : this.refuse(events[i]);
       if (refused) {
-        return this.#problem(response, refused.status, refused.code, 'refused for good', { clientSeq: refused.silent ? undefined : events[i].clientSeq });
+        return this.#problem(response, refused.status, refused.code, 'refused for good', { clientSeq: refused.silent ? undefined : events[i].clientSeq, ...refused.more });
       }
     }
     const positions = [];
@@ -234,10 +270,17 @@ export class FakeGateway {
 
   // --- reading
 
-  #page({ source, after = '0', limit = '256' }, response) {
+  #intent(position, caller, response) {
+    if (this.events[position - 1]?.source !== `_varve/intents/${caller}`) return this.#problem(response, 404, 'NOT_FOUND', 'no intent is there');
+    const verdict = this.events[this.#verdicts.get(position) - 1];
+    return this.#answer(response, { decided: verdict !== undefined, verdict: verdict?.key === undefined ? undefined : verdict });
+  }
+
+  #page({ source, after = '0', limit = '256', missing }, response) {
     const max = Math.min(Number(limit), this.pageEvents);
     const matching = this.events.filter((e) => e.position > Number(after) && (source === undefined || e.source === source));
     const events = matching.slice(0, max);
+    if (!missing && events.some((e) => e.type === '_varve/Missing')) return this.#problem(response, 410, 'EVENTS_MISSING', 'events have expired');
     const more = matching.length > max;
     return this.#answer(response, { head: this.head, events, next: more ? events.at(-1).position : Math.max(this.head, Number(after)), more });
   }
@@ -245,9 +288,10 @@ export class FakeGateway {
   #latest({ source, afterKey, asOf = String(this.head), limit = '256' }, response) {
     const byKey = new Map();
     for (const event of this.events) {
-      if (event.source !== source || event.key === undefined || event.position > Number(asOf)) continue;
-      if (event.tombstone) byKey.delete(event.key);
-      else byKey.set(event.key, event);
+      const key = event.key ?? this.#goneKeys.get(event.position);
+      if (event.source !== source || key === undefined || event.position > Number(asOf)) continue;
+      if (event.tombstone || event.key === undefined) byKey.delete(key);
+      else byKey.set(key, event);
     }
     const keys = [...byKey.keys()].sort().filter((key) => afterKey === undefined || key > afterKey);
     const page = keys.slice(0, Math.min(Number(limit), this.pageEvents));
@@ -284,6 +328,10 @@ export class FakeGateway {
     let sent = false;
     for (const event of this.events.slice(stream.after)) {
       if (stream.sources.size > 0 && !stream.sources.has(event.source)) continue;
+      if (event.type === '_varve/Missing') {
+        this.#send(stream, 'event: problem\ndata: {"code":"EVENTS_MISSING","status":410,"detail":"events have expired"}\n\n');
+        return stream.response.end();
+      }
       this.#send(stream, `id: ${event.position}\ndata: ${json(event)}\n\n`);
       sent = true;
     }

@@ -1,40 +1,11 @@
-import test from 'node:test';
 import assert from 'node:assert/strict';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileStore, openVarve } from '../../main/resources/io/varve/gateway/static/varve-local.js';
-import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
-
-function scenario(name, run) {
-  test(name, { timeout: 120_000 }, async () => {
-    const gateway = await new FakeGateway().start();
-    const root = mkdtempSync(join(tmpdir(), 'varve-gone-'));
-    const opened = [];
-    const open = async (folder, options) => {
-      opened.push(await openVarve({ gateway: gateway.url, store: fileStore(join(root, folder)), timing: FAST, ...options }));
-      return opened.at(-1);
-    };
-    try {
-      await run(gateway, open, root);
-    } finally {
-      await Promise.all(opened.map((varve) => varve.close()));
-      await gateway.stop();
-      rmSync(root, { recursive: true, force: true });
-    }
-  });
-}
+import { eventually } from './fake-gateway.mjs';
+import { journalIn, scenario } from './scenario.mjs';
 
 scenario('an erased event leaves the journal', async (gateway, open, root) => {
-  const folder = join(root, 'a');
-  const journal = () => {
-    try {
-      return readdirSync(folder).filter((file) => file.startsWith('journal')).map((file) => readFileSync(join(folder, file), 'utf8')).join();
-    } catch (error) {
-      if (error.code !== 'ENOENT') throw error;
-      return '';
-    }
-  };
+  const journal = () => journalIn(join(root, 'a'));
   const source = (await open('a')).source('s');
   const position = gateway.append({ source: 's', type: 'T', key: 'erased', data: 'secret' });
   gateway.append({ source: 's', type: 'T', key: 'other', data: 'stays' });

@@ -65,6 +65,20 @@ export function storeContract(test, place) {
     }
   });
 
+  withStore('keeps an intent with its event, and voids the event when it is refused', async (store, here) => {
+    const [first] = await store.append(['a', 'b', 'c'].map((id) => ({ ...items(1)[0], intent: { id, created: 5, key: 'k' } })));
+    await store.reject(first.bufferId, 1, { code: 'PERMISSION_DENIED' });
+    await store.changeIntents([['b', { position: 7, key: null }], ['c', null], ['unknown', { position: 8 }]]);
+    if (here.durable) await store.close();
+    const again = here.durable ? await here.open() : store;
+    const { entries, intents } = await again.load();
+    await again.close();
+    equal(entries.map((e) => e.state), ['void', 'pending', 'pending']);
+    equal(intents.map((i) => [i.id, i.state, i.problem?.code, i.position, i.key, i.body]), [
+      ['a', 'refused', 'PERMISSION_DENIED', undefined, 'k', body(1)], ['b', 'pending', undefined, 7, undefined, body(1)],
+    ]);
+  });
+
   test('keeps the first key pair it is given', async () => {
     const here = await place();
     const store = await here.open();

@@ -109,6 +109,24 @@ async function offlineIsOfflineInAllTabs() {
   await report('ok offline in all tabs');
 }
 
+async function intentsAreTheSameInAllTabs() {
+  const states = (tab) => tab.varve.intents().map(({ state }) => state).join();
+  const follower = tabs().find((tab) => !tab.varve.status.leader).varve;
+  for (const key of ['yes', 'no']) await follower.intend({ type: 'Wished', data: key, source: 's', key });
+  await until('all show both', () => tabs().every((tab) => states(tab) === 'pending,pending' && tab.cells.state.get('no')?.intent && tab.count.state === 125));
+  const counts = new Set();
+  for (const tab of tabs()) tab.count.onChange(({ state }) => counts.add(state));
+  await follower.drained();
+  await fetch('/decide');
+  open();
+  await until('all have the verdicts', () => tabs().every((tab) => tab.opened && states(tab) === 'accepted,refused' && tab.count.state === 124));
+  await until('all show the event', () => tabs().every((tab) => tab.cells.state.get('yes').type === 'Granted' && !tab.cells.state.has('no')));
+  if ([...counts].some((count) => count !== 124 && count !== 125)) throw new Error(`a tab counted ${[...counts]}`);
+  await follower.forget(follower.intents()[1].id);
+  await until('all have forgotten one', () => tabs().every((tab) => states(tab) === 'accepted'));
+  await report('ok intents in all tabs');
+}
+
 async function anInsecurePageSaysSo() {
   const varve = await openVarve({ name: 'insecure' });
   const source = varve.source('s');
@@ -126,6 +144,7 @@ try {
     await tabsShareOneBuffer();
     await anotherTabTakesOver();
     await offlineIsOfflineInAllTabs();
+    await intentsAreTheSameInAllTabs();
   }
   await report('END');
 } catch (error) {

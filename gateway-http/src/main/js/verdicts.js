@@ -1,0 +1,175 @@
+// @ts-check
+import { NOTICE, isOwnType } from './own-types.js';
+import { Wakeup } from './waiting.js';
+
+/**
+ * @typedef {import('./intent-record.js').IntentRecord} VerdictRecord
+ * @typedef {import('./intent-record.js').IntentChange} VerdictChange
+ */
+
+/** What an erasure takes from an intent's record. */
+const ERASED_FIELDS = Object.freeze({ body: null, key: null, details: null });
+
+/**
+ * The fields that a verdict sets in its intent's record.
+ * @param {any} verdict
+ * @param {string} log
+ */
+function verdictFields({ type, key, data, position }, log) {
+  const fields = { log, position: data.intentPosition, verdictAt: position, doubted: null, problem: null, ...(key.startsWith('@') && ERASED_FIELDS) };
+  if (type === 'IntentRefused') return { state: 'refused', reason: data.reason, details: data.details ?? null, ...fields };
+  return { state: 'accepted', events: data.events, coveredAt: data.events === 0 ? 0 : position - 1, reason: null, details: null, ...fields };
+}
+
+/** Learns what has become of this buffer's intents: from pushes, from the source of verdicts, and by asking where that has gaps. */
+class Verdicts {
+  #host;
+  #intents;
+  /** @type {any} the source of verdicts; opened with the first intent */
+  #view = null;
+  #wake = new Wakeup();
+  #stop = new AbortController();
+
+  /**
+   * @param {any} host
+   * @param {import('./intents.js').Intents} intents
+   */
+  constructor(host, intents) {
+    this.#host = host;
+    this.#intents = intents;
+    this.source = `_varve/verdicts/${host.clientId}`;
+  }
+
+  /** Intents have changed, or the network is back. */
+  wake() {
+    if (this.#view === null && this.#intents.records.size > 0 && !this.#stop.signal.aborted) {
+      // The view keeps only its position: the verdicts go into the intents' records.
+      this.#view = this.#host.openView(this.source, { reduce: () => null, initial: null, cacheAs: '_varve/position' });
+      this.#view.onChange(() => this.#wake.raise());
+      this.#askWhenInDoubt();
+    }
+    this.#wake.raise();
+  }
+
+  close() {
+    this.#stop.abort();
+  }
+
+  /**
+   * Stores where intents have landed, before their entries leave the buffer.
+   * @param {any[]} entries of a push
+   * @param {[number, number][]} positions by number
+   */
+  async landed(entries, positions) {
+    const known = new Map(positions);
+    const landed = entries.filter((entry) => entry.intent !== undefined && Number(known.get(entry.seq)) > 0);
+    if (landed.length === 0) return;
+    const log = this.#host.logIdentity;
+    this.#intents.change(landed.map(({ seq, intent: { id } }) => {
+      const isOfOtherLog = (this.#intents.records.get(id)?.log ?? log) !== log;
+      return [id, { log, position: known.get(seq), ...(isOfOtherLog && { seenAt: null }) }];
+    }));
+    await this.#intents.saved();
+  }
+
+  /**
+   * Takes verdicts and erasures from events that a view has pulled.
+   * @param {any[]} events
+   */
+  pulled(events) {
+    if (this.#view === null) return;
+    this.#intents.change(events.flatMap((event) => {
+      const erased = event.type === NOTICE ? this.#erased(new Set(event.data.positions)) : [];
+      if (event.source !== this.source) return erased;
+      return isOwnType(event) ? [...erased, ...this.#doubt()] : this.#decided(event);
+    }));
+  }
+
+  /**
+   * @param {any} verdict
+   * @returns {VerdictChange[]}
+   */
+  #decided(verdict) {
+    if (verdict.type !== 'IntentAccepted' && verdict.type !== 'IntentRefused') return [];
+    const log = this.#host.logIdentity;
+    const { records } = this.#intents;
+    const id = verdict.key.startsWith('@') ? [...records.values()].find((record) => record.log === log && record.position === verdict.data.intentPosition)?.id : verdict.key;
+    // The push of the erased intent may not be answered yet, so its position is not known here.
+    if (id === undefined) return this.#doubt();
+    const record = records.get(id);
+    if (record?.log === log && record?.verdictAt === verdict.position) return [];
+    // An id that this tab does not know goes to the store all the same: another tab may just have put it there.
+    return [[id, { ...verdictFields(verdict, log), ...(record !== undefined && record.log !== log && { seenAt: null }) }]];
+  }
+
+  /**
+   * An intent's data goes when the intent, its verdict or one of its decided events is erased.
+   * @param {Set<number>} positions
+   * @returns {VerdictChange[]}
+   */
+  #erased(positions) {
+    return [...this.#intents.records.values()].flatMap(({ id, log, position = 0, verdictAt = 0, events = 0, body, reason }) => {
+      if (log !== this.#host.logIdentity) return [];
+      if (positions.has(verdictAt) && reason !== undefined) return [[id, { ...ERASED_FIELDS, reason: null }]];
+      const isHit = positions.has(position) || [...positions].some((erased) => erased >= verdictAt - events && erased <= verdictAt);
+      return isHit && body !== undefined ? [[id, ERASED_FIELDS]] : [];
+    });
+  }
+
+  /** @returns {VerdictChange[]} */
+  #doubt() {
+    return [...this.#intents.records.values()].filter(({ state, doubted }) => state === 'pending' && !doubted).map(({ id }) => [id, { doubted: true }]);
+  }
+
+  /** The next landed intent whose verdict may have been missed, or whose log was replaced. */
+  #nextInDoubt() {
+    if (!this.#host.mayPull || !this.#view.caughtUp) return undefined;
+    return [...this.#intents.records.values()].find(({ id, state, position, doubted, log }) => {
+      if (state !== 'pending' || position === undefined) return false;
+      return log === this.#host.logIdentity ? doubted : !this.#host.entries.holdsUnsent(id);
+    });
+  }
+
+  async #askWhenInDoubt() {
+    const { signal } = this.#stop;
+    const backoff = this.#host.backoff();
+    while (!signal.aborted) {
+      const record = this.#nextInDoubt();
+      if (record === undefined) {
+        await this.#wake.wait(signal);
+        continue;
+      }
+      try {
+        const fields = await this.#ask(record);
+        // A verdict may have come through the stream meanwhile.
+        if (this.#intents.records.get(record.id)?.state === 'pending') this.#intents.change([[record.id, fields]]);
+        this.#host.pullFailed(this, null);
+        backoff.reset();
+      } catch (/** @type {any} */ error) {
+        if (error.code !== 'ABORTED') this.#host.pullFailed(this, error);
+        await new Wakeup().wait(signal, this.#host.delayAfter(error, backoff));
+      }
+    }
+  }
+
+  /**
+   * The fields that the gateway's answer sets.
+   * @param {VerdictRecord} record
+   */
+  async #ask({ id, position, log: landedIn }) {
+    const { clientId, logIdentity: log } = this.#host;
+    const fields = { log, doubted: null, ...(landedIn !== log && { seenAt: null }) };
+    try {
+      const { decided, verdict } = await this.#host.request('GET', `/v1/intents/${position}`, { parameters: { id, clientId } });
+      if (!decided) return fields;
+      if (verdict !== undefined) return { ...fields, ...verdictFields(verdict, log) };
+      // A verdict that is gone stood before the view's position, and so did its events.
+      return { ...fields, state: 'unknown', coveredAt: this.#view.position };
+    } catch (/** @type {any} */ error) {
+      if (landedIn === log || !['NOT_FOUND', 'OUT_OF_RANGE'].includes(error.code)) throw error;
+      return { state: 'refused', problem: { code: 'EVENTS_LOST', detail: 'the log was restored to a time before this intent landed' } };
+    }
+  }
+}
+
+export { Verdicts };
