@@ -88,6 +88,7 @@ final class ConsumerProcess implements AutoCloseable {
   }
 
   /** Consumes until standard input ends. */
+  @SuppressWarnings("try") // The consumer works while its block runs.
   public static void main(String[] arguments) throws IOException {
     try (VarveClient client = VarveClient.builder().target(arguments[0]).build();
         GroupConsumer unused =

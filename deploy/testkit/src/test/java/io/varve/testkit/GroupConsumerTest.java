@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The Java consumer of a group, against a node. */
 @VarveTest(freshLogPerTest = true)
+@SuppressWarnings("try") // Consumers work while their block runs.
 class GroupConsumerTest {
   private static final GroupSettings ONE_ATTEMPT = GroupSettings.defaults().withAttempts(1);
 
