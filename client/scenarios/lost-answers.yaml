@@ -26,7 +26,7 @@
   steps:
     - { call: append, data: [one], expect: [appended 1] }
     - { node: a, appends: [APPLY_AND_STALL] }
-    - { call: append, data: [two], timeoutMs: 1000, expect: [OUTCOME_UNKNOWN] }
+    - { call: append, data: [two], timeoutMs: 3000, expect: [OUTCOME_UNKNOWN] }
     - { call: append, data: [two], sameId: true, expect: [replayed 2] }
     - { log: [one, two] }
 

@@ -96,13 +96,14 @@ export function show(context) {
    * @param {string} verb
    * @param {object} which
    * @param {string} done
+   * @param {() => Promise<void>} reload
    */
-  async function act(verb, which, done) {
+  async function act(verb, which, done, reload) {
     try {
       await api.exchange('POST', `groups/${encodeURIComponent(group ?? '')}/${verb}`, { query: { logPrefix, ...which }, signal });
       replace(refusal);
       toast(done);
-      await load();
+      await reload();
     } catch (error) {
       if (!signal.aborted) replace(refusal, h('div', { class: 'notice bad', role: 'alert' }, h('p', {}, /** @type {Error} */ (error).message)));
     }
@@ -110,7 +111,7 @@ export function show(context) {
 
   async function load() {
     try {
-      const shown = group ? oneGroup(await describe(context, { group, logPrefix }), act) : await allGroups(context);
+      const shown = group ? oneGroup(await describe(context, { group, logPrefix }), (verb, which, done) => act(verb, which, done, load)) : await allGroups(context);
       const focused = content.contains(document.activeElement) && document.activeElement?.getAttribute('data-focus');
       replace(problem);
       replace(content, shown);
