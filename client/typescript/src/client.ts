@@ -1,5 +1,6 @@
 import { text, uuid } from './checks.js';
 import { Groups } from './groups/groups.js';
+import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
 import type { ClientOptions } from './options.js';
@@ -14,6 +15,7 @@ function logName(field: string, name: string): string {
 export class VarveClient extends Log {
   readonly logs: Logs;
   readonly groups: Groups;
+  readonly intents: Intents;
   private readonly handles = new Map<string, Log>();
 
   /** @throws VarveError `INVALID_ARGUMENT`, naming the option */
@@ -23,6 +25,7 @@ export class VarveClient extends Log {
     this.handles.set(this.name, this);
     this.logs = new Logs(this.cluster);
     this.groups = new Groups(this);
+    this.intents = new Intents(this);
   }
 
   /** The handle of a log, which shares this client's connections. Calls no node: a missing log shows when it is used. */
