@@ -357,9 +357,10 @@ public final class LocalBuffer implements AutoCloseable {
    * ClientClosedException} if the buffer is closed before.
    */
   public CompletableFuture<LocalIntent> verdict(String id) {
+    CompletableFuture<LocalIntent> fresh = new CompletableFuture<>();
     return storeThread
-        .submit(false, () -> verdictWaiters.computeIfAbsent(id, any -> new CompletableFuture<>()))
-        .thenCompose(CompletableFuture::copy);
+        .submit(false, () -> Optional.ofNullable(verdictWaiters.putIfAbsent(id, fresh)))
+        .thenCompose(earlier -> earlier.orElse(fresh).copy());
   }
 
   /** Calls a listener with all intents after one has changed, on the buffer's listener executor. */

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Intents of Java buffers and of plain HTTP, through a whole gateway, decided by commands. */
 @Timeout(120)
+@SuppressWarnings("try") // Consumers work while their block runs.
 class IntentsGatewayTest extends WholeGatewayTest {
   @TempDir Path directory;
 

@@ -1,5 +1,6 @@
 package io.varve.cli.demo;
 
+import io.varve.cli.demo.theatre.Theatres;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
@@ -23,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,11 +38,15 @@ public final class DemoCluster implements AutoCloseable {
   /** Its clients are on this machine, and told to come back at once. */
   private static final Duration GATEWAY_DRAIN = Duration.ofSeconds(1);
 
+  /** The last prefix is for a visitor's own logs. */
+  private static final List<String> OTHER_LOGS = List.of(Tenants.PREFIX, Theatres.PREFIX, "my-");
+
   private final DemoDirectory directory;
   private final DemoPorts ports;
   private final Duration drain;
   private final @Nullable VarveNode[] nodes = new VarveNode[DemoPorts.NODES];
   private @Nullable Gateway gateway;
+  private @Nullable Theatres theatres;
   private boolean closed;
 
   private DemoCluster(DemoDirectory directory, DemoPorts ports, Duration drain) {
@@ -143,11 +149,11 @@ public final class DemoCluster implements AutoCloseable {
                     List.of("*"),
                     List.of("*"),
                     Grants.everything().appendTypes(),
-                    List.of(LogNames.DEFAULT, Tenants.PREFIX)));
+                    Stream.concat(Stream.of(LogNames.DEFAULT), OTHER_LOGS.stream()).toList()));
     GatewayConfig config =
         GatewayConfig.of(addresses(ports::clientAddress), identity)
             .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.httpPort()))
-            .withOtherLogs(List.of(Tenants.PREFIX))
+            .withOtherLogs(OTHER_LOGS)
             .withAdmin(addresses(ports::adminAddress))
             .withAllowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
             .withDrain(GATEWAY_DRAIN);
@@ -157,6 +163,14 @@ public final class DemoCluster implements AutoCloseable {
       }
       gateway = Gateway.start(config);
     }
+  }
+
+  /** Starts the service of the theatres, which runs until the cluster is closed. */
+  public synchronized void openTheatres() {
+    if (closed) {
+      throw new IllegalStateException("the cluster was closed");
+    }
+    theatres = Theatres.open(ports.clientAddresses());
   }
 
   /** Stops the gateway; whoever uses it is offline then. */
@@ -221,6 +235,9 @@ public final class DemoCluster implements AutoCloseable {
         return;
       }
       closed = true;
+      if (theatres != null) {
+        theatres.close();
+      }
     }
     stopGateway();
     stopAll();

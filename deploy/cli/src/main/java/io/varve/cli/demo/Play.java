@@ -42,8 +42,8 @@ import java.util.function.Consumer;
 
 /**
  * The demonstration: a real history goes into a cluster of three nodes, meets a conflict, a
- * duplicate, a race and a lost leader, and comes out as it went in; then a device that was offline
- * syncs. Everything it says it has checked.
+ * duplicate, a race and a lost leader, and comes out as it went in; then devices that were offline
+ * sync. Everything it says it has checked.
  */
 public final class Play {
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -182,8 +182,9 @@ public final class Play {
     readBack();
     syncOffline();
     Tenants.play(client, stage);
+    SeatStory.play(cluster, client, stage);
     stage.close(
-        "All of it held. `./varve demo` starts it all, with a canvas to paint on offline;"
+        "All of it held. `./varve demo` starts it all, with a canvas and a theatre that work offline;"
             + " `./varve --help` says how.");
   }
 

@@ -39,6 +39,7 @@ class PlayTest {
         .containsPattern("✓ node-\\d took over")
         .containsPattern("✓ all \\d+ heartbeats landed once")
         .contains("✓ tenant-birch has its own invoice-1")
+        .contains("✓ the other is told why not: AlreadyTaken {\"seat\":\"C5\"}")
         .contains("All of it held.")
         .doesNotContain("✗");
     assertThat(shown.lines().filter(line -> line.matches(" *✓ node-\\d: .* events, digest .*")))
@@ -47,10 +48,10 @@ class PlayTest {
     Path notARepository = directory;
     List<JsonNode> steps = play(notARepository, true).lines().map(PlayTest::json).toList();
 
-    assertThat(steps).hasSize(11).allMatch(step -> step.get("held").asBoolean());
+    assertThat(steps).hasSize(12).allMatch(step -> step.get("held").asBoolean());
     assertThat(steps)
         .extracting(step -> step.get("step").asInt())
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
     assertThat(steps.get(0).get("facts").toString())
         .contains("events from earlier are still there");
     assertThat(steps.get(1).get("facts")).isEmpty();
