@@ -55,7 +55,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Local-first clients, half of them Java's and half of them varve-local.js under Node.js, append to
  * one source through networks that lose, duplicate, reorder and cut, are offline now and then, and
  * lose their gateways and the cluster's leader: in the end the log holds each client's events once
- * and in order, all show the same, and none has shown anything again that had been replaced.
+ * and in order, all show the same, and none has shown anything again that had been replaced. The
+ * visitors of a {@link Playhouse} use the same networks for intents.
  */
 @Tag("faults")
 class LocalFirstUnderFaultsTest {
@@ -100,7 +101,8 @@ class LocalFirstUnderFaultsTest {
     GATEWAY_KILLED,
     GATEWAY_STOPPED,
     CLIENTS_OFFLINE,
-    CLIENTS_ASLEEP
+    CLIENTS_ASLEEP,
+    SERVICE_CUT_OFF
   }
 
   @AfterEach
@@ -120,7 +122,8 @@ class LocalFirstUnderFaultsTest {
     for (int i = 0; i < PROXIES; i++) {
       proxies.add(new HostileProxy(this::someGateway, random.split()));
     }
-    try (NodeClients nodeClients = new NodeClients(proxies.subList(PROXIES / 2, PROXIES))) {
+    try (NodeClients nodeClients = new NodeClients(proxies.subList(PROXIES / 2, PROXIES));
+        Playhouse playhouse = playhouse(cluster)) {
       for (int i = 0; i < JAVA_CLIENTS; i++) {
         javaClients.add(javaClient(i));
       }
@@ -134,7 +137,7 @@ class LocalFirstUnderFaultsTest {
       nodeClients.tell("append " + PAUSE_MILLIS);
       Duration starting = since(begun);
 
-      Map<Fault, Integer> faults = makeFaults(cluster, nodeClients);
+      Map<Fault, Integer> faults = makeFaults(cluster, nodeClients, playhouse);
 
       over.set(true);
       int opened = java.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
@@ -144,6 +147,7 @@ class LocalFirstUnderFaultsTest {
       cluster.awaitReady();
       gateways.forEach(LocalFirstUnderFaultsTest::awaitListening);
       long ended = System.nanoTime();
+      playhouse.finish();
       List<Landed> log = settle(cluster, nodeClients);
       List<Client> clients = new ArrayList<>();
       javaClients.forEach(client -> clients.add(client.report()));
@@ -157,6 +161,15 @@ class LocalFirstUnderFaultsTest {
   }
 
   // --- clients ---
+
+  private Playhouse playhouse(ProcessCluster cluster) throws IOException {
+    List<URI> ways =
+        proxies.stream()
+            .limit(PROXIES / 2)
+            .map(proxy -> URI.create("http://127.0.0.1:" + proxy.port()))
+            .toList();
+    return new Playhouse(cluster.target(), ways, directory, random.split());
+  }
 
   private JavaLocalClient javaClient(int number) {
     String name = "java-" + number;
@@ -237,7 +250,7 @@ class LocalFirstUnderFaultsTest {
                 createSigningKeys: true
                 selfRegistration: true
                 read: '*'
-                append: canvas/
+                append: [canvas/, _varve/intents/]
               """
                   .formatted(port, targets, keys));
       NodeProcess gateway =
@@ -284,7 +297,8 @@ class LocalFirstUnderFaultsTest {
   // --- faults ---
 
   /** Makes faults for as long as they last, and answers what was done how often. */
-  private Map<Fault, Integer> makeFaults(ProcessCluster cluster, NodeClients nodeClients) {
+  private Map<Fault, Integer> makeFaults(
+      ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
     long end = System.nanoTime() + FAULTS.toNanos();
     Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
     // Each once at least, whatever chance says; then as it says.
@@ -292,7 +306,7 @@ class LocalFirstUnderFaultsTest {
     while (end - System.nanoTime() > LAST_FAULT.toNanos() || first.hasNext()) {
       Fault fault =
           first.hasNext() ? first.next() : Fault.values()[random.nextInt(Fault.values().length)];
-      make(fault, cluster, nodeClients);
+      make(fault, cluster, nodeClients, playhouse);
       faults.merge(fault, 1, Integer::sum);
     }
     pause((int) Duration.ofNanos(Math.max(0, end - System.nanoTime())).toMillis());
@@ -304,7 +318,8 @@ class LocalFirstUnderFaultsTest {
     return faults;
   }
 
-  private void make(Fault fault, ProcessCluster cluster, NodeClients nodeClients) {
+  private void make(
+      Fault fault, ProcessCluster cluster, NodeClients nodeClients, Playhouse playhouse) {
     switch (fault) {
       case LEADER_KILLED -> {
         cluster.awaitReady();
@@ -332,6 +347,7 @@ class LocalFirstUnderFaultsTest {
         offline.forEach(HostileProxy::goOnline);
       }
       case CLIENTS_ASLEEP -> nodeClients.sleep(3_500 + random.nextInt(3_000));
+      case SERVICE_CUT_OFF -> playhouse.replaceService();
     }
   }
 

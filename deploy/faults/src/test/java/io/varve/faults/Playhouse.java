@@ -1,0 +1,241 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.client.Bytes;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.Filter;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.commands.Command;
+import io.varve.client.commands.Decision;
+import io.varve.client.commands.EventSourceId;
+import io.varve.client.commands.EventType;
+import io.varve.client.commands.Key;
+import io.varve.client.commands.Rejection;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.client.intents.IntentHandlers;
+import io.varve.client.localfirst.LocalBuffer;
+import io.varve.client.serialization.DecodedEvent;
+import io.varve.client.serialization.EventTypes;
+import io.varve.client.serialization.EventWith;
+import io.varve.faults.VerdictChecker.Move;
+import io.varve.faults.VerdictChecker.Verdict;
+import io.varve.faults.VerdictChecker.Visitor;
+import io.varve.sources.Intents;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Visitors in Java and JavaScript compete for a few seats by intents, which two services decide.
+ */
+final class Playhouse implements AutoCloseable {
+  static final String SOURCE = "seats";
+  static final int SEATS = 4;
+  static final int PAUSE_MILLIS = 1_000;
+  private static final Duration LIMIT = Effort.PATIENCE;
+
+  @EventType("SeatWanted")
+  record SeatWanted(String seat) {}
+
+  @EventType("ReturnWanted")
+  record ReturnWanted(String seat) {}
+
+  @EventType("Moved")
+  record Moved(String client) {}
+
+  /**
+   * A return is not checked here: it builds on the wish, and the checker sees one that slips by.
+   */
+  @Command
+  record Take(@Key String source, String seat, String client) {
+    Object handle(Decision decision) {
+      boolean taken =
+          decision.fold(
+              EventSourceId.of(source),
+              false,
+              (Boolean so, DecodedEvent one) ->
+                  one.event().key().equals(seat) ? !one.event().tombstone() : so);
+      return taken ? Rejection.because("taken") : EventWith.of(new Moved(client)).key(seat);
+    }
+  }
+
+  @Command
+  record Return(@Key String source, String seat, String client) {
+    EventWith handle(Decision decision) {
+      var unused = decision.version(EventSourceId.of(source));
+      return EventWith.of(new Moved(client)).removing(seat);
+    }
+  }
+
+  private static final IntentHandlers HANDLERS =
+      IntentHandlers.builder(EventTypes.of(SeatWanted.class, ReturnWanted.class, Moved.class))
+          .on(SeatWanted.class, (wish, by) -> new Take(SOURCE, wish.seat(), by.client()))
+          .on(ReturnWanted.class, (wish, by) -> new Return(SOURCE, wish.seat(), by.client()))
+          .build();
+
+  private final String target;
+  private final List<GroupConsumer> consumers = new ArrayList<>();
+  private final List<VarveClient> services = new ArrayList<>();
+  private final List<JavaVisitor> javaVisitors = new ArrayList<>();
+  private final List<CompletableFuture<Void>> wishing = new ArrayList<>();
+  private final AtomicBoolean over = new AtomicBoolean();
+  private final Process nodeVisitors;
+  private final BufferedReader nodeSays;
+
+  /** Starts at once, with a visitor of each kind at each gateway's address. */
+  Playhouse(String target, List<URI> gateways, Path directory, SplittableRandom random)
+      throws IOException {
+    this.target = target;
+    startService();
+    startService();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "node",
+                "src/test/resources/local-first/visitors.mjs",
+                Checkout.file(
+                        "gateway-http/src/main/resources/io/varve/gateway/static/varve-local.js")
+                    .toString(),
+                directory.toString(),
+                "" + random.nextInt(1 << 30),
+                "" + SEATS,
+                "" + PAUSE_MILLIS));
+    for (URI gateway : gateways) {
+      command.add(gateway.toString());
+      LocalBuffer.Builder buffer =
+          LocalBuffer.builder()
+              .gateway(gateway)
+              .directory(directory.resolve("visitor-of-" + gateway.getPort()))
+              .requestTimeout(Duration.ofSeconds(5))
+              .streamTimeout(Duration.ofSeconds(4));
+      JavaVisitor visitor = new JavaVisitor(buffer::open, random.split());
+      javaVisitors.add(visitor);
+      wishing.add(
+          CompletableFuture.runAsync(
+              () -> visitor.wishUntil(over), task -> new Thread(task).start()));
+    }
+    nodeVisitors =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    nodeSays = nodeVisitors.inputReader();
+  }
+
+  private VarveClient connect() {
+    return VarveClient.builder().target(target).deadline(LIMIT).build();
+  }
+
+  private void startService() {
+    VarveClient client = connect();
+    services.add(client);
+    consumers.add(
+        HANDLERS
+            .consumer(client, "box-office")
+            .createIfMissing(
+                IntentHandlers.settings()
+                    .withAttempts(1_000)
+                    .withBackoff(Duration.ofMillis(100), Duration.ofSeconds(1)))
+            .concurrency(4)
+            .start());
+  }
+
+  /** Cuts the older service off in whatever it does, and starts another. */
+  void replaceService() {
+    services.remove(0).close();
+    startService();
+  }
+
+  /** Ends the wishes, waits for all verdicts, and fails unless every promise was kept. */
+  void finish() throws Exception {
+    over.set(true);
+    askNode("stop");
+    for (CompletableFuture<Void> one : wishing) {
+      one.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    awaitJava(0);
+    try (VarveClient client = connect()) {
+      List<Event> moves = all(client, ReadOptions.ofSource(SOURCE));
+      long last = moves.get(moves.size() - 1).position();
+      awaitJava(last);
+      List<Visitor> visitors =
+          new ArrayList<>(
+              List.of(new ObjectMapper().readValue(askNode("" + last), Visitor[].class)));
+      javaVisitors.forEach(visitor -> visitors.add(visitor.report()));
+      List<Verdict> verdicts =
+          all(client, ReadOptions.matching(Filter.anyEvent().under(Intents.VERDICT_SOURCES)))
+              .stream()
+              .map(Playhouse::verdict)
+              .toList();
+      System.out.printf(
+          "%d visitors, %d verdicts, %d accepted%n",
+          visitors.size(), verdicts.size(), moves.size());
+      assertThat(verdicts).as("visitors did compete").anyMatch(verdict -> !verdict.accepted());
+      assertThat(
+              VerdictChecker.check(
+                  visitors, verdicts, moves.stream().map(Playhouse::move).toList()))
+          .isEmpty();
+    }
+  }
+
+  private void awaitJava(long position) {
+    Eventually.holds(
+        "Java's visitors to have their verdicts and position " + position,
+        LIMIT,
+        () -> javaVisitors.stream().allMatch(visitor -> visitor.isSettled(position)));
+  }
+
+  private String askNode(String line) throws IOException {
+    nodeVisitors.outputWriter().append(line).append('\n').flush();
+    Eventually.holds(
+        "JavaScript's visitors to answer " + line,
+        LIMIT,
+        () -> nodeSays.ready() || !nodeVisitors.isAlive());
+    String answer = nodeSays.readLine();
+    assertThat(answer).as("the answer to %s", line).isNotNull();
+    return answer;
+  }
+
+  private static List<Event> all(VarveClient client, ReadOptions options) {
+    try (EventStream events = client.read(options)) {
+      return events.stream().toList();
+    }
+  }
+
+  private static Verdict verdict(Event event) {
+    return new Verdict(
+        event.source().substring(Intents.VERDICT_SOURCES.length()),
+        event.key(),
+        event.type().equals(Intents.ACCEPTED));
+  }
+
+  private static Move move(Event event) {
+    String intent = event.tags().get(0).substring(Intents.TAG.length());
+    return new Move(intent, clientIn(event.data()), event.key(), !event.tombstone());
+  }
+
+  /** Of a {@link Moved}. */
+  static String clientIn(Bytes data) {
+    return data.toUtf8().replaceAll(".*\"client\":\"(.*)\".*", "$1");
+  }
+
+  @Override
+  public void close() {
+    over.set(true);
+    nodeVisitors.destroyForcibly();
+    javaVisitors.forEach(JavaVisitor::close);
+    services.forEach(VarveClient::close);
+    consumers.forEach(GroupConsumer::close);
+  }
+}

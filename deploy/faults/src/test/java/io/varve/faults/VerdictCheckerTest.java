@@ -1,0 +1,89 @@
+package io.varve.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.faults.VerdictChecker.Move;
+import io.varve.faults.VerdictChecker.Verdict;
+import io.varve.faults.VerdictChecker.Visitor;
+import io.varve.faults.VerdictChecker.Wish;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Each test seeds one bug in a history that is right. */
+class VerdictCheckerTest {
+  private final List<Wish> wishes =
+      new ArrayList<>(List.of(new Wish("1", "", "accepted"), new Wish("2", "", "refused")));
+  private final List<Verdict> verdicts =
+      new ArrayList<>(List.of(new Verdict("c", "1", true), new Verdict("c", "2", false)));
+  private final List<Move> moves = new ArrayList<>(List.of(new Move("1", "c", "A", true)));
+  private final Map<String, String> seats = new HashMap<>(Map.of("A", "c"));
+  private final List<String> shown = new ArrayList<>();
+
+  private List<String> kinds() {
+    return VerdictChecker.check(List.of(new Visitor("c", wishes, seats, shown)), verdicts, moves)
+        .stream()
+        .map(finding -> finding.substring(0, finding.indexOf(':')))
+        .toList();
+  }
+
+  private void accept(String buildsOn, String seat) {
+    wishes.add(new Wish("3", buildsOn, "accepted"));
+    verdicts.add(new Verdict("c", "3", true));
+    moves.add(new Move("3", "c", seat, true));
+    seats.put(seat, "c");
+  }
+
+  @Test
+  void theRightHistoryPasses() {
+    accept("1", "B");
+    assertThat(kinds()).isEmpty();
+  }
+
+  @Test
+  void aSecondVerdict() {
+    verdicts.add(verdicts.get(1));
+    assertThat(kinds()).containsExactly("verdicts");
+  }
+
+  @Test
+  void noVerdict() {
+    wishes.add(new Wish("3", "", "pending"));
+    assertThat(kinds()).containsExactly("verdicts");
+  }
+
+  @Test
+  void verdictsInAnotherOrder() {
+    Collections.reverse(verdicts);
+    assertThat(kinds()).containsExactly("verdicts");
+  }
+
+  @Test
+  void anEventWithoutItsVerdict() {
+    moves.add(new Move("2", "c", "B", true));
+    seats.put("B", "c");
+    assertThat(kinds()).containsExactly("events");
+  }
+
+  @Test
+  void aSeatGivenTwice() {
+    accept("", "A");
+    assertThat(kinds()).containsExactly("overbooked");
+  }
+
+  @Test
+  void anIntentThatOutlivesItsBase() {
+    accept("2", "B");
+    assertThat(kinds()).containsExactly("built on a refusal");
+  }
+
+  @Test
+  void aRefusedWishThatStillShows() {
+    shown.add("2");
+    seats.put("B", "c");
+    assertThat(kinds()).containsExactly("shown after its refusal", "seats");
+  }
+}
