@@ -151,9 +151,8 @@ class Hearing {
   }
 
   private async find(id: string): Promise<RecordedEvent | undefined> {
-    for await (const first of this.log.readLatest(this.verdicts, { keyPrefix: id }))
-      return first.key === id ? first : undefined;
-    return undefined;
+    const first = await this.log.readLatest(this.verdicts, { keyPrefix: id }).next();
+    return first.value?.key === id ? first.value : undefined;
   }
 
   private async refuse(reason: string, key = this.event.id): Promise<void> {

@@ -50,7 +50,7 @@ try {
   lines[0].up = true;
   await ada.page.reload();
   await ada.sees('#wishes', 'Grace was first');
-  await ada.sees('#wishes', 'builds on an intent that was not accepted');
+  await ada.sees('#wishes', 'You did not get the seat');
   await ada.sees(seat('C5', 'taken'), 'G');
   console.log('one gets the seat, and the other is told why not');
 

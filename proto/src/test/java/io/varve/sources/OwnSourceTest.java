@@ -16,7 +16,7 @@ class OwnSourceTest {
   void whatAllowsAnythingNeitherExpiresNorComesFromAnotherCluster() {
     assertThat(OwnSource.values())
         .filteredOn(OwnSource::mayExpire)
-        .containsExactly(OwnSource.TOKENS);
+        .containsExactly(OwnSource.TOKENS, OwnSource.INTENTS, OwnSource.VERDICTS);
     assertThat(OwnSource.movesWithItsLog("_varve/access")).isFalse();
     assertThat(OwnSource.movesWithItsLog("_varve/members")).isFalse();
   }

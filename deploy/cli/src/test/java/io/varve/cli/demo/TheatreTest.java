@@ -113,6 +113,24 @@ class TheatreTest {
     assertThat(contentOf("my-theatre")).doesNotContain("SeatTaken", "LeaveWanted");
   }
 
+  @Test
+  void theTypeScriptClientDecidesWhatThePageLeavesOut(@TempDir Path clone) throws Exception {
+    Path local =
+        Checkout.file("gateway-http/src/main/resources/io/varve/gateway/static/varve-local.js");
+    Path script = TypeScriptPackage.build(clone).resolve("target/test/real-intents.js");
+
+    assertThat(
+            Programs.run(
+                List.of(
+                    "node",
+                    "--test-reporter=tap",
+                    script.toString(),
+                    ports.clientAddresses(),
+                    "http://" + ports.httpAddress(),
+                    Files.copy(local, clone.resolve("varve-local.mjs")).toString())))
+        .contains("# pass 3");
+  }
+
   private List<String> blocks(String heading, String language) throws IOException {
     DemoPorts usual = DemoPorts.defaults();
     return Markdown.blocks(PAGE, heading, language).stream()

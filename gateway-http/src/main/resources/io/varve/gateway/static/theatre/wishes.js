@@ -19,7 +19,8 @@ function whyRefused({ reason, details, problem, key = '' }, seats) {
   if (reason === 'AlreadyTaken') return `${nameIn(seats.get(key)) || 'Somebody else'} was first.`;
   if (reason === 'TooManySeats') return `Nobody gets more than ${/** @type {{ most: number }} */ (details).most} seats.`;
   if (reason === 'NotYours') return 'The seat was not yours.';
-  return `Refused: ${problem?.detail ?? reason}.`;
+  if (reason?.startsWith('builds on')) return 'You did not get the seat.';
+  return `${problem?.detail ?? reason}.`;
 }
 
 /**
