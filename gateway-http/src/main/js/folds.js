@@ -88,13 +88,14 @@ class LatestFold {
     for (const [key, event] of this.#base) if (positions.has(event.position)) this.apply({ key, tombstone: true });
   }
 
-  /** Takes over a Map of key → event. Pauses after each key that it has looked at. */
+  /** Takes over the newest events of all keys. Pauses after each key that it has looked at. */
   *replace(events) {
     const before = this.#base;
-    this.#base = events;
+    this.#base = new Map();
     this.#dirty.clear();
+    for (const event of events) yield this.#base.set(event.key, event);
     for (const key of before.keys()) yield this.#show(key);
-    for (const key of events.keys()) yield this.#show(key);
+    for (const key of this.#base.keys()) yield this.#show(key);
   }
 
   addOwn(event) {
@@ -246,4 +247,4 @@ class ReduceFold {
   }
 }
 
-export { sameEvent, ownEvent, LatestFold, ReduceFold };
+export { sameEvent, ownEvent, KeyOrderedMap, LatestFold, ReduceFold };

@@ -70,12 +70,8 @@ class HeldEntries {
         this.release(entry, views);
       }
     }
-    for (const views of viewsOf.values()) {
-      for (const view of views) {
-        view.owes();
-        view.dropCovered();
-      }
-    }
+    for (const [source, views] of viewsOf) for (const view of views) view.owes(source);
+    for (const view of new Set([...viewsOf.values()].flat())) view.dropCovered();
   }
 
   /** Forgets the newest push's answer, which may no longer be true. */
@@ -129,13 +125,12 @@ class HeldEntries {
     if (entry.state === 'landed' && views.every((view) => view.position >= entry.position)) this.#drop(entry);
   }
 
-  /** A source's own events that are not in its state at that position, in order. */
-  ownEvents(source, position) {
+  /** The own events of a scope's sources that are not in its state at that position, in order. */
+  ownEvents(scope, position) {
     const own = [];
-    const views = this.#viewsOf(source);
     for (const { entry, event } of this.#entries.values()) {
-      if (entry.source !== source || entry.state === 'void') continue;
-      if (isCovered(entry, position)) this.release(entry, views);
+      if (!scope.covers(entry.source) || entry.state === 'void') continue;
+      if (isCovered(entry, position)) this.release(entry);
       else own.push(event);
     }
     return own;
@@ -155,10 +150,10 @@ class HeldEntries {
   }
 
   /** Own events that were pulled up to a position and whose push is not answered yet, as [number, position]. */
-  seen(source, position) {
+  seen(scope, position) {
     const seen = [];
     for (const { entry } of this.#entries.values()) {
-      if (entry.source === source && entry.seenAt <= position && entry.state !== 'landed') seen.push([entry.seq, entry.seenAt]);
+      if (scope.covers(entry.source) && entry.seenAt <= position && entry.state !== 'landed') seen.push([entry.seq, entry.seenAt]);
     }
     return { bufferId: this.bufferId, seen };
   }

@@ -380,7 +380,7 @@ class IndexedDbStore {
     }
   }
 
-  async loadSource(source) {
+  async loadSource(source, covers = (of) => of === source) {
     return this.#read(['sources', 'latest', 'entries'], async (tx) => {
       const [cached, records, entries] = await Promise.all([
         asPromise(tx.objectStore('sources').get(source)),
@@ -389,7 +389,7 @@ class IndexedDbStore {
       ]);
       return {
         latest: cached === undefined ? null : { ...cached, events: records.map((r) => r.event) },
-        entries: entries.filter((e) => e.source === source),
+        entries: entries.filter((e) => covers(e.source)),
       };
     });
   }

@@ -146,11 +146,11 @@ class MemoryStore {
     return { bufferId: newId, moved, lost };
   }
 
-  async loadSource(source) {
+  async loadSource(source, covers = (of) => of === source) {
     const cached = this.model.latest.get(source);
     return {
       latest: cached === undefined ? null : { ...cached, events: [...cached.events.values()] },
-      entries: [...this.model.entries.values()].filter((e) => e.source === source).map((e) => ({ ...e })),
+      entries: [...this.model.entries.values()].filter((e) => covers(e.source)).map((e) => ({ ...e })),
     };
   }
 

@@ -178,7 +178,7 @@ class PushLoop {
     const envelope = JSON.stringify({ logIdentity, clientId, bufferId });
     try {
       const body = `${envelope.slice(0, -1)},"events":[${events.join(',')}]}`;
-      const reply = await this.#pace.send(utf8Length(body), (timeoutMs) => this.#host.request('POST', '/v1/push', { body, timeoutMs }));
+      const reply = await this.#host.sent.keep(batch, this.#pace.send(utf8Length(body), (timeoutMs) => this.#host.request('POST', '/v1/push', { body, timeoutMs })));
       if (reply.uncomparedThrough > sent) {
         await this.#rotate(bufferId, Math.max(sent, batch[0].seq - 1), `the log had number ${reply.uncomparedThrough} of this buffer before it was sent: the store was copied, or restored from a backup`);
       } else await this.#landed(bufferId, reply, batch);

@@ -1,14 +1,15 @@
 import { isCovered } from './buffer-model.js';
-import { asVarveError, plainError, VarveError } from './errors.js';
+import { asVarveError, invalid, plainError, VarveError } from './errors.js';
 import { LatestFold, ReduceFold } from './folds.js';
 import { LIMITS } from './limits.js';
+import { ListFold } from './list-fold.js';
 import { seenEvent } from './numbers.js';
 import { isOwnType, NOTICE } from './own-types.js';
 import { mayBeTooLarge } from './pace.js';
 import { inOwnTask, Wakeup } from './waiting.js';
 
 /**
- * One opened source in one tab: its cached state at once, then what the log has by pages, then what the stream
+ * One opened source, or list of sources, in one tab: its cached state at once, then what the log has by pages, then what the stream
  * brings. Own entries lie on top until the view is past their positions.
  */
 class SourceView {
@@ -21,6 +22,8 @@ class SourceView {
   #persisted = null; // the position that the cache has as far as we know
   #persistedAt = 0;
   #owes = false; // landed entries of this source are in the store, which the base has
+  #owed = new Set(); // the sources of those, for a view of something else than one whole source
+  #scrubs = false; // the cached state may have what is gone, until it is replaced
   #seenTo = 0; // pulled by the stream, at least so far
   #epoch = 0;
   #catching = null;
@@ -42,12 +45,14 @@ class SourceView {
   #pageEvents = LIMITS.pageEvents;
   #takesMissing = false; // a pull from the start passes over what has expired
 
-  constructor(host, source, { reduce, initial, cacheAs }) {
+  constructor(host, scope, { reduce, initial, cacheAs }) {
     this.#host = host;
-    this.source = source;
+    this.scope = scope;
+    this[scope.isList ? 'prefix' : 'source'] = scope.name;
     this.#isDefault = reduce === undefined;
     this.#cacheAs = cacheAs;
-    this.#fold = this.#isDefault ? new LatestFold() : new ReduceFold(reduce, initial, (error) => host.tell(error));
+    if (scope.isList) this.#fold = new ListFold();
+    else this.#fold = this.#isDefault ? new LatestFold() : new ReduceFold(reduce, initial, (error) => host.tell(error));
     this.caughtUp = false;
     this.error = undefined;
     this.ready = new Promise((resolve) => (this.#resolveReady = resolve));
@@ -72,23 +77,26 @@ class SourceView {
   }
 
   get pendingEvents() {
-    return [...this.#own.values()].filter((event) => event.pending);
+    return [...this.#own.values()].filter(this.#isPending);
   }
 
   get pending() {
     return this.#pending;
   }
 
-  selects = (event) => event.source === this.source;
+  #isPending = (event) => event?.pending === true && this.scope.selects(event);
 
   onChange(listener) {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  append(event) {
-    if (this.#closing.signal.aborted) return Promise.reject(new VarveError('CLOSED', `the source ${this.source} was closed`));
-    return this.#host.append(this.source, event);
+  /** A list's takes the source first. */
+  async append(...what) {
+    const [source, event] = this.scope.isList ? what : [this.source, ...what];
+    if (this.#closing.signal.aborted) throw new VarveError('CLOSED', `the ${this.scope.isList ? 'list' : 'source'} ${this.scope.name} was closed`);
+    if (typeof source !== 'string' || !this.scope.covers(source)) throw invalid('source', `source must be a name that begins with '${this.prefix}'`);
+    return this.#host.append(source, event);
   }
 
   close() {
@@ -102,13 +110,14 @@ class SourceView {
 
   async #start() {
     try {
-      const { latest, entries } = await this.#host.store.loadSource(this.source);
+      const { latest, entries } = await this.#host.store.loadSource(this.scope.id, (source) => this.scope.covers(source));
       if (this.#closing.signal.aborted) return;
       this.#host.adopt(entries);
-      const cached = this.#isDefault ? latest : this.#cacheAs && (await this.#host.store.loadFold(this.source, this.#cacheAs));
+      for (const { source } of entries) this.#owed.add(source);
+      const cached = this.#isDefault ? latest : this.#cacheAs && (await this.#host.store.loadFold(this.scope.id, this.#cacheAs));
       if (cached && cached.logIdentity === this.#host.logIdentity) {
         const epoch = this.#epoch;
-        if (this.#isDefault) await this.#replace(new Map(), cached.events);
+        if (this.#isDefault) await this.#replace(this.scope.isList ? cached.events.map(({ event }) => event) : cached.events);
         else this.#fold.setBase(cached.state);
         this.#replacing = false;
         this.#baseAt = cached.position;
@@ -127,14 +136,14 @@ class SourceView {
     this.catchUp();
   }
 
-  /** Makes these events, and the raw ones, the state. In slices, between which the page runs. The caller ends `#replacing`. */
-  async #replace(events, raw = []) {
+  /** Makes these events the state. In slices, between which the page runs. The caller ends `#replacing`. */
+  async #replace(events) {
     let steps = 0;
     const isDue = () => ++steps % LIMITS.keysAtOnce === 0;
     const pause = () => new Promise(inOwnTask);
     this.#replacing = true;
-    for (const event of raw) {
-      events.set(event.key, seenEvent(event));
+    for (const event of events) {
+      seenEvent(event);
       if (isDue()) await pause();
     }
     for (const keys = this.#fold.replace(events); !keys.next().done; ) if (isDue()) await pause();
@@ -177,7 +186,9 @@ class SourceView {
 
   /** Something in the state is gone from the log: drops the cached one, and pulls the source from its start. */
   #loadAgain() {
-    this.#scrubAfter(this.#host.store.forgetSource(this.source));
+    // Any expiry in the log brings a list here, so it keeps its cache for a start without a network.
+    if (this.scope.isList) this.#scrubs = true;
+    else this.#scrubAfter(this.#host.store.forgetSource(this.scope.id));
     this.#epoch++;
     this.#begun = null;
     this.#position = null;
@@ -194,8 +205,8 @@ class SourceView {
 
   addOwn(event) {
     this.#own.set(event.clientSeq, event);
-    if (event.pending) this.#pending++;
-    if (this.#host.overlay) this.#fold.addOwn(event);
+    if (this.#isPending(event)) this.#pending++;
+    if (this.#host.overlay && this.scope.selects(event)) this.#fold.addOwn(event);
     this.#notify();
   }
 
@@ -205,8 +216,8 @@ class SourceView {
     if (before === undefined) return;
     if (event === null) this.#own.delete(clientSeq);
     else this.#own.set(clientSeq, event);
-    this.#pending += (event?.pending ? 1 : 0) - (before.pending ? 1 : 0);
-    if (this.#host.overlay) this.#fold.changeOwn(before, event);
+    this.#pending += Number(this.#isPending(event)) - Number(this.#isPending(before));
+    if (this.#host.overlay && this.scope.selects(before)) this.#fold.changeOwn(before, event);
     this.#notify();
   }
 
@@ -225,18 +236,18 @@ class SourceView {
 
   /** Shows the entries that the host has for this source, except those that the base has. */
   refreshOwn() {
-    const own = this.#host.entries.ownEvents(this.source, this.#logIdentity === this.#host.logIdentity ? this.position : 0);
+    const own = this.#host.entries.ownEvents(this.scope, this.#logIdentity === this.#host.logIdentity ? this.position : 0);
     if (own.length === 0 && this.#own.size === 0) return;
     if (own.length < this.#own.size) this.#owes = true;
     this.#own = new Map(own.map((event) => [event.clientSeq, event]));
-    this.#pending = own.filter((event) => event.pending).length;
+    this.#pending = own.filter(this.#isPending).length;
     this.#showOnTop();
   }
 
   /** Shows the intents whose decided events the base does not have. */
   refreshWishes() {
     if (!this.#started || this.#wishes.length + this.#host.wished.records.size === 0) return;
-    const wishes = this.#host.wished.wishes(this.selects, this.#baseAt);
+    const wishes = this.#host.wished.wishes(this.scope.selects, this.#baseAt);
     if (wishes.length === this.#wishes.length && wishes.every((wish, i) => wish === this.#wishes[i])) return;
     this.#wishes = wishes;
     this.#showOnTop();
@@ -244,7 +255,7 @@ class SourceView {
 
   #showOnTop() {
     const number = (event) => (event.bufferId === this.#host.bufferId ? event.clientSeq : 0);
-    this.#fold.setOwn(this.#host.overlay ? [...this.#wishes, ...this.#own.values()].sort((a, b) => number(a) - number(b)) : []);
+    this.#fold.setOwn(this.#host.overlay ? [...this.#wishes, ...this.#own.values()].filter(this.scope.selects).sort((a, b) => number(a) - number(b)) : []);
     this.#notify();
   }
 
@@ -254,7 +265,8 @@ class SourceView {
   }
 
   /** Entries of this source have landed: the store may drop those that the base has. */
-  owes() {
+  owes(source) {
+    this.#owed.add(source);
     this.#owes = true;
     this.#persistSoon();
   }
@@ -263,14 +275,14 @@ class SourceView {
 
   /** What the stream brought for all its sources from `from` to `to`. */
   pulled({ logIdentity, sources, from, to, events, caughtUp }) {
-    if (this.#closing.signal.aborted || logIdentity !== this.#host.logIdentity || !sources.includes(this.source)) return;
+    if (this.#closing.signal.aborted || logIdentity !== this.#host.logIdentity || !sources.includes(this.scope.id)) return;
     if (this.#position === null || this.#logIdentity !== logIdentity || from > this.#position) {
       this.#seenTo = Math.max(this.#seenTo, to);
       this.caughtUp = false;
       this.catchUp();
       return;
     }
-    this.#take(events.filter((event) => event.source === this.source), to);
+    this.#take(events.filter(this.scope.needs), to);
     if (caughtUp && this.#catching === null) this.caughtUp = true;
     this.#notify();
   }
@@ -284,7 +296,7 @@ class SourceView {
         this.#seenTo = Math.max(this.#seenTo, to);
         return this.#loadAgain();
       }
-      if (event.type === NOTICE) this.#fold.erase(new Set(event.data.positions));
+      if (event.type === NOTICE) this.#fold.erase(new Set(event.data.positions), event.source);
       else if (!isOwnType(event)) this.#fold.apply(seenEvent(event));
       this.#host.entries.echo(event);
       this.#position = event.position;
@@ -351,23 +363,23 @@ class SourceView {
     const logIdentity = this.#host.logIdentity;
     if (this.#begun?.logIdentity !== logIdentity) {
       // Own events are told only when the state that has them is shown.
-      this.#begun = { logIdentity, count: 0, own: [], state: this.#isDefault ? new Map() : this.#fold.initial, more: true };
+      this.#begun = { logIdentity, count: 0, own: [], state: this.#isDefault ? [] : this.#fold.initial, more: true };
     }
     const begun = this.#begun;
     while (begun.more) {
       const page = this.#isDefault
-        ? await this.#pull('/v1/latest', { asOf: begun.position, afterKey: begun.lastKey })
-        : await this.#pull('/v1/events', { after: begun.position ?? 0, missing: this.#takesMissing || undefined });
+        ? await this.#pull('/v1/latest', { ...this.scope.latest, asOf: begun.position, afterSource: begun.lastSource, afterKey: begun.lastKey })
+        : await this.#pullEvents({ after: begun.position ?? 0, missing: this.#takesMissing || undefined });
       if (epoch !== this.#epoch) return;
       this.#tellIntents(page.events);
       // An earlier page may have had what was erased since.
       begun.head ??= page.head;
       if (page.events.some((event) => event.type === NOTICE && event.position > begun.head)) return this.#loadAgain();
       // Folded aside, and shown when it is whole.
-      if (this.#isDefault) for (const event of page.events) begun.state.set(event.key, seenEvent(event));
+      if (this.#isDefault) begun.state.push(...page.events);
       else begun.state = this.#fold.fold(begun.state, page.events.filter((event) => !isOwnType(event)).map(seenEvent));
       begun.own.push(...page.events.filter((event) => event.clientId === this.#host.clientId));
-      Object.assign(begun, { position: page.asOf ?? page.next, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });
+      Object.assign(begun, { position: page.asOf ?? page.next, lastSource: page.lastSource, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });
       if (page.more) this.#notify();
     }
     const { position, own } = begun;
@@ -383,12 +395,20 @@ class SourceView {
     this.#persisted = null;
     for (const event of own) this.#host.entries.echo(event);
     this.refreshOwn();
-    this.#persistSoon();
+    if (this.#scrubs) this.#scrubAfter(this.persist());
+    else this.#persistSoon();
+    this.#scrubs = false;
   }
 
   async #pullPages(epoch) {
+    if (this.scope.isList) {
+      // A node finds the events of a prefix by walking the whole log.
+      const { head } = await this.#host.pull('/v1/head', this.#fresh(), this.#closing.signal);
+      if (epoch !== this.#epoch) return;
+      if (head - this.#position > LIMITS.listBehind) return this.#loadAgain();
+    }
     for (let more = true; more; ) {
-      const page = await this.#pull('/v1/events', { after: this.#position });
+      const page = await this.#pullEvents({ after: this.#position });
       if (epoch !== this.#epoch) return;
       this.#take(page.events, page.next);
       if (epoch !== this.#epoch) return;
@@ -397,8 +417,14 @@ class SourceView {
     }
   }
 
+  async #pullEvents(parameters) {
+    const { keyPrefix, events, needs } = this.scope;
+    const page = await this.#host.gateway.preferring(keyPrefix === '' ? {} : { keyPrefix }, (optional) => this.#pull('/v1/events', { ...events, ...parameters, ...optional }));
+    return { ...page, events: page.events.filter(needs) };
+  }
+
   async #pull(path, parameters) {
-    const page = await this.#host.pull(path, { source: this.source, ...parameters, limit: this.#pageEvents, ...this.#fresh() }, this.#closing.signal);
+    const page = await this.#host.pull(path, { ...parameters, limit: this.#pageEvents, ...this.#fresh() }, this.#closing.signal);
     this.#pageEvents = Math.min(LIMITS.pageEvents, Math.ceil(this.#pageEvents * 1.25));
     return page;
   }
@@ -433,10 +459,11 @@ class SourceView {
     this.#persistedAt = Date.now();
     const [logIdentity, to, epoch] = [this.#logIdentity, this.#position, this.#epoch];
     const { store } = this.#host;
-    const own = this.#host.entries.seen(this.source, to);
+    const own = this.#host.entries.seen(this.scope, to);
+    const owed = [...this.#owed];
     if (!this.#isDefault) {
       if (this.#cacheAs !== undefined && this.#persisted !== to) {
-        await store.saveFold(this.source, this.#cacheAs, { logIdentity, position: to, state: this.#fold.base, own });
+        await store.saveFold(this.scope.id, this.#cacheAs, { logIdentity, position: to, state: this.#fold.base, own });
         this.#fold.dirty = false;
       }
       await store.dropLanded(this.source, to);
@@ -445,7 +472,7 @@ class SourceView {
         const changes = this.#fold.takeDirty(full);
         let fit;
         try {
-          fit = await store.saveLatest(this.source, { logIdentity, from: this.#persisted ?? 0, to, full, own, ...changes });
+          fit = await store.saveLatest(this.scope.id, { logIdentity, from: this.#persisted ?? 0, to, full, own, ...changes });
         } catch (error) {
           this.#fold.giveBack(changes);
           throw error;
@@ -453,16 +480,28 @@ class SourceView {
         if (epoch !== this.#epoch) return;
         if (fit === 'skip' && logIdentity === this.#host.logIdentity) {
           // As new a state is cached already, maybe since before these had landed.
-          await store.dropLanded(this.source, to);
+          await store.dropLanded(this.scope.id, to);
         }
         if (fit !== 'stale') break;
         if (full) return;
       }
     }
     if (epoch !== this.#epoch) return;
+    if (!this.scope.isWholeSource) await this.#dropLanded(owed, to);
+    if (epoch !== this.#epoch) return;
     this.#persisted = to;
     this.#owes = false;
-    this.#host.wished.cached(this.selects, to);
+    this.#host.wished.cached(this.scope.selects, to);
+  }
+
+  /** The store drops landed entries by itself only with the state of their whole source. */
+  async #dropLanded(sources, position) {
+    const onTop = new Set([...this.#own.values()].map((event) => event.source));
+    for (const source of sources) {
+      // Not while more of the source may be left to drop.
+      if (!onTop.has(source) && position === this.#position) this.#owed.delete(source);
+      await this.#host.dropLanded(source, position);
+    }
   }
 
   // --- telling

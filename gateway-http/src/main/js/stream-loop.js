@@ -2,6 +2,7 @@ import { asVarveError, refusesSource, VarveError } from './errors.js';
 import { decidedFor } from './intent-record.js';
 import { LIMITS } from './limits.js';
 import { parseEvents } from './numbers.js';
+import { Scope, streamParameters } from './scope.js';
 import { SseParser } from './sse-parser.js';
 import { deadline, Wakeup } from './waiting.js';
 
@@ -12,7 +13,7 @@ class StreamLoop {
   #hurry = new Wakeup();
   #backoff;
   #retryMs = 1000;
-  #tabs = new Map(); // tab → Map source → position
+  #tabs = new Map(); // tab → Map id of a scope → position
   #streaming = []; // the sources of the stream now
   #cursor = 0; // everything up to here was published for all of them
   #connection = null;
@@ -48,7 +49,7 @@ class StreamLoop {
   }
 
   has(source) {
-    return [...this.#tabs.values()].some((sources) => sources.has(source));
+    return [...this.#tabs.values()].some((sources) => [...sources.keys()].some((id) => Scope.of(id).covers(source)));
   }
 
   /** All positions are void: the tabs tell new ones. */
@@ -130,7 +131,11 @@ class StreamLoop {
     try {
       this.#streaming = sources;
       this.#cursor = this.#wanted().after;
-      const body = await this.#host.gateway.stream({ source: sources, after: this.#cursor, logIdentity }, limit.signal);
+      const { gateway, sent } = this.#host;
+      const { selection, parts } = streamParameters(sources);
+      const body = await gateway.preferring({ ...parts, ...sent.parameters }, (optional) =>
+        gateway.stream({ ...selection, after: this.#cursor, logIdentity, ...optional }, limit.signal),
+      );
       const reader = body.getReader();
       const chunk = new ChunkOfStream();
       const parser = new SseParser({
@@ -153,6 +158,8 @@ class StreamLoop {
           this.#backoff.reset();
           this.#host.syncFailed('stream', null);
         }
+        await sent.complete(chunk.events, limit.signal);
+        if (limit.signal.aborted) throw new VarveError('ABORTED', 'the stream was ended');
         this.#publish(chunk, logIdentity);
         if (chunk.renew) this.#host.gateway.renewToken();
         chunk.renew = false;
@@ -223,6 +230,7 @@ class ChunkOfStream {
     const value = parseEvents(data);
     switch (type) {
       case 'message':
+      case 'own':
         this.#events.push(value);
         this.#to = value.position;
         break;
@@ -245,6 +253,10 @@ class ChunkOfStream {
         break;
       default: // a newer gateway's, and nothing to us
     }
+  }
+
+  get events() {
+    return this.#events;
   }
 
   /** The intent that the newest event was decided for, if the stream has not gone on behind it. */

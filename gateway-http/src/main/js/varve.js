@@ -9,6 +9,8 @@ import { Intents } from './intents.js';
 import { LIMITS } from './limits.js';
 import { unsentError } from './places.js';
 import { PushLoop, REFUSED_CLIENT } from './push-loop.js';
+import { Scope } from './scope.js';
+import { SentEvents } from './sent-events.js';
 import { SleepWatch } from './sleep-watch.js';
 import { SourceView } from './source-view.js';
 import { StreamLoop } from './stream-loop.js';
@@ -75,6 +77,7 @@ class Varve {
     this.#together = () => (shared ? new Tabs(`varve:${name}`, id, (message) => this.#receive(message)) : new Alone());
     this.#tabs = this.#together();
     this.entries = new HeldEntries(this.clientId, (source) => this.#viewsOf(source));
+    this.sent = new SentEvents(this.clientId);
     this.wished = new Intents(this, () => this.#intentsChanged());
     this.verdicts = new Verdicts(this, this.wished);
     this.#appends = new AppendQueue(this, (entries) => this.#stored(entries));
@@ -135,15 +138,29 @@ class Varve {
     if (this.#closing !== null) throw closedError();
     name(source, 'source', this.#limits);
     for (const option of Object.keys(options)) {
-      if (!['reduce', 'initial', 'cacheAs'].includes(option)) throw invalid(option, `source() has no option '${option}'; it has reduce, initial, cacheAs`);
+      if (!['reduce', 'initial', 'cacheAs', 'keyPrefix'].includes(option)) throw invalid(option, `source() has no option '${option}'; it has reduce, initial, cacheAs, keyPrefix`);
     }
     if (options.reduce !== undefined && typeof options.reduce !== 'function') throw invalid('reduce', 'reduce must be a function (state, event) → state');
     if (options.reduce === undefined && (options.initial !== undefined || options.cacheAs !== undefined)) {
       throw invalid('initial', 'initial and cacheAs go with reduce: the default fold starts empty and is always cached');
     }
-    const open = new Set([...this.#views].map((view) => view.source)).add(source);
-    if (open.size > LIMITS.sources) throw invalid('source', `at most ${LIMITS.sources} sources can be open: close one first`);
-    return facade(this.openView(source, options));
+    return this.#follow(source, false, options);
+  }
+
+  list(prefix, options = {}) {
+    if (this.#closing !== null) throw closedError();
+    name(prefix, 'prefix', this.#limits);
+    for (const option of Object.keys(options)) {
+      if (option !== 'keyPrefix') throw invalid(option, `list() has no option '${option}'; it has keyPrefix`);
+    }
+    return this.#follow(prefix, true, options);
+  }
+
+  #follow(source, isList, { keyPrefix = '', ...options }) {
+    const scope = new Scope(source, isList, keyPrefix === '' ? '' : name(keyPrefix, 'keyPrefix', this.#limits));
+    const open = new Set([...this.#views].map((view) => view.scope.id)).add(scope.id);
+    if (open.size > LIMITS.sources) throw invalid(isList ? 'prefix' : 'source', `at most ${LIMITS.sources} sources can be open: close one first`);
+    return facade(this.openView(scope, options));
   }
 
   async intend(wish) {
@@ -248,7 +265,7 @@ class Varve {
   /** Resolves once the event and its number are durable. */
   async append(source, event) {
     this.#mustBeOpen();
-    return this.#enqueue(source, eventBody(source, event, this.#limits));
+    return this.#enqueue(source, eventBody(name(source, 'source', this.#limits), event, this.#limits));
   }
 
   #enqueue(source, body, intent) {
@@ -275,7 +292,7 @@ class Varve {
   }
 
   #viewsOf(source) {
-    return [...this.#views].filter((view) => view.source === source);
+    return [...this.#views].filter((view) => view.scope.covers(source));
   }
 
   #intentsChanged() {
@@ -304,6 +321,7 @@ class Varve {
 
   #replaceEntries({ bufferId, nextSeq, logIdentity, entries, intents }) {
     this.entries.replace(bufferId, nextSeq, entries);
+    this.sent.use(bufferId, entries.find((entry) => entry.state === 'pending')?.seq ?? nextSeq);
     this.logIdentity ??= logIdentity;
     this.wished.replace(intents);
     for (const view of this.#views) view.refreshOwn();
@@ -367,6 +385,7 @@ class Varve {
         this.#sleep.heardLeader();
         if (this.#stream === null) {
           this.#sync = message.sync;
+          if (!message.sync.knowsScopes && this.#needsNewLeader) this.#tabs.takeOver();
           this.statusChanged();
         }
         break;
@@ -391,7 +410,7 @@ class Varve {
         this.users?.claimedElsewhere().catch(() => {}); // onOtherUser tells
         break;
       case 'refused':
-        for (const view of this.#views) if (message.sources.includes(view.source)) view.renew();
+        for (const view of this.#views) if (message.sources.includes(view.scope.id)) view.renew();
         this.viewsChanged();
         break;
       case 'doubt':
@@ -411,7 +430,7 @@ class Varve {
         break;
       case 'open':
         if (this.#stream !== null) {
-          this.#stream.opened(message.tab, message.sources);
+          this.#stream.opened(message.tab, message.scopes ?? message.sources);
           this.#tabs.onGone(message.tab, () => this.#stream?.tabGone(message.tab));
         }
         break;
@@ -420,6 +439,11 @@ class Varve {
         break;
       default: // none of ours
     }
+  }
+
+  /** Whether this tab uses what a leading tab of an earlier release would not serve. */
+  get #needsNewLeader() {
+    return this.wished.records.size > 0 || [...this.#views].some((view) => !view.scope.isWholeSource);
   }
 
   /** Sends the state of syncing to the other tabs, if this one leads. */
@@ -434,6 +458,7 @@ class Varve {
       this.#reload(); // from before or after a change of buffers that is on its way to us
       return;
     }
+    if (this.#push === null) this.sent.forgetThrough(through);
     this.entries.landed(through, positions, head);
     this.statusChanged();
   }
@@ -559,26 +584,26 @@ class Varve {
     await this.store.landed(bufferId, through, positions, head);
     const sources = this.entries.sourcesThrough(through).filter((source) => !this.#stream.has(source) && this.#viewsOf(source).length === 0);
     this.publish({ t: 'landed', bufferId, through, positions, head });
-    for (const source of sources) await this.#dropUnopened(source);
+    for (const source of sources) await this.dropLanded(source, Number.MAX_SAFE_INTEGER);
   }
 
-  /** Nobody looks at the source: what landed is in the log, and its cached state catches up when it is opened. */
-  async #dropUnopened(source) {
-    if ((await this.store.dropLanded(source, Number.MAX_SAFE_INTEGER)) > LIMITS.keptLanded) {
+  /** For a source that may not be open itself: what landed is in the log, and its cached state catches up when it is opened. */
+  async dropLanded(source, position) {
+    if ((await this.store.dropLanded(source, position)) > LIMITS.keptLanded) {
       await this.store.forgetSource(source);
-      await this.store.dropLanded(source, Number.MAX_SAFE_INTEGER);
+      await this.store.dropLanded(source, position);
     }
   }
 
-  openView(source, options) {
-    const view = new SourceView(this, source, options);
+  openView(scope, options) {
+    const view = new SourceView(this, scope, options);
     this.#views.add(view);
     return view;
   }
 
   /** Whether a view of this tab would show an event of that source and key. */
   isShown(event) {
-    return [...this.#views].some((view) => view.selects(event));
+    return [...this.#views].some((view) => view.scope.selects(event));
   }
 
   viewClosed(view) {
@@ -602,11 +627,12 @@ class Varve {
     const lowest = new Map();
     for (const view of this.#views) {
       const position = view.follows;
-      if (position !== null) lowest.set(view.source, Math.min(position, lowest.get(view.source) ?? Infinity));
+      if (position !== null) lowest.set(view.scope.id, Math.min(position, lowest.get(view.scope.id) ?? Infinity));
     }
     const sources = [...lowest];
     if (this.#stream !== null) this.#stream.opened(this.#tabs.id, sources);
-    else this.#tabs.post({ t: 'open', tab: this.#tabs.id, sources });
+    // A tab of an earlier release reads only `sources`, and knows only whole ones.
+    else this.#tabs.post({ t: 'open', tab: this.#tabs.id, sources: sources.filter(([id]) => Scope.of(id).isWholeSource), scopes: sources });
   }
 
   // --- leading
@@ -616,7 +642,7 @@ class Varve {
     this.#push = new PushLoop(this);
     this.#stream = new StreamLoop(this);
     this.#started = false;
-    this.#sync = { offline: false, started: false, idle: false, error: undefined };
+    this.#sync = { offline: false, started: false, idle: false, error: undefined, knowsScopes: true };
     this.#tellOpen();
     this.#tabs.post({ t: 'who' });
     await Promise.all([this.#push.run(signal), this.#stream.run(signal)]);
@@ -743,6 +769,7 @@ class Varve {
       started: this.#started,
       idle: this.#stream.isIdle,
       error: plainError(error),
+      knowsScopes: true,
     };
     if (JSON.stringify(this.#sync) !== before) this.#tabs.post({ t: 'sync', sync: this.#sync });
   }

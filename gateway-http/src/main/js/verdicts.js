@@ -1,5 +1,6 @@
 // @ts-check
 import { NOTICE, isOwnType } from './own-types.js';
+import { Scope } from './scope.js';
 import { Wakeup } from './waiting.js';
 
 /**
@@ -44,7 +45,7 @@ class Verdicts {
   wake() {
     if (this.#view === null && this.#intents.records.size > 0 && !this.#stop.signal.aborted) {
       // The view keeps only its position: the verdicts go into the intents' records.
-      this.#view = this.#host.openView(this.source, { reduce: () => null, initial: null, cacheAs: '_varve/position' });
+      this.#view = this.#host.openView(new Scope(this.source), { reduce: () => null, initial: null, cacheAs: '_varve/position' });
       this.#view.onChange(() => this.#wake.raise());
       this.#askWhenInDoubt();
     }
@@ -159,16 +160,12 @@ class Verdicts {
   async #ask({ id, position, log: landedIn }) {
     const { clientId, logIdentity: log } = this.#host;
     const fields = { log, doubted: null, ...(landedIn !== log && { seenAt: null }) };
-    try {
-      const { decided, verdict } = await this.#host.request('GET', `/v1/intents/${position}`, { parameters: { id, clientId } });
-      if (!decided) return fields;
-      if (verdict !== undefined) return { ...fields, ...verdictFields(verdict, log) };
-      // A verdict that is gone stood before the view's position, and so did its events.
-      return { ...fields, state: 'unknown', coveredAt: this.#view.position };
-    } catch (/** @type {any} */ error) {
-      if (landedIn === log || !['NOT_FOUND', 'OUT_OF_RANGE'].includes(error.code)) throw error;
-      return { state: 'refused', problem: { code: 'EVENTS_LOST', detail: 'the log was restored to a time before this intent landed' } };
-    }
+    const { decided, verdict, lost } = await this.#host.pull(`/v1/intents/${position}`, { id, clientId }, this.#stop.signal);
+    if (lost) return { state: 'refused', problem: { code: 'EVENTS_LOST', detail: 'the log was restored to a time before this intent landed' } };
+    if (!decided) return fields;
+    if (verdict !== undefined) return { ...fields, ...verdictFields(verdict, log) };
+    // A verdict that is gone stood before the view's position, and so did its events.
+    return { ...fields, state: 'unknown', coveredAt: this.#view.position };
   }
 }
 

@@ -2,9 +2,10 @@
 import { copyFileSync, existsSync, rmSync } from 'node:fs';
 
 const served = new URL('../resources/io/varve/gateway/static/', import.meta.url);
-for (const name of ['varve-local.js', 'varve-local.d.ts']) {
+const modules = new URL('../js/', import.meta.url);
+for (const [name, from] of [['varve-local.js', served], ['varve-local.d.ts', served], ['react.js', modules], ['react.d.ts', modules]]) {
   const copy = new URL(name, import.meta.url);
   if (process.argv.includes('--remove')) rmSync(copy, { force: true });
-  else if (!existsSync(new URL(name, served))) throw new Error(`${name} is made by the build: mvn -B -pl gateway-http -am compile`);
-  else copyFileSync(new URL(name, served), copy);
+  else if (!existsSync(new URL(name, from))) throw new Error(`${name} is made by the build: mvn -B -pl gateway-http -am compile`);
+  else copyFileSync(new URL(name, from), copy);
 }

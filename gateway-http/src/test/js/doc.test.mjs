@@ -50,7 +50,7 @@ async function run(part, scope) {
 
 test('every piece of JavaScript on the page is run', () => {
   const all = [...PAGE.matchAll(/^```js$/gm)].length;
-  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|rejected) -->\n```js$/gm)].length;
+  const named = [...PAGE.matchAll(/^<!-- run: (browser|node|fold|list|rejected) -->\n```js$/gm)].length;
   assert.equal(named, all);
 });
 
@@ -72,6 +72,14 @@ test('a fold', async () => {
   const varve = await openVarve();
   varve.simulateOffline(true);
   assert.deepEqual(await run('fold', { varve }), ['100 1']);
+  await varve.close();
+});
+
+test('a list, and part of a source', async () => {
+  gateway.append({ source: 'job/17', type: 'Titled', key: 'title', data: 'Mend the roof' });
+  for (const key of ['4:2', '5:1']) gateway.append({ source: 'board/main', type: 'Drawn', key });
+  const varve = await openVarve();
+  assert.deepEqual([...new Set(await run('list', { varve }))], ['job/17: Mend the roof', 'job/18: Paint the fence', '4:2']);
   await varve.close();
 });
 

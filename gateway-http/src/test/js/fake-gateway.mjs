@@ -19,6 +19,7 @@ export class FakeGateway {
   refusedClients = new Map(); // client id → problem code
   streams = new Set();
   requests = [];
+  unknownParameters = []; // as of a gateway of an earlier release
   heartbeatMs = 0;
   pageEvents = 1000;
   refuse = () => null; // (event) → problem or null: refused for good
@@ -177,6 +178,9 @@ export class FakeGateway {
     if (expected !== undefined && expected !== this.logIdentity) {
       return this.#problem(response, 409, 'LOG_IDENTITY_MISMATCH', `the log is ${this.logIdentity}`);
     }
+    const unknown = this.unknownParameters.find((name) => name in seen.parameters);
+    if (unknown !== undefined) return this.#problem(response, 400, 'INVALID_ARGUMENT', 'there is no such parameter', { field: unknown });
+    if (route === 'GET /v1/head') return this.#answer(response, { head: this.head });
     if (route.startsWith('GET /v1/intents/')) return this.#intent(Number(seen.path.split('/').at(-1)), caller, response);
     switch (route) {
       case 'POST /v1/push':
@@ -271,32 +275,32 @@ export class FakeGateway {
   // --- reading
 
   #intent(position, caller, response) {
-    if (this.events[position - 1]?.source !== `_varve/intents/${caller}`) return this.#problem(response, 404, 'NOT_FOUND', 'no intent is there');
+    if (this.events[position - 1]?.source !== `_varve/intents/${caller}`) return this.#answer(response, { decided: false, lost: true });
     const verdict = this.events[this.#verdicts.get(position) - 1];
     return this.#answer(response, { decided: verdict !== undefined, verdict: verdict?.key === undefined ? undefined : verdict });
   }
 
-  #page({ source, after = '0', limit = '256', missing }, response) {
+  #page({ source, prefix = '', keyPrefix = '', after = '0', limit = '256', missing }, response) {
     const max = Math.min(Number(limit), this.pageEvents);
-    const matching = this.events.filter((e) => e.position > Number(after) && (source === undefined || e.source === source));
+    const matching = this.events.filter((e) => e.position > Number(after) && (source === undefined ? e.source.startsWith(prefix) : e.source === source) && hasKey(e, keyPrefix));
     const events = matching.slice(0, max);
     if (!missing && events.some((e) => e.type === '_varve/Missing')) return this.#problem(response, 410, 'EVENTS_MISSING', 'events have expired');
     const more = matching.length > max;
     return this.#answer(response, { head: this.head, events, next: more ? events.at(-1).position : Math.max(this.head, Number(after)), more });
   }
 
-  #latest({ source, afterKey, asOf = String(this.head), limit = '256' }, response) {
+  #latest({ source, under, prefix = '', afterSource = source, afterKey, asOf = String(this.head), limit = '256' }, response) {
     const byKey = new Map();
     for (const event of this.events) {
       const key = event.key ?? this.#goneKeys.get(event.position);
-      if (event.source !== source || key === undefined || event.position > Number(asOf)) continue;
-      if (event.tombstone || event.key === undefined) byKey.delete(key);
-      else byKey.set(key, event);
+      if (!(under === undefined ? event.source === source : event.source.startsWith(under)) || !key?.startsWith(prefix) || event.position > Number(asOf)) continue;
+      if (event.tombstone || event.key === undefined) byKey.delete(`${event.source}\0${key}`);
+      else byKey.set(`${event.source}\0${key}`, event);
     }
-    const keys = [...byKey.keys()].sort().filter((key) => afterKey === undefined || key > afterKey);
-    const page = keys.slice(0, Math.min(Number(limit), this.pageEvents));
+    const keys = [...byKey.keys()].sort().filter((key) => afterKey === undefined || key > `${afterSource}\0${afterKey}`);
+    const events = keys.slice(0, Math.min(Number(limit), this.pageEvents)).map((key) => byKey.get(key));
     return this.#answer(response, {
-      source, asOf: Number(asOf), events: page.map((key) => byKey.get(key)), more: page.length < keys.length, lastKey: page.at(-1),
+      source, asOf: Number(asOf), events, more: events.length < keys.length, lastSource: under && events.at(-1)?.source, lastKey: events.at(-1)?.key,
     });
   }
 
@@ -305,7 +309,7 @@ export class FakeGateway {
   #stream(query, caller, response) {
     const after = query.get('after') === 'head' ? this.head : Number(query.get('after') ?? 0);
     response.writeHead(200, { 'content-type': 'text/event-stream; charset=utf-8', 'varve-log-identity': this.logIdentity });
-    const stream = { response, caller, sources: new Set(query.getAll('source')), after, caughtUp: false };
+    const stream = { response, caller, query, sources: new Set(query.getAll('source')), after, caughtUp: false };
     this.streams.add(stream);
     response.on('close', () => this.streams.delete(stream));
     this.#send(stream, `retry: 20\n\nevent: hello\ndata: ${JSON.stringify({ logIdentity: this.logIdentity, head: this.head })}\n\n`);
@@ -327,12 +331,12 @@ export class FakeGateway {
   #feed(stream) {
     let sent = false;
     for (const event of this.events.slice(stream.after)) {
-      if (stream.sources.size > 0 && !stream.sources.has(event.source)) continue;
+      if (!isAskedFor(event, stream.query)) continue;
       if (event.type === '_varve/Missing') {
         this.#send(stream, 'event: problem\ndata: {"code":"EVENTS_MISSING","status":410,"detail":"events have expired"}\n\n');
         return stream.response.end();
       }
-      this.#send(stream, `id: ${event.position}\ndata: ${json(event)}\n\n`);
+      this.#send(stream, frame(event, stream.query));
       sent = true;
     }
     if (!stream.caughtUp) this.#send(stream, `event: caught-up\nid: ${this.head}\ndata: {"position":${this.head}}\n\n`);
@@ -358,6 +362,20 @@ export class FakeGateway {
     response.writeHead(status, { 'content-type': 'application/problem+json' });
     response.end(JSON.stringify({ type: `urn:varve:problem:${code}`, title: code, status, detail, code, ...more }));
   }
+}
+
+const hasKey = (event, keyPrefix) => event.type.startsWith('_varve/') || (event.key ?? '').startsWith(keyPrefix);
+
+function isAskedFor(event, query) {
+  const [sources, prefixes, parts, keyPrefixes] = ['source', 'under', 'partOf', 'keyPrefix'].map((name) => query.getAll(name));
+  const names = [...sources.filter((name) => name === event.source), ...prefixes.filter((name) => event.source.startsWith(name))];
+  return sources.length + prefixes.length === 0 || names.some((name) => !parts.includes(name) || parts.some((part, i) => part === name && hasKey(event, keyPrefixes[i])));
+}
+
+function frame(event, query) {
+  const omitted = 'data' in event ? 'data' : 'dataBase64';
+  const isOwn = event.bufferId === query.get('ownBuffer') && event.clientSeq >= Number(query.get('ownFrom')) && json(event[omitted] ?? '').length >= 64;
+  return `${isOwn ? 'event: own\n' : ''}id: ${event.position}\ndata: ${json(isOwn ? { ...event, omitted, [omitted]: undefined } : event)}\n\n`;
 }
 
 /** JSON that is answered as it stands. */

@@ -1,5 +1,6 @@
 // Type-checked, not run: what an application in TypeScript writes against varve-local.d.ts.
 import { ClientKeys, dataJson, openVarve, memoryStore, fileStore, indexedDbStore, SseParser, VarveError } from 'varve-local';
+import { useIntent, useList, useSource, useStatus } from 'varve-local/react';
 import type { NewEvent, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
 
 const varve: Varve = await openVarve({ gateway: ['https://a.example', 'https://b.example'], store: memoryStore(), timing: { backoffMaxMs: 5000 }, whenRejected: ({ event }) => (event.key === undefined ? 'discard' : 'keep') });
@@ -30,7 +31,16 @@ if (signed === '') stop();
 await openVarve({ store: fileStore('./buffer') });
 await ClientKeys.of(fileStore('./keys'));
 await openVarve({ store: indexedDbStore('other') });
+const intent = await varve.intend({ type: 'SeatWanted', data: { seat: '12A' }, source: 'hall/1', key: '12A' });
+const { state, reason, problem } = await varve.verdict((await varve.intend({ type: 'Paid', buildsOn: intent })).id);
+if (state === 'refused') console.log(reason ?? problem?.pointer, varve.intents().length, useIntent(varve, intent.id)?.pendingMs);
+varve.list('job/', { keyPrefix: 'title' }).onChange(({ state: jobs, changed }) => [...changed].map((source) => jobs.get(source)?.get('title')?.intent));
+await useList(varve, 'job/').append('job/1', event);
+const counted: number = useSource(varve, 's', { keyPrefix: 'a', reduce: (n: number) => n + 1, initial: 0 }).state + useStatus(varve).pending;
+console.log(counted, useSource(varve, 's').state.get('k')?.data);
 
+// @ts-expect-error a list's append names the source
+await varve.list('job/').append(event);
 // @ts-expect-error an event needs a type
 await cells.append({ key: 'k' });
 // @ts-expect-error there is no such option

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.testing.Checkout;
 import io.varve.testing.NodePackages;
 import io.varve.testing.ProgramRun;
 import java.io.IOException;
@@ -114,6 +115,34 @@ class NpmPackageTest {
     JsonNode packed = JSON.readTree(PACKAGE.resolve("package.json").toFile());
     JsonNode top = JSON.readTree(checkout.resolve("package.json").toFile());
     assertThat(top.get("version")).isEqualTo(packed.get("version"));
+    assertThat(top.get("peerDependenciesMeta")).isEqualTo(packed.get("peerDependenciesMeta"));
+    assertThat(directory.resolve("node_modules/react")).as("an optional peer").doesNotExist();
+    for (JsonNode file : top.at("/exports/.~1react")) {
+      assertThat(directory.resolve("node_modules/varve-local").resolve(file.asText())).exists();
+    }
+  }
+
+  @Test
+  void theHooksAndTheManualsExampleWorkInReact() throws IOException, InterruptedException {
+    String page = Files.readString(Checkout.file("docs/local-first.md"));
+    String example = page.substring(page.indexOf("```jsx") + "```jsx".length());
+    Files.writeString(
+        application.resolve("page.jsx"), example.substring(0, example.indexOf("```")));
+    for (String file : List.of("react.mjs", "fake-gateway.mjs")) {
+      Files.copy(Path.of("src/test/js", file), application.resolve(file));
+    }
+    ProgramRun built =
+        run(
+            application,
+            "node_modules/.bin/esbuild",
+            "page.jsx",
+            "--jsx=automatic",
+            "--outfile=page.mjs");
+    assertThat(built.exit()).as(built.output()).isZero();
+
+    ProgramRun run = run(application, "node", "--test", "--test-reporter=tap", "react.mjs");
+
+    assertThat(run.output()).contains("\n# fail 0\n", "\n# pass 8\n");
   }
 
   @Test

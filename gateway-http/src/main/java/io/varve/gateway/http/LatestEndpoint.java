@@ -8,28 +8,29 @@ import io.varve.client.json.EventJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code GET /v1/latest}: the newest event of each of a source's keys. The log bounds a page's
- * bytes (1 MiB and one event more).
+ * {@code GET /v1/latest}: the newest event of each key of a source, or of all sources of a prefix.
+ * The log bounds a page's bytes (1 MiB and one event more).
  */
 final class LatestEndpoint implements Endpoint {
 
   @Override
   public CompletableFuture<HttpResponse> answer(Exchange exchange) {
     Query query = exchange.query();
-    String source = query.required("source");
-    Access.requireRead(exchange.caller(), source, "source");
     LatestOptions options =
-        LatestOptions.builder(source)
+        sources(query, exchange.caller())
             .keyPrefix(query.text("prefix").orElse(""))
             .afterKey(query.text("afterKey").orElse(""))
             .asOf(query.position("asOf").orElse(0))
@@ -48,11 +49,28 @@ final class LatestEndpoint implements Endpoint {
                     .readLatestPageAsync(options)
                     .thenApply(
                         page ->
-                            answer(exchange, client.logIdentity().orElseThrow(), source, page)));
+                            answer(exchange, client.logIdentity().orElseThrow(), options, page)));
+  }
+
+  private static LatestOptions.Builder sources(Query query, Caller caller) {
+    Optional<String> prefix = query.name("under");
+    if (prefix.isEmpty()) {
+      String source = query.required("source");
+      if (query.has("afterSource")) {
+        throw ProblemException.invalid("afterSource", "'afterSource' goes with 'under' only");
+      }
+      Access.requireRead(caller, source, "source");
+      return LatestOptions.builder(source);
+    }
+    if (query.has("source")) {
+      throw ProblemException.invalid("under", "'source' and 'under' exclude each other");
+    }
+    Access.requireReadPrefix(caller, prefix.get(), "under");
+    return LatestOptions.under(prefix.get()).afterSource(query.text("afterSource").orElse(""));
   }
 
   private static HttpResponse answer(
-      Exchange exchange, UUID identity, String source, LatestPage page) {
+      Exchange exchange, UUID identity, LatestOptions asked, LatestPage page) {
     List<Event> events = page.events();
     String lastKey =
         page.next()
@@ -62,7 +80,12 @@ final class LatestEndpoint implements Endpoint {
         Answers.object(
             identity,
             out -> {
-              out.writeStringField("source", source);
+              if (asked.sourcePrefix().isEmpty()) {
+                out.writeStringField("source", asked.source());
+              } else {
+                out.writeStringField(
+                    "lastSource", page.next().map(LatestOptions::afterSource).orElse(""));
+              }
               out.writeNumberField("asOf", page.asOf());
               out.writeArrayFieldStart("events");
               for (Event event : events) {

@@ -33,12 +33,17 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
     try (EventStream stream = client.read(query.read())) {
       head = stream.head();
       for (Event event : stream) {
-        byte[] json = EventJson.write(event).getBytes(StandardCharsets.UTF_8);
-        more = count == query.limit() || (count > 0 && events.size() + json.length > MAX_BYTES);
+        byte[] json =
+            query.shows(event)
+                ? EventJson.write(event).getBytes(StandardCharsets.UTF_8)
+                : new byte[0];
+        more =
+            count == query.limit()
+                || (events.size() > 0 && events.size() + json.length > MAX_BYTES);
         if (more) {
           break;
         }
-        if (count > 0) {
+        if (events.size() > 0 && json.length > 0) {
           events.write(',');
         }
         events.write(json, 0, json.length);

@@ -1,5 +1,6 @@
 package io.varve.gateway.http;
 
+import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
@@ -24,6 +25,7 @@ import java.util.OptionalLong;
  * @param consistency how fresh
  * @param missing whether an event may stand for expired ones
  * @param erasures whether a filter also selects notices of erasures
+ * @param keyPrefix only events whose key begins with this, and word of those that are gone
  */
 record PullQuery(
     Optional<String> source,
@@ -36,7 +38,8 @@ record PullQuery(
     Duration patience,
     ReadConsistency consistency,
     boolean missing,
-    boolean erasures) {
+    boolean erasures,
+    Optional<String> keyPrefix) {
 
   static final String[] PARAMETERS = {
     "source",
@@ -51,7 +54,8 @@ record PullQuery(
     "consistency",
     "atLeast",
     "missing",
-    "erasures"
+    "erasures",
+    "keyPrefix"
   };
 
   static final int MAX_LIMIT = 1_000;
@@ -66,6 +70,7 @@ record PullQuery(
     boolean descending = query.word("order", "asc", "asc", "desc").equals("desc");
     exclude(query, "source", "filter");
     exclude(query, "after", "afterVersion");
+    exclude(query, "wait", "keyPrefix");
     if (descending) {
       for (String name : new String[] {"after", "afterVersion", "wait"}) {
         if (query.has(name)) {
@@ -100,7 +105,17 @@ record PullQuery(
         Duration.ofSeconds(query.number("wait", 0, MAX_WAIT_SECONDS).orElse(0)),
         query.consistency(true),
         query.flag("missing"),
-        query.flag("erasures"));
+        query.flag("erasures"),
+        query.name("keyPrefix"));
+  }
+
+  /** Whether an event that was read goes on the page. */
+  boolean shows(Event event) {
+    return keyPrefix.isEmpty()
+        || event.isErased()
+        || event.isErasureNotice()
+        || event.isMissing()
+        || event.key().startsWith(keyPrefix.get());
   }
 
   /** The read of one page, and one event more to see whether there is one. */
@@ -149,7 +164,8 @@ record PullQuery(
         Duration.ZERO,
         ReadConsistency.atLeast(atLeast),
         missing,
-        erasures);
+        erasures,
+        keyPrefix);
   }
 
   private static void exclude(Query query, String one, String other) {

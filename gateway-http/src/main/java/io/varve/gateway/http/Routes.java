@@ -182,6 +182,8 @@ public final class Routes implements AutoCloseable {
             "latest",
             new LatestEndpoint(),
             "source",
+            "under",
+            "afterSource",
             "prefix",
             "afterKey",
             "asOf",

@@ -8,6 +8,7 @@ import io.varve.client.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,7 @@ final class ClientStream {
   private final Fetcher fetcher;
   private final LogHistory history;
   private final Selection selection;
+  private final Omissions omissions;
   private final boolean takesMissing;
   private final long head;
   private final EventLoop loop;
@@ -90,8 +92,7 @@ final class ClientStream {
       StreamContext streams,
       Fetcher fetcher,
       LogHistory history,
-      Selection selection,
-      boolean takesMissing,
+      StreamQuery query,
       long after,
       long head,
       EventLoop loop,
@@ -100,8 +101,9 @@ final class ClientStream {
     this.fetcher = fetcher;
     this.queue = new FrameQueue(streams.memory());
     this.history = history;
-    this.selection = selection;
-    this.takesMissing = takesMissing;
+    this.selection = query.selection();
+    this.omissions = query.omissions();
+    this.takesMissing = query.missing();
     this.upTo = after;
     this.told = after;
     this.head = head;
@@ -322,8 +324,9 @@ final class ClientStream {
   }
 
   private void add(Frame frame) {
-    queue.add(frame);
-    if (frame.position() > 0) {
+    Optional<Frame> sent = omissions.apply(frame);
+    sent.ifPresent(queue::add);
+    if (sent.isPresent() && frame.position() > 0) {
       told(frame.position(), System.nanoTime());
     }
   }

@@ -1,6 +1,7 @@
 package io.varve.gateway.sse;
 
 import com.linecorp.armeria.common.HttpData;
+import io.varve.client.Bytes;
 import io.varve.client.Event;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
@@ -16,9 +17,20 @@ import java.util.UUID;
  *
  * @param position the log's event, or 0
  * @param recorded when it was recorded; only with an event of the log
+ * @param subject what a stream that leaves things out goes by; only with an event that an
+ *     application wrote
  * @param data the bytes; on the heap, so that nobody has to release them
  */
-record Frame(long position, Optional<Instant> recorded, HttpData data) {
+record Frame(long position, Optional<Instant> recorded, Optional<Subject> subject, HttpData data) {
+
+  /** What an event is about, and who pushed it. */
+  record Subject(
+      String source,
+      String key,
+      String clientId,
+      String bufferId,
+      long clientSeq,
+      int payloadBytes) {}
 
   static final Frame HEARTBEAT = of(": heartbeat\n\n");
 
@@ -27,10 +39,49 @@ record Frame(long position, Optional<Instant> recorded, HttpData data) {
 
   /** An event of the log. Its JSON has no line breaks: strings have them escaped. */
   static Frame of(Event event) {
+    boolean tellsOfGone = event.isErased() || event.isErasureNotice() || event.isMissing();
     return new Frame(
         event.position(),
         Optional.of(event.recorded()),
+        tellsOfGone
+            ? Optional.empty()
+            : Optional.of(
+                new Subject(
+                    event.source(),
+                    event.key(),
+                    event.clientId(),
+                    event.bufferId(),
+                    event.clientSequence(),
+                    event.data().size())),
         bytes("id: " + event.position() + "\ndata: " + EventJson.write(event) + "\n\n"));
+  }
+
+  /**
+   * This event for the device that pushed it: without its payload, and with the name of the field
+   * that is left out.
+   */
+  Frame withoutPayload() {
+    String text = data.toStringUtf8();
+    Event event = EventJson.readRecorded(text.substring(text.indexOf('{')));
+    String field =
+        EventJson.json(event.data(), event.contentType()).isPresent() ? "data" : "dataBase64";
+    Event bare =
+        event.toNewEvent().toBuilder()
+            .data(Bytes.empty())
+            .build()
+            .recordedAt(
+                position,
+                event.version(),
+                event.recorded(),
+                event.clientId(),
+                event.bufferId(),
+                event.clientSequence());
+    String json = "{\"omitted\":\"" + field + "\"," + EventJson.write(bare).substring(1);
+    return new Frame(
+        position,
+        recorded,
+        subject,
+        bytes("event: own\nid: " + position + "\ndata: " + json + "\n\n"));
   }
 
   static Frame retry(long millis) {
@@ -101,7 +152,7 @@ record Frame(long position, Optional<Instant> recorded, HttpData data) {
   }
 
   private static Frame of(String text) {
-    return new Frame(0, Optional.empty(), bytes(text));
+    return new Frame(0, Optional.empty(), Optional.empty(), bytes(text));
   }
 
   private static HttpData bytes(String text) {

@@ -11,14 +11,16 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The streams that follow one feed live, found by what an event says: its source is looked up, and
- * each different filter is asked once, however many streams there are. Used by one thread.
+ * The streams that follow one feed live, found by what an event says: its source and that source's
+ * beginnings are looked up, and each different filter is asked once, however many streams there
+ * are. Used by one thread.
  */
 final class Members {
   private final Selection ofFeed;
   private final Set<ClientStream> all = new LinkedHashSet<>();
   private final Set<ClientStream> takeEverything = new LinkedHashSet<>();
   private final Map<String, Set<ClientStream>> bySource = new HashMap<>();
+  private final Map<Integer, Map<String, Set<ClientStream>>> byPrefixOfLength = new HashMap<>();
   private final Map<Selection, Set<ClientStream>> byFilter = new HashMap<>();
 
   /**
@@ -41,6 +43,12 @@ final class Members {
       for (String name : sources.names()) {
         bySource.computeIfAbsent(name, none -> new LinkedHashSet<>()).add(stream);
       }
+      for (String prefix : sources.prefixes()) {
+        byPrefixOfLength
+            .computeIfAbsent(prefix.length(), none -> new HashMap<>())
+            .computeIfAbsent(prefix, none -> new LinkedHashSet<>())
+            .add(stream);
+      }
     } else {
       byFilter.computeIfAbsent(selection, none -> new LinkedHashSet<>()).add(stream);
     }
@@ -57,6 +65,14 @@ final class Members {
       for (String name : sources.names()) {
         removeFrom(bySource, name, stream);
       }
+      for (String prefix : sources.prefixes()) {
+        byPrefixOfLength.computeIfPresent(
+            prefix.length(),
+            (length, byPrefix) -> {
+              removeFrom(byPrefix, prefix, stream);
+              return byPrefix.isEmpty() ? null : byPrefix;
+            });
+      }
     } else {
       removeFrom(byFilter, selection, stream);
     }
@@ -67,6 +83,13 @@ final class Members {
     List<ClientStream> full = new ArrayList<>(0);
     offer(takeEverything, frame, full);
     offer(bySource.getOrDefault(event.source(), Set.of()), frame, full);
+    byPrefixOfLength.forEach(
+        (length, byPrefix) -> {
+          if (length <= event.source().length()) {
+            offer(
+                byPrefix.getOrDefault(event.source().substring(0, length), Set.of()), frame, full);
+          }
+        });
     byFilter.forEach(
         (selection, streams) -> {
           if (selection.includes(event)) {
@@ -93,6 +116,7 @@ final class Members {
     all.clear();
     takeEverything.clear();
     bySource.clear();
+    byPrefixOfLength.clear();
     byFilter.clear();
     return dismissed;
   }

@@ -8,13 +8,14 @@ import io.varve.client.SubscribeOptions;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.ProblemException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * What a stream is about. Two that select the same by the same words are equal, whatever the order
@@ -64,46 +65,76 @@ sealed interface Selection {
     }
   }
 
-  /** Those of some sources. */
-  record Sources(SortedSet<String> names) implements Selection {
+  /**
+   * Those of some sources, and of all sources of some prefixes. What a prefix covers is not named
+   * again, so an event is selected for one reason at most.
+   */
+  record Sources(SortedSet<String> names, SortedSet<String> prefixes) implements Selection {
+    Sources(SortedSet<String> names) {
+      this(names, new TreeSet<>());
+    }
+
     public Sources {
-      names = Collections.unmodifiableSortedSet(new TreeSet<>(names));
+      SortedSet<String> shortest = new TreeSet<>();
+      // A prefix sorts before those that it covers.
+      for (String prefix : prefixes) {
+        if (shortest.stream().noneMatch(prefix::startsWith)) {
+          shortest.add(prefix);
+        }
+      }
+      SortedSet<String> uncovered = new TreeSet<>(names);
+      uncovered.removeIf(name -> shortest.stream().anyMatch(name::startsWith));
+      names = Collections.unmodifiableSortedSet(uncovered);
+      prefixes = Collections.unmodifiableSortedSet(shortest);
     }
 
     @Override
     public boolean includes(Event event) {
-      return names.contains(event.source());
+      return names.contains(event.source())
+          || (!prefixes.isEmpty() && prefixes.stream().anyMatch(event.source()::startsWith));
     }
 
     @Override
     public Optional<SubscribeOptions.Builder> subscription() {
-      if (names.size() == 1) {
+      if (isOneSource()) {
         return Optional.of(SubscribeOptions.builder().source(names.first()));
       }
-      return names.size() <= MAX_FILTER_ITEMS
-          ? Optional.of(SubscribeOptions.builder().filter(anyOf(List.copyOf(names))))
+      List<Filter> filters = filters();
+      return filters.size() == 1
+          ? Optional.of(SubscribeOptions.builder().filter(filters.get(0)))
           : Optional.empty();
     }
 
     @Override
     public List<ReadOptions.Builder> reads() {
-      if (names.size() == 1) {
+      if (isOneSource()) {
         return List.of(ReadOptions.builder().source(names.first()));
       }
-      List<String> all = List.copyOf(names);
-      List<ReadOptions.Builder> reads = new ArrayList<>();
-      for (int from = 0; from < all.size(); from += MAX_FILTER_ITEMS) {
-        int to = Math.min(all.size(), from + MAX_FILTER_ITEMS);
-        reads.add(ReadOptions.builder().filter(anyOf(all.subList(from, to))));
-      }
-      return reads;
+      return filters().stream().map(filter -> ReadOptions.builder().filter(filter)).toList();
     }
 
     @Override
     public void requireRead(Caller caller) {
-      for (String name : names) {
-        Access.requireRead(caller, name, "source");
-      }
+      names.forEach(name -> Access.requireRead(caller, name, "source"));
+      prefixes.forEach(prefix -> Access.requireReadPrefix(caller, prefix, "under"));
+    }
+
+    private boolean isOneSource() {
+      return names.size() == 1 && prefixes.isEmpty();
+    }
+
+    /** Filters that together match exactly these events. */
+    private List<Filter> filters() {
+      return Stream.concat(
+              groups(names).map(Sources::anyOf),
+              groups(prefixes).map(group -> new Filter(List.of(), Optional.of(List.of()), group)))
+          .toList();
+    }
+
+    private static Stream<List<String>> groups(SortedSet<String> texts) {
+      List<String> all = List.copyOf(texts);
+      return IntStream.iterate(0, from -> from < all.size(), from -> from + MAX_FILTER_ITEMS)
+          .mapToObj(from -> all.subList(from, Math.min(all.size(), from + MAX_FILTER_ITEMS)));
     }
 
     private static Filter anyOf(List<String> sources) {

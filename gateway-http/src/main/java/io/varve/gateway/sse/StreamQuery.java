@@ -23,6 +23,7 @@ import java.util.UUID;
  * @param afterField the parameter or header that said so, for errors
  * @param logIdentity the log identity that the caller expects; empty = any
  * @param missing whether an event may stand for expired ones
+ * @param omissions what to leave out of the selection
  */
 record StreamQuery(
     Selection selection,
@@ -30,9 +31,10 @@ record StreamQuery(
     OptionalLong after,
     String afterField,
     Optional<UUID> logIdentity,
-    boolean missing) {
+    boolean missing,
+    Omissions omissions) {
 
-  /** How many sources one stream may name. */
+  /** How many sources and prefixes one stream may name. */
   static final int MAX_SOURCES = 64;
 
   /** How long a source's name may be, in bytes of UTF-8. */
@@ -46,9 +48,19 @@ record StreamQuery(
 
   /** The operation that takes such queries. */
   static Operation operation(Endpoint endpoint) {
-    return Operation.of("stream", endpoint, "filter", "prefix", "after", "missing", "erasures")
+    return Operation.of(
+            "stream",
+            endpoint,
+            "filter",
+            "prefix",
+            "after",
+            "missing",
+            "erasures",
+            "ownClient",
+            "ownBuffer",
+            "ownFrom")
         // Some polyfills add each lastEventId behind the last one.
-        .repeating("source", LAST_EVENT_ID_PARAMETER)
+        .repeating("source", "under", "partOf", "keyPrefix", LAST_EVENT_ID_PARAMETER)
         .streaming();
   }
 
@@ -59,7 +71,11 @@ record StreamQuery(
    */
   static StreamQuery of(Query query, RequestHeaders headers) {
     requireNoGaps(headers.path());
-    SortedSet<String> sources = sources(query);
+    SortedSet<String> sources = names(query, "source", 0);
+    SortedSet<String> prefixes = names(query, "under", sources.size());
+    if (!prefixes.isEmpty() && (query.has("filter") || query.has("prefix"))) {
+      throw ProblemException.invalid("under", "'under' goes with neither 'filter' nor 'prefix'");
+    }
     if (!sources.isEmpty() && query.has("filter")) {
       throw ProblemException.invalid("filter", "name sources or a filter, not both");
     }
@@ -86,12 +102,13 @@ record StreamQuery(
       after = OptionalLong.of(position(resumed, afterField, "a position, 0 or more"));
     }
     return new StreamQuery(
-        selection(sources, filter, query.flag("erasures")),
+        selection(sources, prefixes, filter, query.flag("erasures")),
         filter,
         after,
         afterField,
         query.uuid("logIdentity"),
-        query.flag("missing"));
+        query.flag("missing"),
+        Omissions.of(query, sources, prefixes));
   }
 
   /** Whether a request's path, with its query, says that an {@code EventSource} asks. */
@@ -110,29 +127,35 @@ record StreamQuery(
     }
   }
 
-  private static SortedSet<String> sources(Query query) {
-    SortedSet<String> sources = new TreeSet<>();
-    query.all("source").forEach(name -> sources.add(source(name)));
-    if (sources.size() > MAX_SOURCES) {
+  private static SortedSet<String> names(Query query, String field, int others) {
+    SortedSet<String> names = new TreeSet<>();
+    query.all(field).forEach(name -> names.add(source(name, field)));
+    int all = names.size() + others;
+    if (all > MAX_SOURCES) {
       throw ProblemException.invalid(
-          "source", "a stream names at most " + MAX_SOURCES + " sources: " + sources.size());
+          field, "a stream names at most " + MAX_SOURCES + " sources: " + all);
     }
-    return sources;
+    return names;
   }
 
   private static Selection selection(
-      SortedSet<String> sources, Optional<Filter> filter, boolean notices) {
+      SortedSet<String> sources,
+      SortedSet<String> prefixes,
+      Optional<Filter> filter,
+      boolean notices) {
     if (filter.isPresent()) {
       return new Selection.Matching(filter.get(), notices);
     }
-    return sources.isEmpty() ? new Selection.WholeLog() : new Selection.Sources(sources);
+    return sources.isEmpty() && prefixes.isEmpty()
+        ? new Selection.WholeLog()
+        : new Selection.Sources(sources, prefixes);
   }
 
-  private static String source(String value) {
+  private static String source(String value, String field) {
     int bytes = value.getBytes(StandardCharsets.UTF_8).length;
     if (bytes < 1 || bytes > MAX_SOURCE_BYTES) {
       throw ProblemException.invalid(
-          "source", "a source is 1 to " + MAX_SOURCE_BYTES + " bytes of UTF-8: " + bytes);
+          field, "a source is 1 to " + MAX_SOURCE_BYTES + " bytes of UTF-8: " + bytes);
     }
     return value;
   }

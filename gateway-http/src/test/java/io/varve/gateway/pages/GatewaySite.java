@@ -9,6 +9,7 @@ import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.sources.Intents;
 import io.varve.testing.Ports;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.IOException;
@@ -95,7 +96,9 @@ final class GatewaySite implements AutoCloseable {
             .withSelfRegistration(true)
             .withTokenLifetime(tokenLifetime)
             .withDefaultGrants(
-                new Grants(List.of("canvas/", "presence/"), List.of("canvas/t-", "presence/")));
+                new Grants(
+                    List.of("canvas/", "presence/"),
+                    List.of("canvas/t-", "presence/", Intents.SOURCES)));
     return Gateway.start(
         GatewayConfig.of(List.of(varve.target()), identity)
             .withListen(Ports.awaitFree(port))

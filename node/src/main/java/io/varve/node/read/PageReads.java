@@ -13,7 +13,9 @@ import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.SourcePage;
+import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.validation.AppendValidator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -38,7 +40,14 @@ final class PageReads {
 
   /** Refuses a malformed request. */
   void check(ReadLatestRequest request) {
-    throwIfPresent(validator.checkSource(request.getSource(), "source"));
+    throwIfPresent(validator.checkPrefix(request.getSourcePrefix(), "source_prefix"));
+    throwIfPresent(validator.checkPrefix(request.getAfterSource(), "after_source"));
+    if (request.getSourcePrefix().isEmpty()) {
+      throwIfPresent(validator.checkSource(request.getSource(), "source"));
+    } else if (!request.getSource().isEmpty()) {
+      throw new ErrorException(
+          Errors.invalid("source_prefix", "source and source_prefix exclude each other"));
+    }
     throwIfPresent(validator.checkPrefix(request.getKeyPrefix(), "key_prefix"));
     throwIfPresent(validator.checkPrefix(request.getAfterKey(), "after_key"));
     checkLimit(request.getLimit());
@@ -49,21 +58,28 @@ final class PageReads {
   ReadLatestResponse latest(ReadLatestRequest request) {
     // Read first: nothing on the page is older.
     long head = reader.head();
-    LatestPage page =
-        reader.latest(
-            request.getSource(),
-            request.getKeyPrefix(),
-            request.getAfterKey(),
-            entries(request.getLimit()),
-            PAGE_BYTES);
     ReadLatestResponse.Builder response =
         ReadLatestResponse.newBuilder()
             .setLogIdentity(logIdentity.get())
-            .setAsOf(request.getAsOf() == 0 ? head : request.getAsOf())
-            .setMore(page.lastKey().isPresent())
-            .setLastKey(page.lastKey().orElse(""));
+            .setAsOf(request.getAsOf() == 0 ? head : request.getAsOf());
+    int most = entries(request.getLimit());
+    List<StoredEvent> events;
+    if (request.getSourcePrefix().isEmpty()) {
+      LatestPage page =
+          reader.latest(
+              request.getSource(), request.getKeyPrefix(), request.getAfterKey(), most, PAGE_BYTES);
+      response.setMore(page.lastKey().isPresent()).setLastKey(page.lastKey().orElse(""));
+      events = page.events();
+    } else {
+      PrefixPage page = PrefixPage.read(reader, request, most);
+      response
+          .setMore(!page.lastSource().isEmpty())
+          .setLastSource(page.lastSource())
+          .setLastKey(page.lastKey());
+      events = page.events();
+    }
     return response
-        .setUnknownFields(Events.asField(ReadLatestResponse.EVENTS_FIELD_NUMBER, page.events()))
+        .setUnknownFields(Events.asField(ReadLatestResponse.EVENTS_FIELD_NUMBER, events))
         .build();
   }
 

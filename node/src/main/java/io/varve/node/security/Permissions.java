@@ -128,7 +128,9 @@ public final class Permissions {
       // Who may append learns the version from a conflict anyway.
       return source(grant, version.getSource(), "source");
     } else if (request instanceof ReadLatestRequest latest) {
-      return read(grant, latest.getSource(), "source");
+      return latest.getSourcePrefix().isEmpty()
+          ? read(grant, latest.getSource(), "source")
+          : read(grant, latest.getSourcePrefix(), "source_prefix");
     } else if (request instanceof ListSourcesRequest list) {
       return read(grant, list.getPrefix(), "prefix");
     } else if (request instanceof GetPositionRequest || request instanceof GetChainHashRequest) {

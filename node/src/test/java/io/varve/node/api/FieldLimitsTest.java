@@ -292,6 +292,8 @@ class FieldLimitsTest {
     RULES.put("ReadLatestRequest.source", requiredName());
     RULES.put("ReadLatestRequest.key_prefix", name());
     RULES.put("ReadLatestRequest.after_key", name());
+    RULES.put("ReadLatestRequest.source_prefix", name());
+    RULES.put("ReadLatestRequest.after_source", name());
     RULES.put("ReadLatestRequest.limit", limitOfPage());
     RULES.put("ReadLatestRequest.as_of", number());
     RULES.put("ListSourcesRequest.prefix", name());

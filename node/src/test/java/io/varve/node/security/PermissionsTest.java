@@ -52,6 +52,8 @@ class PermissionsTest {
           read       | a/ | ReadBatch    | reads {source {source: "b"}} | source
           append     |    | ReadBatch    | reads {events {source: "a"}} | -
           read | a/ | ReadLatest | source: "b" | source
+          read | a/ | ReadLatest | source_prefix: "a" | source_prefix
+          read | a/ | ReadLatest | source: "a/1" source_prefix: "b" | source_prefix
           read | a/ | GetSource | source: "b" | source
           read | a/ | ListSources | prefix: "a" | prefix
           read | a/ | ListSources | prefix: "a/" |

@@ -193,6 +193,8 @@ public final class PointCalls {
                 .setLog(log.name())
                 .setLogIdentity(log.identity())
                 .setSource(options.source())
+                .setSourcePrefix(options.sourcePrefix())
+                .setAfterSource(options.afterSource())
                 .setKeyPrefix(options.keyPrefix())
                 .setAfterKey(options.afterKey())
                 .setLimit(options.pageSize())
@@ -218,7 +220,9 @@ public final class PointCalls {
                     response.getAsOf(),
                     asked.pageSize(),
                     asked.consistency(),
-                    asked.deadline()))
+                    asked.deadline(),
+                    asked.sourcePrefix(),
+                    response.getLastSource()))
             : Optional.empty());
   }
 

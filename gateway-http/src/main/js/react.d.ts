@@ -1,0 +1,28 @@
+/** Hooks for React 18 and newer. Each takes the `varve` that `openVarve` has resolved with. */
+import type { Intent, KeyOptions, List, ListState, ReduceOptions, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
+
+/** What a source or list is in one render. */
+export interface Shown<S> extends Pick<Source<S>, 'pending' | 'position' | 'caughtUp' | 'loaded'> {
+  /** Never changed in place: a change makes a new one, in a list only for the sources that changed. */
+  readonly state: S;
+  /** False until the first state is there: the cached one, the log's, or offline the buffer's alone. */
+  readonly ready: boolean;
+  readonly error: Source<S>['error'];
+}
+
+export type ShownSource<S> = Shown<S> & Pick<Source<S>, 'append'>;
+
+/**
+ * Keeps a source open while the component is mounted. It is opened anew when `source`, `keyPrefix` or `cacheAs` changes,
+ * not when `reduce` or `initial` does.
+ */
+export function useSource(varve: Varve, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
+export function useSource<S>(varve: Varve, source: string, options: ReduceOptions<S>): ShownSource<S>;
+
+/** Keeps a list open while the component is mounted. */
+export function useList(varve: Varve, prefix: string, options?: KeyOptions): Shown<ListState> & Pick<List, 'append'>;
+
+export function useStatus(varve: Varve): VarveStatus;
+
+/** The intent with this id as it is now; undefined if the buffer has none. */
+export function useIntent(varve: Varve, id: string | null | undefined): Intent | undefined;

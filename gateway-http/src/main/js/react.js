@@ -1,0 +1,92 @@
+// @ts-check
+// The entry `varve-local/react`. It is no part of varve-local.js; its types are in react.d.ts.
+// @ts-ignore React is an optional peer, which this repository does not install
+import { useMemo, useSyncExternalStore } from 'react';
+
+/** @typedef {(now: any, before: any, changed?: Set<string>) => any} Copy makes a state that stays as it is */
+
+/** @type {Copy} */
+const copySources = (now, before, changed) =>
+  new Map([...now].map(([source, keys]) => [source, changed?.has(source) === false ? before.get(source) : new Map(keys)]));
+
+/**
+ * A source or list as React's external store. It is open only while React is subscribed, so a render that is thrown
+ * away opens nothing.
+ * @param {() => any} open
+ * @param {any} initial
+ * @param {Copy} copy
+ */
+function storeOf(open, initial, copy) {
+  /** @type {any} */
+  let view = null;
+  /** @param {unknown[]} what */
+  const append = async (...what) => {
+    // A child's effect runs before its parent is subscribed, and a callback may run after the end.
+    const used = view ?? open();
+    const appended = used.append(...what);
+    if (used !== view) used.close();
+    return appended;
+  };
+  let snapshot = { state: initial, ready: false, pending: 0, position: 0, caughtUp: false, loaded: 0, error: undefined, append };
+  return {
+    snapshot: () => snapshot,
+    /** @param {() => void} tell */
+    subscribe(tell) {
+      const opened = (view = open());
+      let isReady = false;
+      /** @param {Set<string> | undefined} changed undefined: anything may have */
+      const update = (changed) => {
+        const { pending, position, caughtUp, loaded, error } = opened;
+        const state = changed?.size === 0 ? snapshot.state : copy(opened.state, snapshot.state, changed);
+        snapshot = { state, ready: isReady, pending, position, caughtUp, loaded, error, append };
+        tell();
+      };
+      opened.onChange((/** @type {any} */ { changed }) => update(changed));
+      opened.ready.then(() => {
+        isReady = true;
+        if (view === opened) update(undefined);
+      });
+      return () => {
+        opened.close();
+        view = null;
+      };
+    },
+  };
+}
+
+/** @param {{subscribe: Function, snapshot: Function}} store */
+const useStore = ({ subscribe, snapshot }) => useSyncExternalStore(subscribe, snapshot, snapshot);
+
+/**
+ * @param {any} varve
+ * @param {string} source
+ * @param {any} options
+ */
+export function useSource(varve, source, options = {}) {
+  const isReduced = options.reduce !== undefined;
+  const store = () => storeOf(() => varve.source(source, options), isReduced ? options.initial : new Map(), (now) => (isReduced ? now : new Map(now)));
+  // Not by `reduce` and `initial`, which are usually new objects in each render.
+  return useStore(useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]));
+}
+
+/**
+ * @param {any} varve
+ * @param {string} prefix
+ * @param {any} options
+ */
+export function useList(varve, prefix, options = {}) {
+  return useStore(useMemo(() => storeOf(() => varve.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]));
+}
+
+/** @param {any} varve */
+export function useStatus(varve) {
+  return useStore({ subscribe: varve.onStatus, snapshot: () => varve.status });
+}
+
+/**
+ * @param {any} varve
+ * @param {string | null | undefined} id
+ */
+export function useIntent(varve, id) {
+  return useStore({ subscribe: varve.onIntents, snapshot: () => varve.intents().find((/** @type {{id: string}} */ intent) => intent.id === id) });
+}

@@ -1,0 +1,90 @@
+// Run by NpmPackageTest in an application that has the package and React; `page.mjs` is the example of docs/local-first.md.
+import test from 'node:test';
+import assert from 'node:assert/strict';
+import { parseHTML } from 'linkedom';
+import { createElement, Fragment, StrictMode, useEffect } from 'react';
+import { createRoot } from 'react-dom/client';
+import { renderToString } from 'react-dom/server';
+import { memoryStore, openVarve } from 'varve-local';
+import { useList, useSource } from 'varve-local/react';
+import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
+import { Seat } from './page.mjs';
+
+const { window, document } = parseHTML('<html><body></body></html>');
+Object.assign(globalThis, { window, document });
+
+function rendering(name, run) {
+  for (const [mode, Mode] of [['plain', Fragment], ['StrictMode', StrictMode]]) {
+    test(`${name}, ${mode}`, async (t) => {
+      const complaints = t.mock.method(console, 'error');
+      const gateway = await new FakeGateway().start();
+      const varve = await openVarve({ gateway: gateway.url, store: memoryStore(), timing: FAST });
+      const element = document.body.appendChild(document.createElement('div'));
+      const root = createRoot(element);
+      const render = (component, props) => root.render(createElement(Mode, null, createElement(component, { varve, ...props })));
+      const shows = (text) => eventually(`the page shows ${text}`, () => element.textContent === text);
+      try {
+        await run({ gateway, varve, element, render, shows });
+        assert.deepEqual(complaints.mock.calls.map((call) => call.arguments), []);
+      } finally {
+        root.unmount();
+        await varve.close();
+        await gateway.stop();
+      }
+    });
+  }
+}
+
+rendering("the manual's example takes a seat, and says why not", async ({ gateway, varve, element, render, shows }) => {
+  render(Seat, { seat: '12A' });
+  await shows('12A is free, online');
+  element.querySelector('button').click();
+  await shows('12A is wanted, online');
+  await varve.drained();
+  gateway.decide(gateway.undecided[0], { reason: 'sold out' });
+  await shows('12A is free, online: sold out');
+  gateway.append({ source: 'hall/1', type: 'SeatTaken', key: '12A' });
+  varve.source('hall/1').onChange(({ state }) => state.size > 0 && varve.simulateOffline(true));
+  await shows('12A is taken, offline: sold out');
+});
+
+rendering('only the source that is mounted is open, and an inline reduce does not open it anew', async ({ gateway, render, shows }) => {
+  const followed = (...sources) => eventually(`${sources} are followed`, () => [...gateway.streams].flatMap((stream) => [...stream.sources]).join() === sources.join());
+  const Sum = ({ varve, source }) => {
+    const { state, ready } = useSource(varve, source, { reduce: (sum, { data }) => sum + data, initial: 0 });
+    return ready ? `${source} ${state}` : 'loading';
+  };
+  render(Sum, { source: 'a' });
+  await followed('a');
+  for (const data of [1, 2]) gateway.append({ source: 'a', type: 'T', data });
+  await shows('a 3');
+  assert.equal(gateway.requests.filter(({ path }) => path === '/v1/events').length, 1);
+  render(Sum, { source: 'b' });
+  await Promise.all([shows('b 0'), followed('b')]);
+  render(() => null);
+  await followed();
+});
+
+rendering('a list makes new Maps for the sources that changed, and a child can append at once', async ({ gateway, render, shows }) => {
+  const states = [];
+  const Child = ({ append }) => useEffect(() => void append('job/a', { type: 'T', key: 'k' }), [append]);
+  const Jobs = ({ varve }) => {
+    const { state, append } = useList(varve, 'job/');
+    states.push(state);
+    return [[...state].map(([source, keys]) => `${source}:${[...keys.values()].filter((event) => event.version).length}`).join(), createElement(Child, { append, key: 1 })];
+  };
+  render(Jobs);
+  await shows('job/a:1');
+  gateway.append({ source: 'job/b', type: 'T', key: 'k' });
+  await shows('job/a:1,job/b:1');
+  const before = states.at(-1);
+  gateway.append({ source: 'job/b', type: 'T', key: 'other' });
+  await shows('job/a:1,job/b:2');
+  assert.equal(states.at(-1).get('job/a'), before.get('job/a'));
+  assert.equal(before.get('job/b').size, 1);
+});
+
+rendering('rendering on a server opens nothing', async ({ varve }) => {
+  const unopened = { ...varve, source: () => assert.fail('a source was opened') };
+  assert.match(renderToString(createElement(Seat, { varve: unopened, seat: '1A' })), /Loading/);
+});

@@ -1,0 +1,64 @@
+package io.varve.node.read;
+
+import io.varve.proto.v1.ReadLatestRequest;
+import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.SourcePage;
+import io.varve.statemachine.StoredEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A page of the newest events of all sources of a prefix.
+ *
+ * @param lastSource where the next page goes on; empty = this is the last
+ * @param lastKey the last key looked at in that source; empty = the source is done
+ */
+record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
+
+  /** Sources whose keys are all removed add nothing to a page, which must end soon all the same. */
+  private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  static PrefixPage read(LogReader reader, ReadLatestRequest request, int most) {
+    long began = System.nanoTime();
+    SourcePage listed = reader.sources(request.getSourcePrefix(), request.getAfterSource(), most);
+    List<String> sources = new ArrayList<>();
+    // The caller's right was checked for the prefix only.
+    boolean resumes =
+        !request.getAfterKey().isEmpty()
+            && request.getAfterSource().startsWith(request.getSourcePrefix());
+    if (resumes) {
+      sources.add(request.getAfterSource());
+    }
+    listed.sources().forEach(source -> sources.add(source.source()));
+
+    List<StoredEvent> events = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < sources.size(); i++) {
+      String source = sources.get(i);
+      LatestPage page =
+          reader.latest(
+              source,
+              request.getKeyPrefix(),
+              resumes && i == 0 ? request.getAfterKey() : "",
+              most - events.size(),
+              PageReads.PAGE_BYTES - bytes);
+      events.addAll(page.events());
+      for (StoredEvent event : page.events()) {
+        bytes += (long) event.data().size() + event.metadata().size();
+      }
+      if (page.lastKey().isPresent()) {
+        return new PrefixPage(events, source, page.lastKey().get());
+      }
+      boolean full =
+          events.size() == most
+              || bytes >= PageReads.PAGE_BYTES
+              || System.nanoTime() - began > MOST_NANOS;
+      if (i == sources.size() - 1 ? listed.more() : full) {
+        return new PrefixPage(events, source, "");
+      }
+    }
+    return new PrefixPage(events, "", "");
+  }
+}
