@@ -1,6 +1,7 @@
 import { isCovered } from './buffer-model.js';
 import { asVarveError, invalid, plainError, VarveError } from './errors.js';
 import { LatestFold, ReduceFold } from './folds.js';
+import { decidedFor } from './intent-record.js';
 import { LIMITS } from './limits.js';
 import { ListFold } from './list-fold.js';
 import { seenEvent } from './numbers.js';
@@ -9,8 +10,8 @@ import { mayBeTooLarge } from './pace.js';
 import { inOwnTask, Wakeup } from './waiting.js';
 
 /**
- * One opened source, or list of sources, in one tab: its cached state at once, then what the log has by pages, then what the stream
- * brings. Own entries lie on top until the view is past their positions.
+ * One opened source, or list of sources, in one tab: its cached state at once, then what the log has by pages, then
+ * what the stream brings. Own entries lie on top until the view is past their positions.
  */
 class SourceView {
   #host;
@@ -376,7 +377,9 @@ class SourceView {
       begun.head ??= page.head;
       if (page.events.some((event) => event.type === NOTICE && event.position > begun.head)) return this.#loadAgain();
       // Folded aside, and shown when it is whole.
-      if (this.#isDefault) begun.state.push(...page.events);
+      // A later page may be newer than the snapshot. What it has of an own intent comes again, and replaces the intent then.
+      const isEarly = (event) => event.position > page.asOf && this.#host.wished.records.has(decidedFor(event));
+      if (this.#isDefault) begun.state.push(...page.events.filter((event) => !isEarly(event)));
       else begun.state = this.#fold.fold(begun.state, page.events.filter((event) => !isOwnType(event)).map(seenEvent));
       begun.own.push(...page.events.filter((event) => event.clientId === this.#host.clientId));
       Object.assign(begun, { position: page.asOf ?? page.next, lastSource: page.lastSource, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });

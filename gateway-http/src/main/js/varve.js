@@ -78,7 +78,7 @@ class Varve {
     this.#tabs = this.#together();
     this.entries = new HeldEntries(this.clientId, (source) => this.#viewsOf(source));
     this.sent = new SentEvents(this.clientId);
-    this.wished = new Intents(this, () => this.#intentsChanged());
+    this.wished = new Intents(this, () => this.#intentsChanged()); // intents() is the users' list of them
     this.verdicts = new Verdicts(this, this.wished);
     this.#appends = new AppendQueue(this, (entries) => this.#stored(entries));
     this.#sleep = new SleepWatch({

@@ -70,6 +70,20 @@ scenario('events of one decision that come in two pieces show together', async (
   assert.deepEqual(states.filter((state) => state !== 'A2:Take'), ['A1:Taken,A2:Taken']);
 });
 
+scenario('a page that is newer than its snapshot does not show the events beside the intent', async (gateway, open) => {
+  const varve = await open('a');
+  await varve.intend(take('any'));
+  await varve.drained();
+  gateway.fault = ({ path }) => {
+    if (path !== '/v1/latest') return null;
+    gateway.decide(gateway.undecided[0], [taken('A1')]);
+    return { status: 200, body: JSON.stringify({ logIdentity: gateway.logIdentity, asOf: 1, events: [gateway.events[1]], more: false }) };
+  };
+  const states = history(varve.source('hall'), types);
+  await eventually('the event shows', () => states.at(-1) === 'A1:Taken');
+  assert.deepEqual(states.filter((state) => state !== 'any:Take'), ['A1:Taken']);
+});
+
 scenario('a refusal takes back the intent and those that build on it, also when it is forgotten', async (gateway, open) => {
   const varve = await open('a');
   const hall = varve.source('hall');

@@ -127,6 +127,27 @@ async function intentsAreTheSameInAllTabs() {
   await report('ok intents in all tabs');
 }
 
+async function aTabThatDoesNotLeadFollowsAList() {
+  const [leader, follower] = [true, false].map((leads) => tabs().find((tab) => tab.varve.status.leader === leads).varve);
+  const list = follower.list('job/');
+  await list.ready;
+  await leader.source('job/1').append({ type: 'T', key: 'k', data: 'long'.repeat(50) });
+  await until('the list has the event of the log', () => list.state.get('job/1')?.get('k').version && list.state.get('job/1').get('k').data.length === 200);
+  await report('ok a list in another tab');
+}
+
+/** A leading tab of an earlier release answers, and would not follow the list. */
+async function aListTakesTheLeadFromAnEarlierRelease() {
+  await new Promise((held) => navigator.locks.request('varve:mixed', () => new Promise(held)).catch(() => {}));
+  const channel = new BroadcastChannel('varve:mixed:1');
+  channel.onmessage = () => channel.postMessage({ t: 'sync', sync: { offline: false, started: true, idle: true } });
+  const varve = await openVarve({ name: 'mixed' });
+  await until('the other tab is heard', () => varve.status.state === 'online' && !varve.status.leader);
+  const list = varve.list('job/');
+  await until('this tab leads and shows the list', () => varve.status.leader && list.state.size === 1);
+  await report('ok beside an earlier release');
+}
+
 async function anInsecurePageSaysSo() {
   const varve = await openVarve({ name: 'insecure' });
   const source = varve.source('s');
@@ -145,6 +166,8 @@ try {
     await anotherTabTakesOver();
     await offlineIsOfflineInAllTabs();
     await intentsAreTheSameInAllTabs();
+    await aTabThatDoesNotLeadFollowsAList();
+    await aListTakesTheLeadFromAnEarlierRelease();
   }
   await report('END');
 } catch (error) {

@@ -13,6 +13,8 @@ import io.varve.client.groups.GroupConsumer;
 import io.varve.client.intents.IntentHandlers;
 import io.varve.client.serialization.EventTypes;
 import io.varve.client.serialization.EventWith;
+import io.varve.sources.Intents;
+import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -119,6 +121,21 @@ class ListsAndIntentsBrowserTest {
       reload.accept("offline");
       assertThat(browser.run("return text() + '|' + " + verdicts))
           .isEqualTo("2:B=SeatTaken 3:C=Noted|refused AlreadyTaken,accepted undefined");
+
+      reload.accept("online");
+      String verdictSource =
+          Intents.VERDICT_SOURCES
+              + browser.run(
+                  "await want('canvas/t-hall/2', 'D'); await varve.drained(); await varve.close(); return varve.clientId;");
+      try (GroupConsumer unused = boxOffice(site.log())) {
+        Eventually.holds(() -> site.log().version(verdictSource) == 3);
+      }
+      site.log().rules().trim(verdictSource, 3);
+      reload.accept("online");
+      await(
+          browser,
+          "varve.intents()[2].state + ' ' + text()",
+          "unknown 2:B=SeatTaken,D=SeatTaken 3:C=Noted");
     }
   }
 }
