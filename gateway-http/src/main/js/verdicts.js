@@ -63,9 +63,13 @@ class Verdicts {
    */
   async landed(entries, positions) {
     const known = new Map(positions);
-    const landed = entries.filter((entry) => entry.intent !== undefined && Number(known.get(entry.seq)) > 0);
-    if (landed.length === 0) return;
     const log = this.#host.logIdentity;
+    const landed = entries.filter(({ seq, intent }) => {
+      const record = this.#intents.records.get(intent?.id);
+      // A copy of the store may land a decided intent again. The refusal of the repetition is not its verdict.
+      return intent !== undefined && Number(known.get(seq)) > 0 && !(record?.log === log && record?.verdictAt !== undefined);
+    });
+    if (landed.length === 0) return;
     this.#intents.change(landed.map(({ seq, intent: { id } }) => {
       const isOfOtherLog = (this.#intents.records.get(id)?.log ?? log) !== log;
       return [id, { log, position: known.get(seq), ...(isOfOtherLog && { seenAt: null }) }];

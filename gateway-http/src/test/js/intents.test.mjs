@@ -186,6 +186,22 @@ scenario('an intent that a restore has lost is refused, and one that it has kept
   assert.equal((await varve.verdict(kept.id)).state, 'accepted');
 });
 
+scenario('an intent that lands twice keeps its first verdict', async (gateway, open) => {
+  gateway.fault = ({ path }) => (path === '/v1/push' ? 'cut-before' : null);
+  const varve = await open('a');
+  const { id } = await varve.intend(take('A1'));
+  gateway.append({ source: `_varve/intents/${varve.clientId}`, type: 'Take', id });
+  gateway.decide(gateway.undecided[0], []);
+  await varve.verdict(id);
+  gateway.fault = () => null;
+  const next = await varve.intend(take('A2'));
+  await varve.drained();
+  gateway.decide({ ...gateway.undecided[0], id: undefined }, { reason: 'repeated' });
+  gateway.decide(gateway.undecided[0], []);
+  await varve.verdict(next.id);
+  assert.deepEqual([varve.intents()[0].state, varve.intents()[0].data], ['accepted', { seat: 'A1' }]);
+});
+
 scenario('only the newest decided intents are kept', async (gateway, open) => {
   const varve = await open('a', { store: memoryStore() });
   const intents = await Promise.all(Array.from({ length: 1003 }, (_, n) => varve.intend({ type: 'Count', data: n })));

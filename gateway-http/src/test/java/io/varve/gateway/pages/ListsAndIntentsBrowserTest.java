@@ -78,6 +78,7 @@ class ListsAndIntentsBrowserTest {
   }
 
   @Test
+  @SuppressWarnings("try") // A consumer works for as long as it is open.
   void wishesMadeOfflineAreDecidedAndShowInAList() {
     try (GatewaySite site = new GatewaySite(directory);
         Browser browser = Browser.open(directory.resolve("profile"), Browser.Look.desktop())) {
