@@ -55,6 +55,7 @@
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.10.1</jqwik.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
+    <re2j.version>1.8</re2j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <kubernetes.version>27.0.1</kubernetes.version>
@@ -305,7 +306,13 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Holds answers of the gateway against its OpenAPI document. -->
+      <!-- Patterns of schemas: the JDK's engine can take for ever, this one takes linear time. -->
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
+      </dependency>
+      <!-- Holds events against their schemas, and in tests the gateway's answers against its OpenAPI document. -->
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>

@@ -32,6 +32,10 @@ import io.varve.node.removal.RuleChanges;
 import io.varve.node.removal.RuleKeeper;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
+import io.varve.node.schemas.SchemaCatalog;
+import io.varve.node.schemas.SchemaChanges;
+import io.varve.node.schemas.SchemaGuard;
+import io.varve.node.schemas.SchemaTrials;
 import io.varve.node.scrub.Scrub;
 import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
@@ -136,10 +140,12 @@ public final class VarveNode implements AutoCloseable {
     try {
       AppendValidator validator = new AppendValidator(config.limits());
       LogGates gates = new LogGates(cluster.reader(), cluster.logs(), validator);
+      SchemaCatalog schemas = new SchemaCatalog(cluster.reader());
       PipelineOptions given = config.pipeline();
       AppendPipeline pipeline =
           AppendPipeline.start(
               cluster,
+              new SchemaGuard(schemas, operations.metrics()),
               given.withOutside(cluster.clock(), given.nanoTime(), given.saltSeeds()),
               operations.metrics());
       opened.push(pipeline);
@@ -203,7 +209,9 @@ public final class VarveNode implements AutoCloseable {
                   new PurgeStatus(cluster, config.nodeId(), leader, purge)::get,
                   new RuleChanges(leader),
                   groups,
-                  new GroupRequests(validator)),
+                  new GroupRequests(validator),
+                  new SchemaChanges(leader),
+                  new SchemaTrials(leader, schemas)),
               router,
               reads,
               cluster,

@@ -26,6 +26,10 @@ import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.node.schemas.SchemaCatalog;
+import io.varve.node.schemas.SchemaChanges;
+import io.varve.node.schemas.SchemaGuard;
+import io.varve.node.schemas.SchemaTrials;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -96,7 +100,9 @@ public final class LocalNode implements AutoCloseable {
     raft = new LocalReplicator(directory, bounds.dedupWindow());
     AppendValidator validator = new AppendValidator(bounds.limits());
     LogGates gate = new LogGates(raft.reader(), raft.logs(), validator);
-    pipeline = AppendPipeline.start(raft, bounds.pipeline(), metrics);
+    SchemaCatalog schemas = new SchemaCatalog(raft.reader());
+    pipeline =
+        AppendPipeline.start(raft, new SchemaGuard(schemas, metrics), bounds.pipeline(), metrics);
     router =
         new AppendRouter(
             "n1",
@@ -127,7 +133,9 @@ public final class LocalNode implements AutoCloseable {
                 request -> GetErasureStatusResponse.getDefaultInstance(),
                 new RuleChanges(leader),
                 groups,
-                new GroupRequests(validator)),
+                new GroupRequests(validator),
+                new SchemaChanges(leader),
+                new SchemaTrials(leader, schemas)),
             router,
             reads,
             new Alone(),

@@ -192,4 +192,11 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
   public Logs logs() {
     return core.logs();
   }
+
+  @Override
+  public Optional<LogReader> readerOf(String log) {
+    return log.isEmpty()
+        ? Optional.of(reader())
+        : logs().find(log).filter(found -> !found.dropped()).map(logs()::reader);
+  }
 }

@@ -15,6 +15,8 @@ public enum OwnSource {
   PURGES("purges", Writer.CLUSTER, false, false),
   /** The rules by which events expire, of all logs. */
   RULES("rules", Writer.CLUSTER, false, false),
+  /** The schemas of event types and their modes, of all logs. */
+  SCHEMAS("schemas", Writer.CLUSTER, false, false),
   /** What administrators did. */
   ADMINISTRATION("administration", Writer.NODE, false, false),
   /** Services' access tokens. */

@@ -3,6 +3,7 @@ package io.varve.statemachine;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -100,6 +101,9 @@ public interface LogReader {
    * next is one more.
    */
   long lastSequence(String clientId, String bufferId);
+
+  /** Whether a reaction to that event, or to a later one of its source, has landed. */
+  boolean hasReacted(Reaction reaction);
 
   /**
    * The chain hash at a position, 32 bytes; at 0 the one before the first event. Empty beyond the

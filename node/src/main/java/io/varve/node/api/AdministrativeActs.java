@@ -12,6 +12,7 @@ import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Destination;
 import io.varve.proto.v1.ActivateRequest;
 import io.varve.proto.v1.AddMemberRequest;
+import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -24,6 +25,7 @@ import io.varve.proto.v1.PromoteMemberRequest;
 import io.varve.proto.v1.RemoveMemberRequest;
 import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SetRuleRequest;
+import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.proto.v1.TransferLeadershipRequest;
 import io.varve.sources.OwnSource;
 import java.util.Set;
@@ -47,6 +49,8 @@ final class AdministrativeActs implements AppendSession.Sink {
           CreateGroupRequest.class,
           RewindGroupRequest.class,
           DeleteGroupRequest.class,
+          AddSchemaRequest.class,
+          SetSchemaModeRequest.class,
           NoteBackupRequest.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
   private static final ObjectMapper JSON = new ObjectMapper();

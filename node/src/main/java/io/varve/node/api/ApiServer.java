@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The one gRPC server of a node: the log, groups, the cluster, its peers' calls, health and
- * reflection.
+ * The one gRPC server of a node: the log, groups, schemas, the cluster, its peers' calls, health
+ * and reflection.
  */
 public final class ApiServer implements AutoCloseable {
 
@@ -135,6 +135,18 @@ public final class ApiServer implements AutoCloseable {
                 new GatewayCallers(options.gateways()),
                 new ForwardedCalls(),
                 new VisibleLogs()))
+        .addService(
+            ServerInterceptors.intercept(
+                WellFormed.of(
+                    new SchemaService(
+                            changes.schemas(),
+                            changes.schemaTrials(),
+                            new ToLeader(router, cluster))
+                        .bindService()),
+                offload,
+                headers,
+                new GatewayCallers(options.gateways()),
+                new ForwardedCalls()))
         .addService(health)
         .addService(ProtoReflectionServiceV1.newInstance());
     for (BindableService service : peerServices) {

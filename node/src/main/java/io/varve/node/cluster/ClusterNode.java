@@ -669,4 +669,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       return 0; // The append meets the same fault, and is told of it.
     }
   }
+
+  @Override
+  public Optional<LogReader> readerOf(String log) {
+    return log.isEmpty()
+        ? Optional.of(reader())
+        : logs().find(log).filter(found -> !found.dropped()).map(logs()::reader);
+  }
 }

@@ -2,6 +2,7 @@ package io.varve.node.membership;
 
 import io.varve.node.config.OwnQuota;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -40,6 +41,11 @@ public interface Replicator {
   /** About how many bytes the events of a log beside the default one take; 0 if there is none. */
   default long bytesOf(String log) {
     return 0;
+  }
+
+  /** What this node has applied of a log, if it has one of that name; "" = the default one. */
+  default Optional<LogReader> readerOf(String log) {
+    return Optional.empty();
   }
 
   /** The id of the node this one takes for the leader, if it knows one. */

@@ -44,29 +44,30 @@ public final class AppendPipeline implements AutoCloseable {
   /** Set as the thread's last act, so that a submit that raced with it answers for itself. */
   private volatile boolean stopped;
 
-  private AppendPipeline(Replicator replicator, PipelineOptions options, Metrics metrics) {
+  private AppendPipeline(
+      Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
     this.options = options;
-    this.batcher = new Batcher(replicator, options, metrics, doorbell::ring);
+    this.batcher = new Batcher(replicator, check, options, metrics, doorbell::ring);
     this.thread = new Thread(this::run, "varve-append-pipeline");
     this.thread.setDaemon(true);
   }
 
   /** Starts a pipeline in front of a Raft group, whose metrics nobody looks at. */
   public static AppendPipeline start(Replicator replicator, PipelineOptions options) {
-    return start(replicator, options, new Metrics());
+    return start(replicator, AppendCheck.NONE, options, new Metrics());
   }
 
   /** Starts a pipeline in front of a Raft group. */
   public static AppendPipeline start(
-      Replicator replicator, PipelineOptions options, Metrics metrics) {
-    AppendPipeline pipeline = new AppendPipeline(replicator, options, metrics);
+      Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
+    AppendPipeline pipeline = new AppendPipeline(replicator, check, options, metrics);
     pipeline.thread.start();
     return pipeline;
   }
 
   /**
-   * Queues an append. Never blocks. The append is answered later on the pipeline's thread, or at
-   * once on this one when the queue is full or the pipeline closed.
+   * Checks an append on this thread, and queues it. Never waits. The append is answered later on
+   * the pipeline's thread, or at once on this one when the queue is full or the pipeline closed.
    */
   public void submit(PendingAppend append) {
     if (closeByNanos != null) {

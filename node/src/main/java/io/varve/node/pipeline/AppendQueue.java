@@ -93,7 +93,18 @@ final class AppendQueue {
     }
   }
 
-  private void release(PendingAppend append) {
+  /** Removes the append that {@link #peek()} just showed, but keeps its room. */
+  void setAside() {
+    waiting.poll();
+  }
+
+  /** Lets an append that was set aside wait again, as the last. */
+  void putBack(PendingAppend append) {
+    waiting.add(append);
+  }
+
+  /** Frees the room of an append that was taken out or set aside. */
+  void release(PendingAppend append) {
     appends.decrementAndGet();
     bytes.addAndGet(-append.bytes());
     count(append, -weight(append));

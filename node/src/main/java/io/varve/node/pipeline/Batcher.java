@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <caption>An append's way</caption>
  * <tr><th>where it is</th><th>what ends that</th></tr>
  * <tr><td>queued</td><td>its turn; its deadline, or that this node does not lead: not appended</td></tr>
+ * <tr><td>set aside, for an objection</td><td>earlier entries are applied: refused, or queued as a retry</td></tr>
  * <tr><td>in flight, part of an entry</td><td>the entry is applied, or fails; its deadline: unknown</td></tr>
  * <tr><td>decided</td><td>its answer, in turns of {@value #ANSWERS_PER_TURN}</td></tr>
  * </table>
@@ -46,11 +47,14 @@ final class Batcher {
   /** How many appends are answered between two looks at what may be handed over next. */
   private static final int ANSWERS_PER_TURN = 256;
 
+  private static final CompletableFuture<?> NO_ENTRY = CompletableFuture.completedFuture(null);
+
   private final Replicator replicator;
   private final PipelineOptions options;
   private final Runnable whenSettled;
   private final AppendQueue queue;
-  private final LogQuotas quotas;
+  private final Screening screening;
+  private final Objections objections;
   private final EntryBuilder entries;
   private final PipelineMetrics metrics;
   private final ConcurrentLinkedQueue<InFlightEntry> settled = new ConcurrentLinkedQueue<>();
@@ -58,6 +62,7 @@ final class Batcher {
   // Only whoever calls turn().
   private final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
   private final ArrayDeque<InFlightEntry> toAnswer = new ArrayDeque<>();
+  private CompletableFuture<?> newestEntry = NO_ENTRY;
   private int answeredOfFirst;
   private boolean commitUnannounced;
   private long lastSweepNanos;
@@ -70,18 +75,25 @@ final class Batcher {
    *
    * @param whenSettled called on any thread when an entry was applied or has failed
    */
-  Batcher(Replicator replicator, PipelineOptions options, Metrics metrics, Runnable whenSettled) {
+  Batcher(
+      Replicator replicator,
+      AppendCheck check,
+      PipelineOptions options,
+      Metrics metrics,
+      Runnable whenSettled) {
     this.replicator = replicator;
     this.options = options;
     this.whenSettled = whenSettled;
     this.metrics = new PipelineMetrics(metrics);
     this.queue = new AppendQueue(options.maxQueuedAppends(), options.maxQueuedBytes());
-    this.quotas =
+    LogQuotas quotas =
         new LogQuotas(
             log -> options.logQuota().with(replicator.quotaOf(log)),
             replicator::bytesOf,
             options.nanoTime());
-    this.entries = new EntryBuilder(queue, options, this.metrics);
+    this.screening = new Screening(replicator, quotas, check);
+    this.objections = new Objections(replicator, queue, screening, whenSettled);
+    this.entries = new EntryBuilder(queue, screening, objections, options, this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
   }
@@ -105,11 +117,6 @@ final class Batcher {
       giveBack(append, new NotAppended(Reason.HELD_BACK, heldBack.get()));
       return false;
     }
-    Optional<NotAppended> overQuota = quotas.admit(append.log());
-    if (overQuota.isPresent()) {
-      giveBack(append, overQuota.get());
-      return false;
-    }
     if (queue.hasHadItsShare(append)) {
       giveBack(
           append,
@@ -118,6 +125,7 @@ final class Batcher {
               "the log \"" + append.log() + "\" has its share of the append queue"));
       return false;
     }
+    screening.onArrival(append);
     if (!queue.offer(append)) {
       giveBack(append, overloaded());
       return false;
@@ -126,7 +134,7 @@ final class Batcher {
   }
 
   /** Answers an append that still waits. */
-  void giveBack(PendingAppend append, NotAppended answer) {
+  void giveBack(PendingAppend append, PipelineAnswer answer) {
     if (append.answerQueued(answer)) {
       metrics.answered(answer, 0);
     }
@@ -155,10 +163,12 @@ final class Batcher {
   /** Does whatever can be done now. */
   void turn() {
     takeSettled();
+    objections.settle(this::giveBack, NOT_LEADER);
     if (!queue.isEmpty() && !replicator.leads()) {
       queue.drain(append -> giveBack(append, NOT_LEADER));
     }
     handOverWhatHasQueued();
+    objections.waitFor(inFlight.isEmpty() ? NO_ENTRY : newestEntry);
     answerSome();
     if (commitUnannounced && inFlight.isEmpty() && queue.isEmpty() && toAnswer.isEmpty()) {
       commitUnannounced = false;
@@ -181,6 +191,7 @@ final class Batcher {
       } else {
         // Taken out before the failure is told: what is submitted in answer to it is not behind it.
         List<PendingAppend> behind = new ArrayList<>();
+        objections.drain(behind::add);
         queue.drain(behind::add);
         answerFailed(entry, failure);
         behind.forEach(append -> giveBack(append, NOT_LEADER));
@@ -232,7 +243,7 @@ final class Batcher {
       outcomes = CompletableFuture.failedFuture(e);
     }
     // Runs on the apply thread: it only passes the news on.
-    CompletableFuture<List<Outcome>> unused =
+    newestEntry =
         outcomes.whenComplete(
             (decided, failure) -> {
               entry.settle(decided, checked(entry, decided, failure));
@@ -303,7 +314,9 @@ final class Batcher {
 
   /** After how long a turn is due without news, for deadlines; 0 = never. */
   long sleepNanos() {
-    return inFlight.isEmpty() && queue.isEmpty() ? 0 : options.sweepInterval().toNanos();
+    return inFlight.isEmpty() && queue.isEmpty() && objections.isEmpty()
+        ? 0
+        : options.sweepInterval().toNanos();
   }
 
   private NotAppended overloaded() {
@@ -327,7 +340,7 @@ final class Batcher {
 
   /** Whether a turn now would do something. */
   boolean hasNews() {
-    return owesAnswers() || (mayHandOver() && !queue.isEmpty());
+    return owesAnswers() || objections.hasNews() || (mayHandOver() && !queue.isEmpty());
   }
 
   /** Whether an entry has settled whose appends are not all answered. */
@@ -342,6 +355,7 @@ final class Batcher {
 
   /** Answers everything that is still queued. */
   void giveBackQueued(NotAppended answer) {
+    objections.drain(append -> giveBack(append, answer));
     queue.drain(append -> giveBack(append, answer));
   }
 

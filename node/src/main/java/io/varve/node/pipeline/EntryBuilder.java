@@ -20,10 +20,19 @@ final class EntryBuilder {
           Reason.DEADLINE_EXCEEDED, "the deadline passed while the append was still queued");
 
   private final AppendQueue queue;
+  private final Screening screening;
+  private final Objections objections;
   private final PipelineOptions options;
   private final PipelineMetrics metrics;
 
-  EntryBuilder(AppendQueue queue, PipelineOptions options, PipelineMetrics metrics) {
+  EntryBuilder(
+      AppendQueue queue,
+      Screening screening,
+      Objections objections,
+      PipelineOptions options,
+      PipelineMetrics metrics) {
+    this.screening = screening;
+    this.objections = objections;
     this.queue = queue;
     this.options = options;
     this.metrics = metrics;
@@ -34,12 +43,17 @@ final class EntryBuilder {
     List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), options.maxEntryAppends()));
     AppendBatch.Builder batch = AppendBatch.newBuilder();
     long now = options.nanoTime().getAsLong();
+    long revision = screening.revision();
     long earliestDeadline = 0;
     long bytes = 0;
     PendingAppend append;
     while (taken.size() < options.maxEntryAppends() && (append = queue.peek()) != null) {
       if (!taken.isEmpty() && bytes + append.bytes() > options.maxEntryBytes()) {
         break;
+      }
+      if (!append.expired(now) && !screening.admits(append, revision)) {
+        objections.add(append);
+        continue;
       }
       queue.remove(append);
       if (append.expired(now)) {
@@ -76,6 +90,12 @@ final class EntryBuilder {
             giveUp(append);
           }
           return !append.isQueued();
+        });
+    objections.forEach(
+        append -> {
+          if (append.expired(nowNanos)) {
+            giveUp(append);
+          }
         });
   }
 

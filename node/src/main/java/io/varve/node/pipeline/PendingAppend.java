@@ -3,6 +3,7 @@ package io.varve.node.pipeline;
 import io.varve.proto.v1.Append;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One append on its way through the pipeline. Subclasses take the answer; each instance is
@@ -38,6 +39,10 @@ public abstract class PendingAppend {
 
   /** When it was submitted; written before it is queued. */
   private long submittedNanos;
+
+  // Written before it is queued, and afterwards by the pipeline's thread.
+  private long screenedAt;
+  private @Nullable Objection objection;
 
   @SuppressWarnings("UnusedVariable") // accessed through STATE
   private volatile int state = QUEUED;
@@ -102,6 +107,20 @@ public abstract class PendingAppend {
 
   final long submittedNanos() {
     return submittedNanos;
+  }
+
+  /** Notes what speaks against it, by a revision of the {@link AppendCheck}; null = nothing. */
+  final void screened(long revision, @Nullable Objection found) {
+    screenedAt = revision;
+    objection = found;
+  }
+
+  final long screenedAt() {
+    return screenedAt;
+  }
+
+  final @Nullable Objection objection() {
+    return objection;
   }
 
   final long deadlineNanos() {

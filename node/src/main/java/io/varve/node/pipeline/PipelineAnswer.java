@@ -1,5 +1,6 @@
 package io.varve.node.pipeline;
 
+import io.varve.proto.v1.Error;
 import io.varve.statemachine.Outcome;
 
 /** What became of an append that was given to the pipeline. */
@@ -26,6 +27,13 @@ public sealed interface PipelineAnswer {
    * @param message for people
    */
   record Unknown(String message) implements PipelineAnswer {}
+
+  /**
+   * Certain: an {@link AppendCheck} has kept this attempt out.
+   *
+   * @param error for its caller
+   */
+  record Refused(Error error) implements PipelineAnswer {}
 
   /** Why an append was not appended. */
   enum Reason {

@@ -28,6 +28,7 @@ final class PipelineMetrics {
   private final Counter conflict;
   private final Counter refused;
   private final Counter unknown;
+  private final Counter schema;
   private final Map<PipelineAnswer.Reason, Counter> notAppended =
       new EnumMap<>(PipelineAnswer.Reason.class);
   private final Map<Outcome.Refusal, Counter> refusals = new EnumMap<>(Outcome.Refusal.class);
@@ -46,6 +47,7 @@ final class PipelineMetrics {
     conflict = appends(metrics, "conflict");
     refused = appends(metrics, "refused");
     unknown = appends(metrics, "unknown");
+    schema = appends(metrics, "schema");
     for (PipelineAnswer.Reason reason : PipelineAnswer.Reason.values()) {
       notAppended.put(reason, appends(metrics, text(reason)));
     }
@@ -137,6 +139,8 @@ final class PipelineMetrics {
       notAppended.get(not.reason()).inc();
     } else if (answer instanceof Unknown) {
       unknown.inc();
+    } else {
+      schema.inc();
     }
   }
 

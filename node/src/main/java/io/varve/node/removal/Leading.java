@@ -90,12 +90,15 @@ public final class Leading {
 
   /** The log of a name; LOG_NOT_FOUND if there is none. */
   LogReader log(String name) {
-    return find(name, defaultLog, logs)
-        .filter(any -> !LogNames.isOwn(name))
-        .orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+    return readable(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
   }
 
-  /** The same, or empty. */
+  /** The log of a name, if there is one that callers may name. */
+  public Optional<LogReader> readable(String name) {
+    return find(name, defaultLog, logs).filter(any -> !LogNames.isOwn(name));
+  }
+
+  /** The log of a name, Varve's own included. */
   public static Optional<LogReader> find(String name, LogReader defaultLog, Logs logs) {
     return LogNames.isDefault(name)
         ? Optional.of(defaultLog)

@@ -41,6 +41,9 @@ final class Answers {
         case CLOSED, HELD_BACK -> error(unavailable(refused.message()));
       };
     }
+    if (answer instanceof PipelineAnswer.Refused refused) {
+      return error(refused.error());
+    }
     return unknown(((Unknown) answer).message());
   }
 

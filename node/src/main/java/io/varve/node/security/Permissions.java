@@ -63,6 +63,9 @@ public final class Permissions {
     if (request instanceof Message message && GroupPermissions.isAboutGroups(message)) {
       return GroupPermissions.check(grant, message);
     }
+    if (request instanceof Message message && SchemaPermissions.isAboutSchemas(message)) {
+      return SchemaPermissions.check(grant, message);
+    }
     Optional<Error> elsewhere =
         field == null ? Optional.empty() : log(grant, (String) ((Message) request).getField(field));
     return elsewhere.or(() -> withinLog(grant, request));

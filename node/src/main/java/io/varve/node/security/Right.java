@@ -33,6 +33,8 @@ public enum Right {
    * stand.
    */
   GROUPS,
+  /** To register schemas for the logs that the token names, and to set their modes. */
+  SCHEMAS,
   /** Everything: also tokens, members and backups. */
   ADMINISTER;
 
@@ -55,7 +57,7 @@ public enum Right {
                 new IllegalArgumentException(
                     "'"
                         + word
-                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, administer"));
+                        + "' is none of the rights read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, schemas, administer"));
   }
 
   boolean includes(Right other) {

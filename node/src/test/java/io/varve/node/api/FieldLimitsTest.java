@@ -14,11 +14,13 @@ import io.varve.node.Requests;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddMemberRequest;
+import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
+import io.varve.proto.v1.CheckSchemasRequest;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -28,6 +30,7 @@ import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.EventSchema;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
@@ -424,6 +427,23 @@ class FieldLimitsTest {
     RULES.put("Answer.handled", refuses(bad(1_000, "999", "1000"), bad(1, "only for refusing")));
   }
 
+  static {
+    List.of("*.scope", "SetSchemaModeRequest.mode", "CheckSchemasRequest.schema")
+        .forEach(field -> RULES.put(field, free()));
+    RULES.put("SchemaScope.log", RULES.get("*.log"));
+    RULES.put(
+        "SchemaScope.log_prefix",
+        refuses(bad("a b-", "128"), bad("a", "ending in"), bad("_a-", "'_'")));
+    RULES.put("AddSchemaRequest.schema", refuses(bad(UNSET, "required")));
+    RULES.put("EventSchema.type", requiredName());
+    RULES.put("EventSchema.generation", refuses(bad(-1, "2147483647", "4294967295")));
+    RULES.put(
+        "EventSchema.definition",
+        refuses(bad("", "empty"), bad("{", "not JSON"), bad(" ".repeat(65_537), "65536", "65537")));
+    RULES.put("ListSchemasRequest.after", refuses(bad("x".repeat(1_025), "1024", "1025")));
+    RULES.put("CheckSchemasRequest.after_position", number());
+  }
+
   @TempDir private Path directory;
 
   private static FilterItem item() {
@@ -490,6 +510,13 @@ class FieldLimitsTest {
       SetRuleRequest.Builder set = SetRuleRequest.newBuilder();
       set.getRuleBuilder().setPrefix("p");
       return set.build();
+    }
+    if (empty instanceof AddSchemaRequest || empty instanceof CheckSchemasRequest) {
+      return empty.toBuilder()
+          .setField(
+              empty.getDescriptorForType().findFieldByName("schema"),
+              EventSchema.newBuilder().setType("T").setDefinition("{}").build())
+          .build();
     }
     if (empty instanceof TrimRequest) {
       return TrimRequest.newBuilder().setSource("s").setUpToVersion(1).setDryRun(true).build();

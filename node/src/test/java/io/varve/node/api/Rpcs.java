@@ -14,6 +14,7 @@ import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.SchemaServiceGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class Rpcs {
     methods.addAll(LogServiceGrpc.getServiceDescriptor().getMethods());
     methods.addAll(ClusterServiceGrpc.getServiceDescriptor().getMethods());
     methods.addAll(GroupServiceGrpc.getServiceDescriptor().getMethods());
+    methods.addAll(SchemaServiceGrpc.getServiceDescriptor().getMethods());
     return methods;
   }
 

@@ -82,7 +82,7 @@ class AppendPipelineTest {
   void everyAnswerIsCountedOnceAsWhatItIs() throws Exception {
     Metrics metrics = new Metrics();
     pipeline.close();
-    pipeline = AppendPipeline.start(raft, options.withQueue(3, 1 << 20), metrics);
+    pipeline = AppendPipeline.start(raft, AppendCheck.NONE, options.withQueue(3, 1 << 20), metrics);
 
     List<TestAppend> decided = submit("a");
     GatedReplicator.Entry entry = raft.take();
@@ -402,7 +402,8 @@ class AppendPipelineTest {
 
   @Test
   void besideAnEntryGoesOnlyOneThatIsAsLarge() throws Exception {
-    Batcher batcher = new Batcher(raft, options.withMaxInFlight(2), new Metrics(), () -> {});
+    Batcher batcher =
+        new Batcher(raft, AppendCheck.NONE, options.withMaxInFlight(2), new Metrics(), () -> {});
     for (String name : List.of("a", "b", "c", "d")) {
       batcher.submit(TestAppend.named(name));
       if (!name.equals("a")) {

@@ -19,7 +19,7 @@ public final class SteppedPipeline {
   public SteppedPipeline(
       Replicator replicator, PipelineOptions options, BiConsumer<Long, Runnable> later) {
     this.later = later;
-    this.batcher = new Batcher(replicator, options, new Metrics(), this::wake);
+    this.batcher = new Batcher(replicator, AppendCheck.NONE, options, new Metrics(), this::wake);
   }
 
   /** As {@link AppendPipeline#submit}. */

@@ -3,6 +3,7 @@ package io.varve.statemachine.core;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -126,6 +127,13 @@ final class CoreReader implements LogReader {
     long last = log.lastSequence(clientId, bufferId);
     awaitPublished();
     return last;
+  }
+
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    boolean reacted = log.hasReacted(reaction);
+    awaitPublished();
+    return reacted;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.varve.statemachine.snapshot;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -111,6 +112,11 @@ final class SwitchingReader implements LogReader {
   @Override
   public long lastSequence(String clientId, String bufferId) {
     return read(reader -> reader.lastSequence(clientId, bufferId));
+  }
+
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    return read(reader -> reader.hasReacted(reaction));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
@@ -246,6 +247,11 @@ public final class CommittedLog {
           }
           return low;
         });
+  }
+
+  /** Whether the mark of a reaction is at or above its version. */
+  public boolean hasReacted(Reaction reaction) {
+    return reading(() -> log.marks().version(MarksColumn.key(reaction))) >= reaction.getVersion();
   }
 
   /** The highest number of a client's buffer that has landed; 0 = none. */

@@ -3,6 +3,7 @@ package io.varve.statemachine.model;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
@@ -317,5 +318,10 @@ final class ModelReader implements LogReader {
       @Override
       public void close() {}
     };
+  }
+
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    throw new UnsupportedOperationException("the model has no marks");
   }
 }

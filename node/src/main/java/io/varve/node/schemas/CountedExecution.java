@@ -1,0 +1,50 @@
+package io.varve.node.schemas;
+
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
+import com.networknt.schema.ExecutionContext;
+import java.util.Locale;
+
+/** One run of the validator, which counts its {@link Steps} and bounds its depth. */
+final class CountedExecution extends ExecutionContext {
+
+  /**
+   * How many schemas may be inside each other, references included; well within a thread's stack.
+   */
+  private static final int MOST_DEPTH = 320;
+
+  /** The branches of {@code anyOf} keep their errors, so this also bounds memory. */
+  private static final int STEPS_OF_AN_ERROR = 40;
+
+  private static final ExecutionConfig FIRST_ERROR =
+      ExecutionConfig.builder().failFast(true).locale(Locale.ROOT).build();
+
+  private final Steps steps;
+
+  CountedExecution(Steps steps) {
+    super(FIRST_ERROR);
+    this.steps = steps;
+    setFailFast(true);
+  }
+
+  /** Counts further steps of a keyword. */
+  void take(long further) {
+    steps.take(further);
+  }
+
+  @Override
+  public void evaluationPathAddLast(String keyword) {
+    steps.take(Steps.KEYWORD);
+    if (getEvaluationSchema().size() > MOST_DEPTH) {
+      throw new Steps.Exhausted("leads more than " + MOST_DEPTH + " schemas deep");
+    }
+    super.evaluationPathAddLast(keyword);
+  }
+
+  @Override
+  public void addError(Error error) {
+    // The next keyword ends the check: the validator would log what is thrown here.
+    var unused = steps.afford(STEPS_OF_AN_ERROR);
+    super.addError(error);
+  }
+}

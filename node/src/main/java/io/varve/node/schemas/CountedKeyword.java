@@ -1,0 +1,139 @@
+package io.varve.node.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/**
+ * A keyword whose work grows with the value or with the schema, and is counted before it is done.
+ */
+final class CountedKeyword implements KeywordValidator {
+
+  /** The keywords that need it. The others take a fixed time, beside that of their subschemas. */
+  static final Set<String> NAMES =
+      Set.of(
+          "additionalProperties",
+          "allOf",
+          "anyOf",
+          "const",
+          "contains",
+          "dependencies",
+          "dependentRequired",
+          "dependentSchemas",
+          "enum",
+          "exclusiveMaximum",
+          "exclusiveMinimum",
+          "items",
+          "maxLength",
+          "maximum",
+          "minLength",
+          "minimum",
+          "multipleOf",
+          "oneOf",
+          "patternProperties",
+          "prefixItems",
+          "properties",
+          "propertyNames",
+          "required",
+          "unevaluatedItems",
+          "unevaluatedProperties",
+          "uniqueItems");
+
+  private static final int CHARACTERS_PER_STEP = 8;
+
+  private final KeywordValidator validator;
+  private final ToLongFunction<JsonNode> stepsFor;
+
+  /**
+   * Wraps a validator.
+   *
+   * @param argument the keyword's value in the schema
+   */
+  CountedKeyword(KeywordValidator validator, JsonNode argument) {
+    this.validator = validator;
+    this.stepsFor = cost(validator.getKeyword(), argument);
+  }
+
+  private static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument) {
+    long members = argument.size();
+    switch (keyword) {
+      case "const", "enum", "dependencies", "dependentRequired" -> {
+        long own = deepSize(argument);
+        return value -> own + deepSize(value) + squaredDigits(value);
+      }
+      case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum", "multipleOf" -> {
+        long own = squaredDigits(argument);
+        return value -> own + squaredDigits(value);
+      }
+      case "uniqueItems" -> {
+        return CountedKeyword::comparisons;
+      }
+      default -> {
+        return value -> 2 * (members + size(value));
+      }
+    }
+  }
+
+  private static long size(JsonNode value) {
+    return value.isTextual() ? value.textValue().length() / CHARACTERS_PER_STEP : value.size();
+  }
+
+  private static long deepSize(JsonNode value) {
+    long steps = 1 + size(value);
+    for (JsonNode member : value) {
+      steps += deepSize(member);
+    }
+    return steps;
+  }
+
+  /** Dividing long numbers, and converting them, takes quadratic time. */
+  private static long squaredDigits(JsonNode value) {
+    if (!value.isBigDecimal() && !value.isBigInteger()) {
+      return 0;
+    }
+    BigDecimal number = value.decimalValue();
+    long digits = number.precision() + Math.abs((long) number.scale());
+    return digits * digits / CHARACTERS_PER_STEP;
+  }
+
+  /** Items with the same hash, which a writer can choose, are compared each with each. */
+  private static long comparisons(JsonNode array) {
+    Map<Integer, Integer> byHash = new HashMap<>();
+    long steps = 0;
+    for (JsonNode item : array) {
+      steps += (Steps.KEYWORD + deepSize(item)) * byHash.merge(item.hashCode(), 1, Integer::sum);
+    }
+    return steps;
+  }
+
+  @Override
+  public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath at) {
+    long steps = stepsFor.applyAsLong(value);
+    if (context.isUnevaluatedPropertiesPresent() || context.isUnevaluatedItemsPresent()) {
+      // The validator goes through all that it has noted of this value.
+      steps +=
+          (long) Steps.KEYWORD
+              * context.getAnnotations().asMap().getOrDefault(at, List.of()).size();
+    }
+    ((CountedExecution) context).take(steps);
+    validator.validate(context, value, root, at);
+  }
+
+  @Override
+  public String getKeyword() {
+    return validator.getKeyword();
+  }
+
+  @Override
+  public SchemaLocation getSchemaLocation() {
+    return validator.getSchemaLocation();
+  }
+}

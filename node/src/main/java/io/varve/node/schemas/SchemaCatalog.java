@@ -1,0 +1,151 @@
+package io.varve.node.schemas;
+
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.util.concurrent.UncheckedExecutionException;
+import io.varve.proto.v1.SchemaMode;
+import io.varve.statemachine.LogReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Finds the mode and the schemas that hold for an event, by what this node has applied. Keeps what
+ * was used lately, within bounds for the whole node. Thread-safe.
+ */
+public final class SchemaCatalog {
+
+  private static final int MOST_MODES = 16_384;
+
+  /** Of types and their generations together. */
+  private static final int MOST_KNOWN = 32_768;
+
+  /** In the unit of {@link CompiledSchema#size}: about 32 MB. */
+  private static final int MOST_COMPILED = 640_000;
+
+  private static final Verdict NO_GENERATION =
+      new Verdict(
+          true,
+          Optional.of(
+              Violations.of(
+                  "",
+                  Violations.GENERATION,
+                  "the metadata's " + Generations.FIELD + " must be a whole number from 1")),
+          0);
+
+  private record TypeInLog(String log, String type) {}
+
+  private record Revision(long head, long number) {}
+
+  /** What was looked up since the newest change. */
+  private final class Known {
+    final long revision;
+    final LoadingCache<String, SchemaMode> modes =
+        CacheBuilder.newBuilder()
+            .maximumSize(MOST_MODES)
+            .build(CacheLoader.from(log -> records.mode(SchemaLog.scopeOfLog(log))));
+
+    /** The positions of a type's schemas, by generation. */
+    final LoadingCache<TypeInLog, ListMultimap<Integer, Long>> types =
+        CacheBuilder.newBuilder()
+            .maximumWeight(MOST_KNOWN)
+            .<TypeInLog, ListMultimap<Integer, Long>>weigher(
+                (type, positions) -> 1 + positions.size())
+            .build(CacheLoader.from(SchemaCatalog.this::positions));
+
+    Known(long revision) {
+      this.revision = revision;
+    }
+  }
+
+  private final LogReader defaultLog;
+  private final SchemaLog records;
+  private final LoadingCache<Long, CompiledSchema> compiled;
+  private volatile Revision revision = new Revision(0, 0);
+  private volatile Known known = new Known(0);
+
+  /** Reads nothing yet. */
+  public SchemaCatalog(LogReader defaultLog) {
+    this.defaultLog = defaultLog;
+    this.records = new SchemaLog(defaultLog);
+    this.compiled =
+        CacheBuilder.newBuilder()
+            // Each segment has its part of the weight, and the largest schema must fit.
+            .concurrencyLevel(1)
+            .maximumWeight(MOST_COMPILED)
+            .<Long, CompiledSchema>weigher((position, schema) -> schema.size())
+            .build(
+                CacheLoader.from(position -> SchemaCompiler.compile(records.document(position))));
+  }
+
+  /** Rises with every change; 0 = there has been none. Asks the store once for each new head. */
+  long revision() {
+    long head = defaultLog.head();
+    Revision seen = revision;
+    if (seen.head() != head) {
+      seen = new Revision(head, records.revision());
+      revision = seen;
+    }
+    return seen.number();
+  }
+
+  /** The mode of a log; empty = the default one. */
+  SchemaMode mode(String log) {
+    return get(known().modes, log);
+  }
+
+  /** Holds an event against the schemas of its log and of that log's prefixes. */
+  Verdict judge(String log, Subject event) {
+    ListMultimap<Integer, Long> positions = get(known().types, new TypeInLog(log, event.type()));
+    if (positions.isEmpty()) {
+      return Verdict.NO_SCHEMA;
+    }
+    int generation = Generations.of(event.metadata());
+    if (generation == Generations.MALFORMED) {
+      return NO_GENERATION;
+    }
+    List<CompiledSchema> schemas = new ArrayList<>(1);
+    for (Long position : positions.get(generation)) {
+      schemas.add(get(compiled, position));
+    }
+    return schemas.isEmpty() ? Verdict.NO_SCHEMA : Verdict.of(event, schemas);
+  }
+
+  /** Threads may race: each gets lookups that began at the revision that it has seen. */
+  private Known known() {
+    long now = revision();
+    Known current = known;
+    if (current.revision < now) {
+      current = new Known(now);
+      known = current;
+    }
+    return current;
+  }
+
+  private ListMultimap<Integer, Long> positions(TypeInLog wanted) {
+    ImmutableListMultimap.Builder<Integer, Long> positions = ImmutableListMultimap.builder();
+    for (String scope : SchemaLog.including(SchemaLog.scopeOfLog(wanted.log()))) {
+      records.forEach(
+          scope,
+          wanted.type() + " ",
+          entry -> {
+            if (entry.type().equals(wanted.type())) {
+              positions.put(entry.generation(), entry.event().position());
+            }
+          });
+    }
+    return positions.build();
+  }
+
+  /** Callers tell the faults of a store apart by their classes. */
+  private static <K, V> V get(LoadingCache<K, V> cache, K key) {
+    try {
+      return cache.getUnchecked(key);
+    } catch (UncheckedExecutionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
+  }
+}

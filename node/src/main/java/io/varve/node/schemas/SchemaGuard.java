@@ -1,0 +1,101 @@
+package io.varve.node.schemas;
+
+import com.codahale.metrics.Counter;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.pipeline.AppendCheck;
+import io.varve.node.pipeline.Objection;
+import io.varve.node.pipeline.PipelineAnswer;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.SchemaMode;
+import io.varve.proto.v1.SchemaViolation;
+import java.util.Optional;
+
+/** Holds appends to the schemas of their logs, as each log's mode says. Thread-safe. */
+public final class SchemaGuard implements AppendCheck {
+
+  /** No further event of an append is checked after so many {@link Steps}. */
+  private static final long MOST_STEPS = 20_000_000;
+
+  private static final Error TOO_COSTLY =
+      Errors.invalid(
+          "append",
+          "append takes more than "
+              + MOST_STEPS
+              + " steps to check against its schemas: send fewer events at a time");
+
+  private final SchemaCatalog catalog;
+  private final Counter valid;
+  private final Counter warned;
+  private final Counter invalid;
+
+  /** Registers its metrics. */
+  public SchemaGuard(SchemaCatalog catalog, Metrics metrics) {
+    this.catalog = catalog;
+    this.valid = checks(metrics, "valid");
+    this.warned = checks(metrics, "warned");
+    this.invalid = checks(metrics, "invalid");
+  }
+
+  private static Counter checks(Metrics metrics, String result) {
+    return metrics.counter(
+        "varve_schema_checks_total",
+        "Events that this node has held against schemas as the leader.",
+        "result",
+        result);
+  }
+
+  @Override
+  public long revision() {
+    return catalog.revision();
+  }
+
+  @Override
+  public Optional<Objection> check(String log, Append append, int fromEvent) {
+    SchemaMode mode = catalog.revision() == 0 ? SchemaMode.SCHEMA_MODE_OFF : catalog.mode(log);
+    if (mode == SchemaMode.SCHEMA_MODE_OFF) {
+      return Optional.empty();
+    }
+    boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
+    long steps = 0;
+    for (int i = fromEvent; i < append.getEventsCount(); i++) {
+      Subject event = Subject.of(append.getEvents(i));
+      if (event.isExempt()) {
+        continue;
+      }
+      if (steps > MOST_STEPS) {
+        (refuses ? invalid : warned).inc();
+        // Once the first event proves to have landed, the rest may be within the limit.
+        return refuses ? objection(fromEvent, TOO_COSTLY) : Optional.empty();
+      }
+      Verdict verdict = catalog.judge(log, event);
+      steps += verdict.steps();
+      Optional<SchemaViolation> violation =
+          mode == SchemaMode.SCHEMA_MODE_CLOSED && !verdict.hasSchema()
+              ? Optional.of(closed(event))
+              : verdict.violation();
+      if (violation.isPresent() && refuses) {
+        invalid.inc();
+        return objection(i, Violations.refusal(i, event.type(), violation.get()));
+      }
+      if (verdict.hasSchema()) {
+        (violation.isPresent() ? warned : valid).inc();
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static SchemaViolation closed(Subject event) {
+    int generation = Generations.of(event.metadata());
+    return Violations.of(
+        "",
+        Violations.CLOSED,
+        "the log is closed, and this type has no schema"
+            + (generation > 1 ? " for generation " + generation : ""));
+  }
+
+  private static Optional<Objection> objection(int event, Error error) {
+    return Optional.of(new Objection(event, new PipelineAnswer.Refused(error)));
+  }
+}

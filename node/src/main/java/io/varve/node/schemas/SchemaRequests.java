@@ -1,0 +1,111 @@
+package io.varve.node.schemas;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.node.removal.Leading;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.node.wire.Fields;
+import io.varve.proto.v1.AddSchemaRequest;
+import io.varve.proto.v1.EventSchema;
+import io.varve.proto.v1.ListSchemasRequest;
+import io.varve.proto.v1.SchemaMode;
+import io.varve.proto.v1.SchemaScope;
+import io.varve.proto.v1.SetSchemaModeRequest;
+import io.varve.sources.LogNames;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.LogReader;
+
+/** Refuses malformed requests about schemas, naming the field and the limit. */
+public final class SchemaRequests {
+
+  private static final int MOST_TYPE_BYTES = 512;
+  private static final int MOST_DEFINITION_BYTES = 64 << 10;
+  private static final int MOST_AFTER_BYTES = 1_024;
+  private static final String DEFINITION = "schema.definition";
+
+  /** A schema of a request that can be used. */
+  record Offered(String type, int generation, JsonNode document, CompiledSchema compiled) {}
+
+  private SchemaRequests() {}
+
+  /** Refuses a malformed request. */
+  public static void check(AddSchemaRequest request) {
+    check(request.getScope());
+    if (!request.hasSchema()) {
+      throw Fields.invalid("schema", "is required");
+    }
+    var unused = read(request.getSchema());
+  }
+
+  /** Refuses a malformed request. */
+  public static void check(SetSchemaModeRequest request) {
+    check(request.getScope());
+    if (request.getMode() == SchemaMode.UNRECOGNIZED) {
+      throw Fields.invalid("mode", "is " + request.getModeValue() + "; it takes 0 to 4");
+    }
+  }
+
+  static void check(ListSchemasRequest request) {
+    check(request.getScope());
+    Fields.requireAtMost("after", request.getAfterBytes().size(), MOST_AFTER_BYTES, "bytes");
+  }
+
+  private static void check(SchemaScope scope) {
+    String prefix = scope.getLogPrefix();
+    if (prefix.isEmpty()) {
+      return;
+    }
+    if (!LogNames.isName(prefix) || LogNames.isOwn(prefix) || !LogNames.isPrefix(prefix)) {
+      throw Fields.invalid(
+          "scope.log_prefix",
+          "is no prefix of logs: "
+              + LogNames.RULE
+              + ", ending in '.', '-' or '_' and not beginning with '_'");
+    }
+    if (!scope.getLog().isEmpty()) {
+      throw Fields.invalid("scope.log_prefix", "is set, and so is scope.log: name one of them");
+    }
+  }
+
+  /** Reads and compiles the field {@code schema}. */
+  static Offered read(EventSchema schema) {
+    String type = schema.getType();
+    Fields.requireAtMost("schema.type", schema.getTypeBytes().size(), MOST_TYPE_BYTES, "bytes");
+    if (type.isEmpty() || type.indexOf(0) >= 0 || OwnType.isOwn(type)) {
+      throw Fields.invalid(
+          "schema.type", "is empty, has a NUL, or is a type that only Varve writes");
+    }
+    if (schema.getGeneration() < 0) {
+      throw Fields.invalid(
+          "schema.generation",
+          "is "
+              + Integer.toUnsignedString(schema.getGeneration())
+              + "; the limit is "
+              + Integer.MAX_VALUE);
+    }
+    Fields.requireAtMost(
+        DEFINITION, schema.getDefinitionBytes().size(), MOST_DEFINITION_BYTES, "bytes");
+    try {
+      JsonNode document = StrictJson.read(schema.getDefinitionBytes());
+      return new Offered(
+          type, Math.max(1, schema.getGeneration()), document, SchemaCompiler.compileNew(document));
+    } catch (IllegalArgumentException e) {
+      throw Fields.invalid(DEFINITION, Violations.cut(String.valueOf(e.getMessage())));
+    }
+  }
+
+  /** The log of a name; LOG_NOT_FOUND if there is none. */
+  static LogReader log(Leading node, String field, String name) {
+    return node.readable(name)
+        .orElseThrow(
+            () -> new ErrorException(Errors.noLog(name).toBuilder().setField(field).build()));
+  }
+
+  /** The scope that a request names, as {@link SchemaLog} writes it. A log must exist. */
+  static String scope(Leading node, SchemaScope scope) {
+    if (scope.getLogPrefix().isEmpty()) {
+      LogReader unused = log(node, "scope.log", scope.getLog());
+    }
+    return SchemaLog.scope(scope);
+  }
+}

@@ -1,0 +1,47 @@
+package io.varve.node.schemas;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.StoredEvent;
+
+/** What a schema looks at of an event, new or stored. */
+record Subject(
+    String source,
+    String type,
+    boolean tombstone,
+    String contentType,
+    ByteString data,
+    ByteString metadata) {
+
+  /** Devices write these, so they are checked although their names are Varve's own. */
+  private static final String INTENTS = OwnSource.PREFIX + "intents/";
+
+  static Subject of(NewEvent event) {
+    return new Subject(
+        event.getSource(),
+        event.getType(),
+        event.getTombstone(),
+        event.getContentType(),
+        event.getData(),
+        event.getMetadata());
+  }
+
+  static Subject of(StoredEvent event) {
+    return new Subject(
+        event.source(),
+        event.type(),
+        event.tombstone(),
+        event.contentType(),
+        event.data(),
+        event.metadata());
+  }
+
+  /** Whether no mode checks it: a record of Varve's own, or a removal that says nothing else. */
+  boolean isExempt() {
+    return (OwnSource.isReserved(source) && !source.startsWith(INTENTS))
+        || OwnType.isOwn(type)
+        || (tombstone && data.isEmpty());
+  }
+}

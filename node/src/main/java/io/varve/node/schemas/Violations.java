@@ -1,0 +1,58 @@
+package io.varve.node.schemas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.SchemaViolation;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CodingErrorAction;
+
+/** Puts into words how an event breaks its schema. */
+final class Violations {
+
+  // The rules that are Varve's own, beside the keywords of schemas.
+  static final String CLOSED = "closed";
+  static final String GENERATION = "generation";
+  static final String JSON = "json";
+  static final String LIMIT = "limit";
+
+  /** An error travels in gRPC's trailers, several times over, and those may have 8 KiB in all. */
+  private static final int MOST_BYTES = 200;
+
+  private Violations() {}
+
+  static SchemaViolation of(String pointer, String rule, String detail) {
+    return SchemaViolation.newBuilder()
+        .setPointer(cut(pointer))
+        .setRule(rule)
+        .setDetail(cut(detail))
+        .build();
+  }
+
+  /** The answer to an append, for one of its events. */
+  static Error refusal(int event, String type, SchemaViolation violation) {
+    String field = "append.events[" + event + "]";
+    String message =
+        field
+            + " ("
+            + cut(type)
+            + ") breaks the rule \""
+            + violation.getRule()
+            + "\" at \""
+            + violation.getPointer()
+            + "\": "
+            + violation.getDetail();
+    return Errors.invalid(field, message).toBuilder().setViolation(violation).build();
+  }
+
+  /** A text in UTF-8, cut between two characters. */
+  static String cut(String text) {
+    CharBuffer rest = CharBuffer.wrap(text);
+    ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
+    var unused =
+        UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE).encode(rest, bytes, true);
+    return new String(bytes.array(), 0, bytes.position(), UTF_8) + (rest.hasRemaining() ? "…" : "");
+  }
+}

@@ -1,0 +1,223 @@
+package io.varve.node.schemas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What a schema refuses, which schemas are refused, and that no check takes long. */
+class SchemaCompilerTest {
+
+  private static ByteString json(String text) {
+    return ByteString.copyFromUtf8(text.replace('\'', '"'));
+  }
+
+  private static CompiledSchema compile(String schema) {
+    return SchemaCompiler.compileNew(StrictJson.read(json(schema)));
+  }
+
+  /** The rule and the pointer, or "valid". */
+  private static String check(String schema, String payload) {
+    return check(compile(schema), "", json(payload));
+  }
+
+  private static String check(CompiledSchema schema, String contentType, ByteString payload) {
+    return schema
+        .check(contentType, payload, new Steps(payload.size()))
+        .map(violation -> (violation.getRule() + " " + violation.getPointer()).strip())
+        .orElse("valid");
+  }
+
+  private static String list(int count, IntFunction<String> item) {
+    return IntStream.range(0, count).mapToObj(item).collect(Collectors.joining(","));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      {'properties':{'a':{'minimum':1}}} | {'a':1} | valid
+      {'properties':{'a':{'items':{'minimum':1}}}} | {'a':[1,0]} | minimum /a/1
+      {'properties':{'a/b~':{'type':'string'}}} | {'a/b~':1} | type /a~1b~0
+      {'properties':{'a':{'required':['b']}}} | {'a':{}} | required /a/b
+      {'additionalProperties':false} | {'x':1} | additionalProperties /x
+      {'allOf':[{'properties':{'a':true}}],'unevaluatedProperties':false} | {'a':1} | valid
+      {'allOf':[{'properties':{'a':true}}],'unevaluatedProperties':false} | {'a':1,'b':1} | unevaluatedProperties /b
+      {'prefixItems':[{'const':1}],'items':false} | [1] | valid
+      {'contains':{'const':1},'minContains':2} | [1,2] | minContains
+      {'contains':{'const':1},'minContains':2} | [1,1] | valid
+      {'anyOf':[{'type':'string'},{'type':'null'}]} | null | valid
+      {'anyOf':[{'type':'string'},{'type':'null'}]} | 1 | type
+      {'oneOf':[{'minimum':1},{'minimum':2}]} | 3 | oneOf
+      {'if':{'type':'null'},'else':{'minimum':1}} | 0 | minimum
+      {'not':{'type':'null'}} | null | not
+      {'type':'integer'} | 1.0 | valid
+      {'enum':[1,'a']} | 1.0 | valid
+      {'maximum':9007199254740992} | 9007199254740993 | maximum
+      {'multipleOf':0.01} | 19.99 | valid
+      {'pattern':'^\\\\u0061+$'} | 'aa' | valid
+      {'pattern':'^a$'} | 'a\\n' | pattern
+      {'patternProperties':{'^n':{'type':'number'}},'additionalProperties':false} | {'n1':1} | valid
+      {'format':'email','x-owner':'shop','title':'t','$comment':'c','default':1,'examples':[],'deprecated':true,'readOnly':true} | 'no mail' | valid
+      {'$defs':{'n':{'type':'number'}},'items':{'$ref':'#/$defs/n'}} | [1,'a'] | type /1
+      {'$id':'urn:shop:tree','$anchor':'t','required':['v'],'properties':{'k':{'$ref':'#t'}}} | {'v':1,'k':{'v':1,'k':{}}} | required /k/k/v
+      {'$schema':'https://json-schema.org/draft/2020-12/schema','type':'object'} | [] | type
+      false | 1 | false
+      {} | {'a':1,'a':2} | json
+      {} | {} {} | json
+      {} | `` | json
+      {'multipleOf':3} | 1e999999999 | json
+      true | not JSON | valid
+      """)
+  void aRefusalNamesTheRuleAndThePointer(String schema, String payload, String expected) {
+    assertThat(check(schema, payload)).isEqualTo(expected);
+  }
+
+  @Test
+  void onlyJsonInUtf8Passes() {
+    CompiledSchema any = compile("{}");
+    assertThat(check(any, "Application/JSON; charset=utf-8", json("1"))).isEqualTo("valid");
+    assertThat(check(any, "application/geo+json", json("1"))).isEqualTo("valid");
+    assertThat(check(any, "text/plain", json("1"))).isEqualTo("json");
+    assertThat(check(any, "", ByteString.copyFrom("{}", StandardCharsets.UTF_16LE)))
+        .isEqualTo("json");
+    assertThat(check("{}", "[".repeat(101) + "]".repeat(101))).isEqualTo("json");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+      {'type':'text'} | "/type"
+      7 | is no JSON Schema
+      {'properties':{'a':{'requried':['b']}}} | unknown keyword "requried"
+      {'$schema':'http://json-schema.org/draft-07/schema#'} | another $schema
+      {'items':{'$ref':'#/$defs/none'}} | /$defs/none
+      {'items':{'$ref':'#none'}} | none
+      {'$ref':'#'} | schemas deep
+      {'$dynamicAnchor':'a','items':{'$dynamicRef':'#a'}} | $dynamicRef
+      {'pattern':'(?=a)'} | look-around
+      {'patternProperties':{'(':true}} | missing closing
+      {'pattern':'((a{1000}){1000}){1000}'} | more than 10000
+      {'pattern':'(a{1000}[)]){1000}'} | more than 10000
+      """)
+  void aSchemaThatCannotBeUsedIsRefusedWithTheReason(String schema, String reason) {
+    assertThatThrownBy(() -> compile(schema))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining(reason);
+  }
+
+  @Test
+  void nothingOutsideTheSchemaIsRead(@TempDir Path directory) throws IOException {
+    AtomicInteger requests = new AtomicInteger();
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          requests.incrementAndGet();
+          exchange.close();
+        });
+    server.start();
+    try {
+      String served = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+      String file = Files.writeString(directory.resolve("other.json"), "{}").toUri().toString();
+      for (String schema :
+          List.of(
+              "{'items':{'$ref':'" + served + "a'}}",
+              "{'$id':'" + served + "a','items':{'$ref':'b'}}",
+              "{'items':{'$ref':'" + file + "'}}",
+              "{'items':{'$ref':'classpath:draft/2020-12/schema'}}")) {
+        assertThatThrownBy(() -> compile(schema)).hasMessageContaining("only to parts of itself");
+      }
+      for (String schema :
+          List.of("{'$schema':'%s'}", "{'items':{'$id':'urn:a:b','$schema':'%s'}}")) {
+        assertThatThrownBy(() -> compile(schema.replace("%s", served)))
+            .isInstanceOf(IllegalArgumentException.class);
+      }
+      assertThat(requests).hasValue(0);
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  @Test
+  void referencesThatDoubleTheWorkEndAtTheLimit() {
+    String doubling =
+        list(
+            60,
+            i ->
+                "'d"
+                    + i
+                    + "':{'allOf':["
+                    + list(2, any -> "{'$ref':'#/$defs/d" + (i + 1) + "'}")
+                    + "]}");
+    assertThat(check("{'$defs':{" + doubling + ",'d60':{}},'items':{'$ref':'#/$defs/d0'}}", "[1]"))
+        .isEqualTo("limit");
+    String nested = "[".repeat(90) + "]".repeat(90);
+    assertThat(check("{'items':{'allOf':[{'$ref':'#'},{'$ref':'#'}]}}", nested)).isEqualTo("limit");
+    assertThat(check("{'items':{'$ref':'#'}}", nested)).isEqualTo("valid");
+  }
+
+  @Test
+  void aLongChainOfReferencesOverflowsNoStack() {
+    String chain = list(2_000, i -> "'d" + i + "':{'$ref':'#/$defs/d" + (i + 1) + "'}");
+    assertThat(check("{'$defs':{" + chain + ",'d2000':{}},'items':{'$ref':'#/$defs/d0'}}", "[1]"))
+        .isEqualTo("limit");
+  }
+
+  @Test
+  void patternsDoNotBacktrack() {
+    assertThat(check("{'pattern':'^(.*a){12}$'}", "'" + "a".repeat(5_000) + "!'"))
+        .isEqualTo("pattern");
+    assertThat(check("{'pattern':'^(a|b)*$'}", "'" + "ab".repeat(100_000) + "'"))
+        .isEqualTo("valid");
+    // A pattern that was not tried must not count as one that does not match.
+    assertThat(check("{'not':{'pattern':'a{900}'}}", "'" + "a".repeat(100_000) + "'"))
+        .isEqualTo("limit");
+  }
+
+  @Test
+  void itemsWithOneHashEndAtTheLimit() {
+    String unique = "{'uniqueItems':true}";
+    assertThat(
+            check(unique, "[" + list(20_000, i -> Long.toString(((i + 1L) << 32) + i + 1)) + "]"))
+        .isEqualTo("limit");
+    assertThat(check(unique, "[" + list(20_000, Integer::toString) + "]")).isEqualTo("valid");
+  }
+
+  @Test
+  void theLargestEventOfAnOrdinarySchemaIsWithinTheLimit() {
+    String schema =
+        "{'items':{'type':'object','required':['x','y'],'additionalProperties':false,'properties':{"
+            + "'x':{'type':'integer','minimum':0,'maximum':99999},'y':{'type':'string','maxLength':9,'pattern':'^[a-z]+$'}}}}";
+    assertThat(check(schema, "[" + list(48_000, i -> "{'x':" + i + ",'y':'abc'}") + "]"))
+        .isEqualTo("valid");
+  }
+
+  @Test
+  void aLongPointerIsCutBetweenCharacters() {
+    assertThat(check("{'additionalProperties':false}", "{'" + "€".repeat(999) + "':1}"))
+        .isEqualTo("additionalProperties /" + "€".repeat(66) + "…");
+  }
+}

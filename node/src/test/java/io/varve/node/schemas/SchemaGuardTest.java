@@ -1,0 +1,247 @@
+package io.varve.node.schemas;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.LocalReplicator;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.pipeline.PipelineAnswer;
+import io.varve.node.removal.Leading;
+import io.varve.node.removal.Stamps;
+import io.varve.proto.replicated.v1.Activation;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.AddSchemaRequest;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.CheckSchemasRequest;
+import io.varve.proto.v1.CheckSchemasResponse;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.EventSchema;
+import io.varve.proto.v1.ListSchemasRequest;
+import io.varve.proto.v1.ListSchemasResponse;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.SchemaMode;
+import io.varve.proto.v1.SetSchemaModeRequest;
+import io.varve.sources.OwnSource;
+import io.varve.testing.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which events of which logs the modes and the registered schemas reach. */
+class SchemaGuardTest {
+
+  private static final String SEAT = "{\"required\":[\"seat\"]}";
+
+  @TempDir private Path directory;
+
+  private final Metrics metrics = new Metrics();
+  private LocalReplicator raft;
+  private Leading leader;
+  private SchemaChanges changes;
+  private SchemaCatalog catalog;
+  private SchemaGuard guard;
+
+  @BeforeEach
+  void start() {
+    raft = new LocalReplicator(directory, 1_000);
+    leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
+    changes = new SchemaChanges(leader);
+    catalog = new SchemaCatalog(raft.reader());
+    guard = new SchemaGuard(catalog, metrics);
+    assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
+    leader.replicate(Command.newBuilder().setActivation(Activation.getDefaultInstance()));
+    leader.replicate(Stamps.create(List.of("t-a", "t-b"), Instant.now()));
+  }
+
+  @AfterEach
+  void stop() {
+    raft.close();
+  }
+
+  private static EventSchema schema(String type, int generation, String definition) {
+    return EventSchema.newBuilder()
+        .setType(type)
+        .setGeneration(generation)
+        .setDefinition(definition)
+        .build();
+  }
+
+  private boolean add(String scope, String type, int generation, String definition) {
+    return changes
+        .add(
+            AddSchemaRequest.newBuilder()
+                .setScope(SchemaLog.message(scope))
+                .setSchema(schema(type, generation, definition))
+                .build())
+        .getAdded();
+  }
+
+  private void mode(String scope, SchemaMode mode) {
+    var unused =
+        changes.setMode(
+            SetSchemaModeRequest.newBuilder()
+                .setScope(SchemaLog.message(scope))
+                .setMode(mode)
+                .build());
+  }
+
+  private static NewEvent.Builder event(String type, String data) {
+    return NewEvent.newBuilder()
+        .setSource("s")
+        .setType(type)
+        .setData(ByteString.copyFromUtf8(data));
+  }
+
+  private static NewEvent.Builder ofGeneration(String generation) {
+    return event("Sold", "{}")
+        .setMetadata(ByteString.copyFromUtf8("{\"a\":{},\"eventGeneration\":" + generation + "}"));
+  }
+
+  private Optional<Error> refusal(String log, Append append) {
+    return guard
+        .check(log, append, 0)
+        .map(objection -> ((PipelineAnswer.Refused) objection.answer()).error());
+  }
+
+  /** The rule that an event breaks; "" = it is admitted. */
+  private String broken(String log, NewEvent.Builder event) {
+    return refusal(log, Append.newBuilder().addEvents(event).build())
+        .map(error -> error.getViolation().getRule())
+        .orElse("");
+  }
+
+  @Test
+  void eachModeDoesWhatItSays() {
+    assertThat(broken("", event("Sold", "{}"))).isEmpty();
+    add("default", "Sold", 1, SEAT);
+    assertThat(broken("", event("Sold", "{}"))).isEqualTo("required");
+    assertThat(broken("", event("Sold", "{\"seat\":1}"))).isEmpty();
+    assertThat(broken("", event("Sold 1", "?"))).isEmpty();
+    assertThat(broken("t-a", event("Sold", "{}"))).isEmpty();
+    for (SchemaMode mode : List.of(SchemaMode.SCHEMA_MODE_OFF, SchemaMode.SCHEMA_MODE_WARN)) {
+      mode("", mode);
+      assertThat(broken("", event("Sold", "{}"))).isEmpty();
+    }
+    mode("", SchemaMode.SCHEMA_MODE_CLOSED);
+    assertThat(broken("", event("Other", "{}"))).isEqualTo("closed");
+    assertThat(metrics.text())
+        .contains("{result=\"valid\"} 1", "{result=\"warned\"} 1", "{result=\"invalid\"} 2");
+  }
+
+  @Test
+  void aGenerationHasItsOwnSchemaForEver() {
+    assertThat(add("", "Sold", 0, SEAT)).isTrue();
+    assertThat(add("", "Sold", 1, " " + SEAT)).isFalse();
+    assertThatThrownBy(() -> add("", "Sold", 1, "{}")).hasMessageContaining("never changes");
+    add("", "Sold", 2, "{\"type\":\"array\"}");
+    assertThat(
+            Stream.of("1", "2", "3", "\"2\"", "0").map(number -> broken("", ofGeneration(number))))
+        .containsExactly("required", "type", "", "generation", "generation");
+    mode("", SchemaMode.SCHEMA_MODE_CLOSED);
+    assertThat(broken("", ofGeneration("3"))).isEqualTo("closed");
+  }
+
+  @Test
+  void allSchemasOfALogsPrefixesHoldAndTheNarrowestMode() {
+    add("t-*", "Sold", 1, SEAT);
+    add("t-a", "Sold", 1, "{\"maxProperties\":1}");
+    assertThat(Stream.of("t-a", "t-later", "t", "").map(log -> broken(log, event("Sold", "{}"))))
+        .containsExactly("required", "required", "", "");
+    assertThat(broken("t-a", event("Sold", "{\"seat\":1,\"a\":1}"))).isEqualTo("maxProperties");
+    mode("t-*", SchemaMode.SCHEMA_MODE_CLOSED);
+    mode("t-a", SchemaMode.SCHEMA_MODE_OFF);
+    assertThat(Stream.of("t-a", "t-b").map(log -> broken(log, event("Other", ""))))
+        .containsExactly("", "closed");
+    mode("t-a", SchemaMode.SCHEMA_MODE_UNSPECIFIED);
+    assertThat(broken("t-a", event("Other", ""))).isEqualTo("closed");
+  }
+
+  @Test
+  void ownRecordsAndBareTombstonesPassButIntentsDoNot() {
+    add("", "Sold", 1, SEAT);
+    mode("", SchemaMode.SCHEMA_MODE_CLOSED);
+    assertThat(broken("", event("Other", "").setSource(OwnSource.IDENTITY.source()))).isEmpty();
+    assertThat(broken("", event("Sold", "{}").setSource("_varve/intents/c"))).isEqualTo("required");
+    assertThat(broken("", event("Other", "").setTombstone(true))).isEmpty();
+    assertThat(broken("", event("Sold", "{}").setTombstone(true))).isEqualTo("required");
+    assertThat(broken("", event("Sold", ""))).isEqualTo("json");
+  }
+
+  @Test
+  void manyCostlyEventsAreTooManyForOneAppend() {
+    add("", "Sold", 1, "{\"pattern\":\"^a|b{900}\"}");
+    NewEvent costly = event("Sold", '"' + "a".repeat(3_000) + '"').build();
+    assertThat(
+            refusal("", Append.newBuilder().addAllEvents(Collections.nCopies(20, costly)).build()))
+        .isEmpty();
+    assertThat(
+            refusal("", Append.newBuilder().addAllEvents(Collections.nCopies(40, costly)).build())
+                .map(Error::getField))
+        .contains("append");
+  }
+
+  @Test
+  void theListComesInPages() {
+    String large = "{\"title\":\"" + "x".repeat(60_000) + "\"}";
+    List<String> added = IntStream.range(10, 30).mapToObj(i -> "A type " + i).toList();
+    added.forEach(type -> add("t-*", type, 1, large));
+    add("t-a", "Own", 1, SEAT);
+    add("t-b", "Another log's", 1, SEAT);
+    List<String> listed = new ArrayList<>();
+    int pages = 0;
+    ListSchemasRequest.Builder request =
+        ListSchemasRequest.newBuilder().setScope(SchemaLog.message("t-a"));
+    do {
+      ListSchemasResponse page = changes.list(request.build());
+      page.getSchemasList().forEach(one -> listed.add(one.getSchema().getType()));
+      request.setAfter(page.getNext());
+      pages++;
+    } while (!request.getAfter().isEmpty());
+    assertThat(listed).isEqualTo(Stream.concat(added.stream(), Stream.of("Own")).toList());
+    assertThat(pages).isEqualTo(3);
+  }
+
+  @Test
+  void aTrialGoesOnWhereItsTimeWasUp() {
+    Stream.of(
+            event("Sold", "{}"),
+            event("Other", "{}"),
+            ofGeneration("2"),
+            event("Sold", "{\"seat\":1}"))
+        .forEach(event -> leader.append(event.build()));
+    CheckSchemasRequest.Builder request =
+        CheckSchemasRequest.newBuilder().setSchema(schema("Sold", 1, SEAT));
+    SchemaTrials hurried = new SchemaTrials(leader, catalog, Duration.ZERO);
+    List<String> parts = new ArrayList<>();
+    do {
+      CheckSchemasResponse part = hurried.check(request.build());
+      parts.add(part.getInvalid() + "/" + part.getChecked());
+      request.setAfterPosition(part.getNextAfter());
+    } while (request.getAfterPosition() != 0);
+    assertThat(parts).containsExactly("1/1", "0/0", "0/1", "0/0");
+
+    add("", "Sold", 1, SEAT);
+    CheckSchemasResponse all =
+        new SchemaTrials(leader, catalog, Eventually.PATIENCE)
+            .check(CheckSchemasRequest.getDefaultInstance());
+    assertThat(
+            List.of(
+                all.getChecked(),
+                all.getInvalid(),
+                all.getWithoutSchema(),
+                all.getExamples(0).getPosition()))
+        .containsExactly(2L, 1L, 2L, 1L);
+  }
+}
