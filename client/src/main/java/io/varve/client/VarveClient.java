@@ -90,6 +90,17 @@ public interface VarveClient extends AutoCloseable {
     throw new UnsupportedOperationException(getClass().getName() + " has no rules");
   }
 
+  // ---- what events must be ----
+
+  /**
+   * The schemas of this client's log.
+   *
+   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   */
+  default Schemas schemas() {
+    throw new UnsupportedOperationException(getClass().getName() + " has no schemas");
+  }
+
   // ---- sharing the work ----
 
   /**

@@ -26,6 +26,7 @@ import io.varve.client.Paged;
 import io.varve.client.ReadConsistency;
 import io.varve.client.ReadOptions;
 import io.varve.client.Rules;
+import io.varve.client.Schemas;
 import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.client.SubscribeOptions;
@@ -54,6 +55,7 @@ import io.varve.client.internal.transport.Transport;
 import io.varve.client.internal.transport.Uuids;
 import io.varve.client.internal.transport.Waiting;
 import io.varve.proto.v1.GroupName;
+import io.varve.proto.v1.SchemaScope;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -153,6 +155,14 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Rules rules() {
     return new DefaultRules(log, new WaitingCalls(shared, this::await));
+  }
+
+  // ---- what events must be ----
+
+  @Override
+  public Schemas schemas() {
+    return new DefaultSchemas(
+        new WaitingCalls(shared, this::await), SchemaScope.newBuilder().setLog(log.name()).build());
   }
 
   // ---- sharing the work ----

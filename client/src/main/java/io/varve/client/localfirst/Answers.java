@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
@@ -149,7 +150,9 @@ final class Answers {
         status,
         new LocalProblem(
             json.path("code").asText("HTTP_" + status),
-            json.path("detail").asText("the gateway answers " + status)),
+            json.path("detail").asText("the gateway answers " + status),
+            Optional.ofNullable(json.path("pointer").textValue()),
+            Optional.ofNullable(json.path("rule").textValue())),
         json.path("field").asText(""),
         number(json.path("clientSeq")),
         number(json.path("expectedSeq")),

@@ -1,12 +1,15 @@
 package io.varve.client.localfirst;
 
 import io.varve.client.files.DurableFiles;
+import io.varve.client.json.EventJson;
+import io.varve.client.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code queue}<td>number → event JSON, or nothing for a void; contiguous
  * <tr><td>{@code seen}<td>number → position; in the queue, but has come back from the log
  * <tr><td>{@code problems}<td>number → why the log refuses it for good
+ * <tr><td>{@code invalid}<td>number → event that breaks its schema, and how; its number is a void
  * <tr><td>{@code landed}<td>position → own event that has landed and has not come back yet
  * <tr><td>{@code sources}<td>source → its number here, what is kept of it, up to which position
  * <tr><td>{@code states}<td>source's number and key, or position → event JSON
@@ -73,6 +77,7 @@ final class BufferStore implements AutoCloseable {
   private final MVMap<Long, String> queue;
   private final MVMap<Long, Long> seen;
   private final MVMap<Long, String> problems;
+  private final MVMap<Long, String> invalid;
   private final MVMap<Long, String> landed;
   private final MVMap<String, String> sources;
   private final MVMap<String, String> states;
@@ -87,6 +92,7 @@ final class BufferStore implements AutoCloseable {
     queue = store.openMap("queue", types(number, text));
     seen = store.openMap("seen", types(number, number));
     problems = store.openMap("problems", types(number, text));
+    invalid = store.openMap("invalid", types(number, text));
     landed = store.openMap("landed", types(number, text));
     sources = store.openMap("sources", types(text, text));
     states = store.openMap("states", types(text, text));
@@ -232,7 +238,7 @@ final class BufferStore implements AutoCloseable {
       Files.deleteIfExists(copy);
       OwnerOnlyFiles.make(copy);
       try (MVStore into = openStore(copy)) {
-        Stream.of(meta, queue, seen, problems, landed, sources, states)
+        Stream.of(meta, queue, seen, problems, invalid, landed, sources, states)
             .forEach(map -> copy(map, into));
         into.openMap("meta", types(meta.getKeyType(), meta.getValueType())).remove(SCRUB);
         into.commit();
@@ -364,6 +370,55 @@ final class BufferStore implements AutoCloseable {
           all.put(number, new LocalProblem(parts[0], parts[1]));
         });
     return all;
+  }
+
+  // --- what breaks its schema ---
+
+  /** Keeps an event beside the queue. */
+  void putInvalid(RejectedEvent event) {
+    LocalProblem problem = event.problem();
+    invalid.put(
+        event.clientSequence(),
+        Json.object(
+            out -> {
+              out.writeStringField("event", EventJson.writeExactly(event.event()));
+              out.writeStringField("code", problem.code());
+              out.writeStringField("detail", problem.detail());
+              out.writeStringField("pointer", problem.pointer().orElse(""));
+              out.writeStringField("rule", problem.rule().orElse(""));
+            }));
+  }
+
+  /** Returns whether there was one. */
+  boolean removeInvalid(long number) {
+    return invalid.remove(number) != null;
+  }
+
+  int invalidCount() {
+    return invalid.size();
+  }
+
+  /** By number. */
+  List<RejectedEvent> invalid() {
+    return invalid.entrySet().stream()
+        .map(entry -> readInvalid(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  private RejectedEvent readInvalid(long number, String json) {
+    try {
+      Answers.Fields fields = Answers.fields(json);
+      return new RejectedEvent(
+          number,
+          EventJson.read(fields.text("event")),
+          new LocalProblem(
+              fields.text("code"),
+              fields.text("detail"),
+              Optional.of(fields.text("pointer")),
+              Optional.of(fields.text("rule"))));
+    } catch (GatewayException e) {
+      throw new LocalBufferException(file + " is damaged at the rejected event " + number, e);
+    }
   }
 
   // --- what has landed and not come back ---

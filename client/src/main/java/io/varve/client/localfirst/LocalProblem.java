@@ -1,6 +1,7 @@
 package io.varve.client.localfirst;
 
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What went wrong.
@@ -9,10 +10,20 @@ import java.util.Objects;
  *     gateway answers, {@code INVALID_ANSWER} when what answers is not a gateway, {@code STORE}
  *     when the file store fails
  * @param detail for people
+ * @param pointer if an event breaks its schema: the JSON pointer of the value at fault
+ * @param rule and the rule that it breaks, such as {@code minimum}
  */
-public record LocalProblem(String code, String detail) {
+public record LocalProblem(
+    String code, String detail, Optional<String> pointer, Optional<String> rule) {
   public LocalProblem {
     Objects.requireNonNull(code, "code");
     Objects.requireNonNull(detail, "detail");
+    Objects.requireNonNull(pointer, "pointer");
+    Objects.requireNonNull(rule, "rule");
+  }
+
+  /** One that is not about a schema. */
+  public LocalProblem(String code, String detail) {
+    this(code, detail, Optional.empty(), Optional.empty());
   }
 }

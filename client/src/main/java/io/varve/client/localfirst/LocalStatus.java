@@ -8,8 +8,7 @@ import java.util.Optional;
  *
  * @param state in one word
  * @param pending how many of its events have not landed yet, rejected ones included
- * @param rejected how many of those the log refuses for good; the events behind the first of them
- *     wait
+ * @param rejected how many of those the log refuses for good; see {@link RejectedEvent}
  * @param lastError what went wrong last and is not over yet
  */
 public record LocalStatus(

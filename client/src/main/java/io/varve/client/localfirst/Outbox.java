@@ -7,8 +7,10 @@ import io.varve.client.localfirst.StoreThread.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.h2.mvstore.Cursor;
 
@@ -38,9 +40,9 @@ final class Outbox {
     this.rejected = new TreeMap<>(store.problems());
   }
 
-  /** How many numbers have not landed. */
+  /** How many numbers have not landed, and how many events are kept beside them as invalid. */
   long pending() {
-    return store.queueSize();
+    return store.queueSize() + store.invalidCount();
   }
 
   // --- appending ---
@@ -55,6 +57,10 @@ final class Outbox {
                   + " events of this buffer have not landed yet, and that is its limit",
               Duration.ZERO));
     }
+    return enqueue(event, json);
+  }
+
+  private long enqueue(NewEvent event, String json) {
     long number = identity.nextNumber();
     store.enqueue(number, json);
     sources.queued(event, number);
@@ -142,47 +148,72 @@ final class Outbox {
   /** The log refuses the first event of a run for good. */
   void reject(PushRun run, LocalProblem problem) {
     long number = run.first();
-    if (run.bufferId().equals(identity.bufferId()) && store.queued(number).isPresent()) {
+    if (!run.bufferId().equals(identity.bufferId()) || store.queued(number).isEmpty()) {
+      return;
+    }
+    if (problem.rule().isPresent()) {
+      // It breaks its schema: its number goes out as a void, so that it holds back no other.
+      makeVoid(number)
+          .ifPresent(event -> store.putInvalid(new RejectedEvent(number, event, problem)));
+    } else {
       rejected.put(number, problem);
       store.problem(number, problem);
     }
   }
 
   int rejectedCount() {
-    return rejected.size();
+    return rejected.size() + store.invalidCount();
   }
 
   List<RejectedEvent> rejected() {
-    List<RejectedEvent> all = new ArrayList<>();
+    List<RejectedEvent> all = new ArrayList<>(store.invalid());
     rejected.forEach(
         (number, problem) ->
             store
                 .queued(number)
                 .ifPresent(
                     json -> all.add(new RejectedEvent(number, EventJson.read(json), problem))));
+    all.sort(Comparator.comparingLong(RejectedEvent::clientSequence));
     return all;
   }
 
   /** Makes a rejected event a void, which takes its number without an event. */
   void discard(long number) {
+    if (store.removeInvalid(number)) {
+      return;
+    }
     if (!rejected.containsKey(number)) {
       throw new RefusedException(
           new IllegalArgumentException(
               "clientSequence: " + number + " is not the number of a rejected event"));
     }
-    String json = store.queued(number).orElse("");
     rejected.remove(number);
     store.clearProblem(number);
-    store.enqueue(number, "");
-    if (!json.isEmpty()) {
-      sources.dequeued(EventJson.read(json), number);
-    }
+    var unused = makeVoid(number);
   }
 
-  /** Sends rejected events again. */
+  /** Returns the event that had the number, which no longer shows. */
+  private Optional<NewEvent> makeVoid(long number) {
+    Optional<NewEvent> event =
+        store.queued(number).filter(json -> !json.isEmpty()).map(EventJson::read);
+    store.enqueue(number, "");
+    event.ifPresent(gone -> sources.dequeued(gone, number));
+    return event;
+  }
+
+  /** Sends rejected events again; the invalid ones under new numbers, behind all others. */
   void retryRejected() {
     rejected.clear();
     store.clearProblems();
+    for (RejectedEvent invalid : takeInvalid()) {
+      enqueue(invalid.event(), EventJson.writeExactly(invalid.event()));
+    }
+  }
+
+  private List<RejectedEvent> takeInvalid() {
+    List<RejectedEvent> all = store.invalid();
+    all.forEach(invalid -> store.removeInvalid(invalid.clientSequence()));
+    return all;
   }
 
   // --- another buffer id ---
@@ -194,6 +225,12 @@ final class Outbox {
     identity.renew();
     for (String json : events) {
       store.enqueue(identity.nextNumber(), json);
+    }
+    // Their old numbers will be given out again.
+    for (RejectedEvent invalid : takeInvalid()) {
+      long number = identity.nextNumber();
+      store.enqueue(number, "");
+      store.putInvalid(new RejectedEvent(number, invalid.event(), invalid.problem()));
     }
   }
 }

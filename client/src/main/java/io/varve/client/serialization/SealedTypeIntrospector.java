@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
 
-  private static final String PROPERTY = "@type";
+  static final String PROPERTY = "@type";
 
   @Override
   public Version version() {

@@ -68,6 +68,9 @@ final class FakeGateway implements AutoCloseable {
   /** Nobody is let in. */
   volatile boolean revoked;
 
+  /** Events of this type break their schema. */
+  volatile String invalidType = "";
+
   volatile int maxEventBytes = 1 << 20;
   volatile int maxBodyBytes = 6 << 20;
   volatile int pageSize = 1_000;
@@ -385,10 +388,16 @@ final class FakeGateway implements AutoCloseable {
       } else if (refusedSources.contains(event.source())) {
         status = 403;
         code = "PERMISSION_DENIED";
+      } else if (event.type().equals(invalidType)) {
+        status = 400;
+        code = "INVALID_ARGUMENT";
       }
       if (status != 0) {
         Refusal refusal = new Refusal(status, code, "event " + number + " is refused");
         refusal.problem.put("clientSeq", number);
+        if (status == 400) {
+          refusal.problem.put("pointer", "").put("rule", "closed");
+        }
         throw refusal;
       }
       run.add(new FakeLog.Element(number, event));

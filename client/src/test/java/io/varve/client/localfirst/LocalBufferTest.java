@@ -335,6 +335,34 @@ class LocalBufferTest {
   }
 
   @Test
+  void keepsAnInvalidEventApartFromTheNumbersOfANewBuffer() {
+    gateway.invalidType = "Smudged";
+    LocalBuffer buffer = buffer("a");
+    buffer.append(paint("1", "red"));
+    buffer.append(NewEvent.builder("canvas", "Smudged").build());
+    buffer.append(paint("2", "blue"));
+    Eventually.holds(
+        "the others have landed", () -> log.head() == 2 && buffer.status().pending() == 1);
+
+    String before = buffer.bufferId();
+    log.restore(0);
+    buffer.append(paint("3", "green"));
+    Eventually.holds(
+        "moved", () -> !buffer.bufferId().equals(before) && buffer.status().pending() == 1);
+    buffer.append(paint("4", "black"));
+    Eventually.holds(
+        "landed", () -> log.events().stream().anyMatch(event -> event.key().equals("4")));
+
+    RejectedEvent invalid = buffer.rejected().get(0);
+    assertThat(invalid.problem().rule()).contains("closed");
+    assertThat(numbers(buffer.clientId(), buffer.bufferId()))
+        .isNotEmpty()
+        .doesNotContain(invalid.clientSequence());
+    buffer.discard(invalid.clientSequence());
+    get(buffer.landed());
+  }
+
+  @Test
   void holdsAnEventAsRejectedOnlyWhenThoseBeforeItHaveLanded() {
     gateway.refusedSources.add("forbidden");
     gateway.maxPushes = 1;

@@ -19,6 +19,7 @@ import io.varve.client.NodeReport;
 import io.varve.client.Origin;
 import io.varve.client.Reaction;
 import io.varve.client.ReadConsistency;
+import io.varve.client.SchemaViolation;
 import io.varve.proto.v1.Appended;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.Conflict;
@@ -342,5 +343,10 @@ public final class Convert {
 
   public static Instant instant(Timestamp timestamp) {
     return Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos());
+  }
+
+  /** How an event breaks its schema. */
+  public static SchemaViolation violation(io.varve.proto.v1.SchemaViolation message) {
+    return new SchemaViolation(message.getPointer(), message.getRule(), message.getDetail());
   }
 }

@@ -150,7 +150,11 @@ public record Failure(
       ErrorCode code, Error error, String message, Duration retryAfter) {
     String field = error.getField();
     return switch (code) {
-      case ERROR_CODE_INVALID_ARGUMENT -> new InvalidArgumentException(message, field);
+      case ERROR_CODE_INVALID_ARGUMENT ->
+          new InvalidArgumentException(
+              message,
+              field,
+              error.hasViolation() ? Convert.violation(error.getViolation()) : null);
       case ERROR_CODE_APPEND_ID_REUSED -> new AppendIdReusedException(message);
       case ERROR_CODE_FATE_UNKNOWN -> new FateUnknownException(message);
       case ERROR_CODE_OUT_OF_RANGE -> new OutOfRangeException(message, field);

@@ -1,0 +1,21 @@
+package io.varve.client;
+
+import java.util.Objects;
+
+/**
+ * What the payloads of one generation of an event type must be.
+ *
+ * @param type the event type, 1 to 512 bytes of UTF-8
+ * @param generation the {@code eventGeneration} of the events' metadata; 1 for events without one
+ * @param definition a JSON Schema 2020-12 of at most 64 KiB that refers to nothing outside itself
+ */
+public record EventSchema(String type, int generation, String definition) {
+
+  public EventSchema {
+    Objects.requireNonNull(type, "type");
+    Objects.requireNonNull(definition, "definition");
+    if (generation < 1) {
+      throw new IllegalArgumentException("generation must be 1 or more: " + generation);
+    }
+  }
+}
