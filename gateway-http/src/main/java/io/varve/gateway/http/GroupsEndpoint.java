@@ -1,21 +1,16 @@
 package io.varve.gateway.http;
 
-import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
-import io.varve.client.FailedPreconditionException;
 import io.varve.client.Group;
 import io.varve.client.GroupStatus;
 import io.varve.client.Groups;
-import io.varve.client.PermissionDeniedException;
 import io.varve.client.json.GroupJson;
 import io.varve.client.json.Json;
-import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Exchange;
-import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Query;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +18,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -101,12 +95,8 @@ final class GroupsEndpoint {
         });
   }
 
-  /** In open mode, where nobody has an id, anybody may do anything with the log. */
   private void requireAdministrator(Caller caller) {
-    if (caller.clientId().filter(id -> !administrators.contains(id)).isPresent()) {
-      throw Access.denied(
-          "only the clients in the gateway's identity.administrators may resume and skip", "");
-    }
+    Access.requireAdministrator(caller, administrators, "resume and skip");
   }
 
   private CompletableFuture<HttpResponse> waiting(
@@ -123,34 +113,16 @@ final class GroupsEndpoint {
   /** Answers with the JSON that a call makes, which is given the groups that a request means. */
   static CompletableFuture<HttpResponse> call(
       Exchange exchange, BiFunction<Groups, UUID, CompletableFuture<String>> call) {
-    Cluster log = ServedLogs.of(exchange);
+    String log = ServedLogs.of(exchange).name();
     Optional<String> prefix = exchange.query().name(PREFIX);
-    return log.identity()
-        .thenCompose(
-            identity ->
-                log.call(
-                        exchange.expectedIdentity(),
-                        client ->
-                            call.apply(
-                                prefix
-                                    .map(client.groups()::ofPrefix)
-                                    .map(all -> all.inLog(log.name()))
-                                    .orElseGet(client::groups),
-                                identity))
-                    .thenApply(
-                        body ->
-                            Answers.json(
-                                identity,
-                                body,
-                                headers -> headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store"))))
-        .exceptionally(
-            failure -> {
-              Throwable cause = Problems.unwrap(failure);
-              // Whoever runs the gateway can mend these, so they are not hidden as its own trouble.
-              throw cause instanceof PermissionDeniedException
-                      || cause instanceof FailedPreconditionException
-                  ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")
-                  : new CompletionException(cause);
-            });
+    return LogCalls.answer(
+        exchange,
+        (client, identity) ->
+            call.apply(
+                prefix
+                    .map(client.groups()::ofPrefix)
+                    .map(all -> all.inLog(log))
+                    .orElseGet(client::groups),
+                identity));
   }
 }

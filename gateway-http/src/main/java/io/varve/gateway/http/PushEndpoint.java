@@ -159,10 +159,8 @@ final class PushEndpoint implements Endpoint {
               : body.elementOfVoid(Integer.parseInt(gone.group(1)));
       String rest = isEvent ? FieldNames.camel(event.group(2)) : "";
       Problem named =
-          Problem.of(
-              FieldNames.code(problem.code(), varve.field()),
-              problem.detail(),
-              "events[" + element + "]" + rest);
+          problem.renamed(
+              FieldNames.code(problem.code(), varve.field()), "events[" + element + "]" + rest);
       return named.clientSeq(body.firstSequence() + element);
     }
     if (varve.field().startsWith("append.origin.")) {

@@ -44,6 +44,7 @@ public final class Routes implements AutoCloseable {
   private final ByteBudget pages;
   private final ErasureEndpoint erasures;
   private final GroupsEndpoint groups;
+  private final SchemasEndpoint schemas;
   private final Health health;
   private final StatsEndpoint stats;
   private final MetricRegistry registry;
@@ -53,7 +54,8 @@ public final class Routes implements AutoCloseable {
    *
    * @param logs the logs that they serve
    * @param router makes them
-   * @param administrators the clients that may erase, and resume and skip what groups have parked
+   * @param administrators the clients that may erase, change schemas, and resume and skip what
+   *     groups have parked
    * @param admin the nodes' admin addresses, {@code HOST:PORT}, for their figures
    * @param limits what they hold at most
    * @param registry where they count
@@ -78,6 +80,7 @@ public final class Routes implements AutoCloseable {
         new Workers("varve-gateway-read", "pages", limits.readers(), limits.queuedReads());
     this.erasures = new ErasureEndpoint(administrators, reading);
     this.groups = new GroupsEndpoint(administrators, reading);
+    this.schemas = new SchemasEndpoint(administrators, reading);
     this.waiters = new Waiters(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
@@ -107,6 +110,7 @@ public final class Routes implements AutoCloseable {
 
     log(server);
     groups(server);
+    schemas(server);
     operations(server);
     pages(server);
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
@@ -213,6 +217,22 @@ public final class Routes implements AutoCloseable {
         Operation.of("group-skip", groups::skip, prefix, "source", "upToVersion"));
   }
 
+  private void schemas(ServerBuilder server) {
+    getAndPost(
+        server,
+        "/v1/schemas",
+        Operation.of("schemas", schemas::list),
+        Operation.of("schema-add", schemas::add, "type", "generation")
+            .withBodyBytes(SchemasEndpoint.BODY_BYTES));
+    post(server, "/v1/schemas/mode", Operation.of("schema-mode", schemas::setMode, "mode"));
+    getAndPost(
+        server,
+        "/v1/schemas/check",
+        Operation.of("schemas-check", schemas::checkRegistered, "after"),
+        Operation.of("schema-try", schemas::checkOffered, "type", "generation", "after")
+            .withBodyBytes(SchemasEndpoint.BODY_BYTES));
+  }
+
   /** What those who run it look at. */
   private void operations(ServerBuilder server) {
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
@@ -263,5 +283,11 @@ public final class Routes implements AutoCloseable {
 
   private void post(ServerBuilder server, String path, Operation operation) {
     server.service(path, router.post(logs.onAny(operation)));
+  }
+
+  private void getAndPost(ServerBuilder server, String path, Operation get, Operation post) {
+    server.service(
+        path,
+        router.route(Map.of(HttpMethod.GET, logs.onAny(get), HttpMethod.POST, logs.onAny(post))));
   }
 }

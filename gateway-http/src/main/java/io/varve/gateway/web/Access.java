@@ -5,6 +5,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
+import java.util.Set;
 
 /** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
 public final class Access {
@@ -36,6 +37,15 @@ public final class Access {
   public static void requireService(Caller caller, String what) {
     if (!caller.grants().mayReadEverything() || !caller.grants().mayAppend("")) {
       throw denied(what + " needs the grants to read and to append to every source ('*')", "");
+    }
+  }
+
+  /**
+   * Passes for the clients that are named, and for anybody in open mode, where nobody has an id.
+   */
+  public static void requireAdministrator(Caller caller, Set<String> administrators, String what) {
+    if (caller.clientId().filter(id -> !administrators.contains(id)).isPresent()) {
+      throw denied("only the clients in the gateway's identity.administrators may " + what, "");
     }
   }
 

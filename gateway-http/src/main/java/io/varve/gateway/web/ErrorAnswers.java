@@ -100,6 +100,7 @@ final class ErrorAnswers implements ServerErrorHandler {
         Optional.empty(),
         OptionalLong.empty(),
         OptionalLong.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 }

@@ -33,16 +33,7 @@ public final class FieldNames {
       return problem;
     }
     String field = problem.field();
-    ProblemCode code = code(problem.code(), field);
-    return new Problem(
-        code.status(),
-        code,
-        problem.detail(),
-        camel(inTheRequest(field)),
-        problem.retryAfter(),
-        problem.expectedSeq(),
-        problem.clientSeq(),
-        problem.conflict());
+    return problem.renamed(code(problem.code(), field), camel(inTheRequest(field)));
   }
 
   /**

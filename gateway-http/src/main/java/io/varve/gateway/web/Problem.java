@@ -10,8 +10,10 @@ import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import io.varve.client.AppendResult.Conflict;
+import io.varve.client.SchemaViolation;
 import io.varve.client.json.Json;
 import io.varve.client.json.ResultJson;
+import io.varve.client.json.SchemaJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -33,6 +35,7 @@ import java.util.OptionalLong;
  * @param expectedSeq with {@link ProblemCode#SEQUENCE_GAP}: the number the log expects next
  * @param clientSeq the number of the buffered event that is refused for good
  * @param conflict with {@link ProblemCode#CONFLICT}: every condition that failed
+ * @param violation how the event that the field names breaks its schema
  */
 public record Problem(
     HttpStatus status,
@@ -42,7 +45,8 @@ public record Problem(
     Optional<Duration> retryAfter,
     OptionalLong expectedSeq,
     OptionalLong clientSeq,
-    Optional<Conflict> conflict) {
+    Optional<Conflict> conflict,
+    Optional<SchemaViolation> violation) {
 
   /** The field of a problem with a body that is compressed. */
   public static final String CONTENT_ENCODING = "Content-Encoding";
@@ -58,6 +62,7 @@ public record Problem(
     Objects.requireNonNull(expectedSeq, "expectedSeq");
     Objects.requireNonNull(clientSeq, "clientSeq");
     Objects.requireNonNull(conflict, "conflict");
+    Objects.requireNonNull(violation, "violation");
   }
 
   /** A problem with the status its code usually has. */
@@ -75,6 +80,7 @@ public record Problem(
         Optional.empty(),
         OptionalLong.empty(),
         OptionalLong.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -100,25 +106,78 @@ public record Problem(
         Optional.empty(),
         OptionalLong.empty(),
         OptionalLong.empty(),
-        Optional.of(conflict));
+        Optional.of(conflict),
+        Optional.empty());
   }
 
   /** The same with a time to wait before trying again. */
   public Problem retryAfter(Duration wait) {
     return new Problem(
-        status, code, detail, field, Optional.of(wait), expectedSeq, clientSeq, conflict);
+        status,
+        code,
+        detail,
+        field,
+        Optional.of(wait),
+        expectedSeq,
+        clientSeq,
+        conflict,
+        violation);
   }
 
   /** The same with the number that the log expects next. */
   public Problem expectedSeq(long number) {
     return new Problem(
-        status, code, detail, field, retryAfter, OptionalLong.of(number), clientSeq, conflict);
+        status,
+        code,
+        detail,
+        field,
+        retryAfter,
+        OptionalLong.of(number),
+        clientSeq,
+        conflict,
+        violation);
   }
 
   /** The same, about one buffered event. */
   public Problem clientSeq(long number) {
     return new Problem(
-        status, code, detail, field, retryAfter, expectedSeq, OptionalLong.of(number), conflict);
+        status,
+        code,
+        detail,
+        field,
+        retryAfter,
+        expectedSeq,
+        OptionalLong.of(number),
+        conflict,
+        violation);
+  }
+
+  /** The same with another code and field. */
+  public Problem renamed(ProblemCode newCode, String newField) {
+    return new Problem(
+        newCode.status(),
+        newCode,
+        detail,
+        newField,
+        retryAfter,
+        expectedSeq,
+        clientSeq,
+        conflict,
+        violation);
+  }
+
+  /** The same, about an event that breaks its schema. */
+  public Problem violation(SchemaViolation how) {
+    return new Problem(
+        status,
+        code,
+        detail,
+        field,
+        retryAfter,
+        expectedSeq,
+        clientSeq,
+        conflict,
+        Optional.of(how));
   }
 
   /** The problem on one line. */
@@ -172,6 +231,9 @@ public record Problem(
     }
     if (clientSeq.isPresent()) {
       out.writeNumberField("clientSeq", clientSeq.getAsLong());
+    }
+    if (violation.isPresent()) {
+      SchemaJson.writeFields(out, violation.get());
     }
     if (conflict.isPresent()) {
       ResultJson.writeFailed(out, conflict.get());

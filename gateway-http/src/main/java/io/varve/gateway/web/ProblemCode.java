@@ -33,6 +33,8 @@ public enum ProblemCode {
   SEQUENCE_GAP(409, "Numbers are missing"),
   /** The idempotency key may have been used and forgotten. */
   FATE_UNKNOWN(409, "Too late to tell"),
+  /** The cluster, as it is, cannot do this: a schema never changes, say. */
+  FAILED_PRECONDITION(409, "The cluster cannot do this"),
   /** Events that were asked for have expired, and the request does not take word of that. */
   EVENTS_MISSING(410, "Events have expired"),
   /** A condition did not hold. */

@@ -3,6 +3,7 @@ package io.varve.gateway.web;
 import com.linecorp.armeria.common.ShuttingDownException;
 import io.varve.client.ConflictException;
 import io.varve.client.EventsGoneException;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.OverloadedException;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.SequenceGapException;
@@ -72,6 +73,9 @@ public final class Problems {
     Problem problem = Problem.of(code(failure), detail, failure.field());
     if (failure instanceof OverloadedException overloaded) {
       return problem.retryAfter(overloaded.retryAfter());
+    }
+    if (failure instanceof InvalidArgumentException invalid) {
+      return invalid.violation().map(problem::violation).orElse(problem);
     }
     if (failure instanceof SequenceGapException gap) {
       return problem.expectedSeq(gap.expectedSequence());

@@ -98,6 +98,20 @@ class OpenApiTest extends RouteTest {
     client.get("/v1/groups/none");
   }
 
+  private void exerciseSchemas(Http client) {
+    String type = fresh("T");
+    String append = "{\"events\":[{\"source\":\"s\",\"type\":\"" + type + "\",\"data\":1}]}";
+    client.post("/v1/events?source=s", append);
+    assertThat(client.post("/v1/schemas/check?type=" + type, "false").json().path("examples"))
+        .hasSize(1);
+    client.post("/v1/schemas?type=" + type, "false");
+    client.post("/v1/schemas?type=" + type, "true");
+    client.post("/v1/schemas/mode?mode=inherit", "");
+    client.get("/v1/schemas");
+    client.get("/v1/schemas/check");
+    assertThat(client.post("/v1/events?source=s", append).json().has("rule")).isTrue();
+  }
+
   /** Everything that routes answer: results, conflicts, refusals. */
   private void exercise(Http client) {
     client.get("/v1/logs");
@@ -106,6 +120,7 @@ class OpenApiTest extends RouteTest {
     client.post("/v1/erasures/purge", "{}");
     client.get("/v1/head?log=nowhere");
     exerciseGroups(client);
+    exerciseSchemas(client);
     String source = fresh("mine/");
     String encoded = Http.encoded(source);
     String buffer = fresh("b");

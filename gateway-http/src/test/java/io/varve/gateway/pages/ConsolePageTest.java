@@ -6,6 +6,7 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
+import io.varve.client.SchemaMode;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.SubscriptionStream;
 import io.varve.client.VarveClient;
@@ -295,6 +296,33 @@ class ConsolePageTest {
       there.click(".parked button", "Resume all 1");
       there.awaitText(".parked", "None.");
       assertThat(log.groups().describe("mailer").waiting()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aSchemaIsTriedAndAddedAndTheModeIsSet() {
+    try (TestCluster node =
+            TestCluster.whole(directory.resolve("schemas"), 1).start().awaitReady();
+        VarveClient log =
+            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+        Gateway open = ConsoleGateways.open(node)) {
+      log.append(NewEvent.builder(HOSTILE, "SeatSold").data("{}").build());
+      ConsolePage there = new ConsolePage(browser, open.uri()).open("/schemas", "Schemas");
+      there.awaitText(".schemas", "no schemas");
+      there.type("Event type", "SeatSold");
+      there.type("JSON Schema 2020-12", "{\"required\": [\"seat\"]}");
+      there.click(".new-schema button", "Try it on the stored events");
+      there.awaitText(".schema-results", "1 checked, 1 invalid");
+      assertThat(there.text(".schema-results")).contains("<img", "/seat", "required");
+      browser.run("window.confirm = () => true");
+      there.click(".new-schema button", "Add");
+      there.awaitText(".schemas", "SeatSold");
+      browser.run("document.querySelector('.schema-mode select').value = 'closed'");
+      there.click(".schema-mode button", "Set the mode");
+      Eventually.holds(() -> log.schemas().mode() == SchemaMode.CLOSED);
+      there.click(".schema-mode button", "Check the stored events");
+      there.awaitText(".schema-results", "/seat");
+      browser.screenshot("console-schemas");
     }
   }
 

@@ -113,7 +113,7 @@ class TenantsGatewayTest extends WholeGatewayTest {
     }
     refused("403 PERMISSION_DENIED", "log", () -> ask(tenant, operation, ""));
     refused("404 LOG_NOT_FOUND", "log", () -> ask(serving.as(aliceToken), operation, mine));
-    if (operation.matches(".*/(erasures.*|resume|skip)")) {
+    if (operation.matches(".*/(erasures.*|resume|skip|schemas/.*)|post /v1/schemas")) {
       // For administrators alone.
       refused("403 PERMISSION_DENIED", "", () -> ask(tenant, operation, mine));
       return;

@@ -1,0 +1,153 @@
+package io.varve.gateway.http;
+
+import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.EventSchema;
+import io.varve.client.FailedPreconditionException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.RegisteredSchema;
+import io.varve.client.SchemaCheck;
+import io.varve.client.SchemaMode;
+import io.varve.client.Schemas;
+import io.varve.client.json.Json;
+import io.varve.client.json.SchemaJson;
+import io.varve.gateway.web.Access;
+import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.Bodies;
+import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.Problem;
+import io.varve.gateway.web.ProblemCode;
+import io.varve.gateway.web.ProblemException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** {@code /v1/schemas}: the schemas of a log's event types, its mode, and trials on its events. */
+final class SchemasEndpoint {
+
+  /** More than a node takes, so that the refusal names that limit. */
+  static final int BODY_BYTES = 128 << 10;
+
+  private static final String INHERIT = "inherit";
+
+  private final Set<String> administrators;
+  private final Workers working;
+
+  SchemasEndpoint(Set<String> administrators, Workers working) {
+    this.administrators = administrators;
+    this.working = working;
+  }
+
+  CompletableFuture<HttpResponse> list(Exchange exchange) {
+    Access.requireReadEverything(exchange.caller(), "to see schemas");
+    return call(
+        exchange,
+        schemas -> {
+          SchemaMode mode = schemas.mode();
+          List<RegisteredSchema> all = schemas.list();
+          return out -> {
+            out.writeStringField("mode", mode.word());
+            out.writeArrayFieldStart("schemas");
+            for (RegisteredSchema schema : all) {
+              out.writeStartObject();
+              SchemaJson.writeFields(out, schema);
+              out.writeEndObject();
+            }
+            out.writeEndArray();
+          };
+        });
+  }
+
+  CompletableFuture<HttpResponse> add(Exchange exchange) {
+    requireAdministrator(exchange);
+    return offered(exchange)
+        .thenCompose(
+            schema ->
+                call(
+                    exchange,
+                    schemas -> {
+                      boolean added = schemas.add(schema);
+                      return out -> out.writeBooleanField("added", added);
+                    }));
+  }
+
+  CompletableFuture<HttpResponse> setMode(Exchange exchange) {
+    requireAdministrator(exchange);
+    String word =
+        exchange
+            .query()
+            .word(
+                "mode",
+                exchange.query().required("mode"),
+                "off",
+                "warn",
+                "enforce",
+                "closed",
+                INHERIT);
+    return call(
+        exchange,
+        schemas -> {
+          if (word.equals(INHERIT)) {
+            schemas.clearMode();
+          } else {
+            schemas.setMode(SchemaMode.valueOf(word.toUpperCase(Locale.ROOT)));
+          }
+          SchemaMode mode = schemas.mode();
+          return out -> out.writeStringField("mode", mode.word());
+        });
+  }
+
+  CompletableFuture<HttpResponse> checkRegistered(Exchange exchange) {
+    requireAdministrator(exchange);
+    return check(exchange, Optional.empty());
+  }
+
+  CompletableFuture<HttpResponse> checkOffered(Exchange exchange) {
+    requireAdministrator(exchange);
+    return offered(exchange).thenCompose(schema -> check(exchange, Optional.of(schema)));
+  }
+
+  private CompletableFuture<HttpResponse> check(Exchange exchange, Optional<EventSchema> schema) {
+    long after = exchange.query().position("after").orElse(0);
+    return call(
+        exchange,
+        schemas -> {
+          SchemaCheck part = schemas.checkPart(schema, after);
+          return out -> SchemaJson.writeFields(out, part);
+        });
+  }
+
+  private static CompletableFuture<EventSchema> offered(Exchange exchange) {
+    String type = exchange.query().required("type");
+    int generation = (int) exchange.query().number("generation", 1, Integer.MAX_VALUE).orElse(1);
+    return exchange.json().thenApply(definition -> new EventSchema(type, generation, definition));
+  }
+
+  /** Checks need it too: a node makes few at a time, for all tenants together. */
+  private void requireAdministrator(Exchange exchange) {
+    Access.requireAdministrator(exchange.caller(), administrators, "change and check schemas");
+  }
+
+  private CompletableFuture<HttpResponse> call(
+      Exchange exchange, Function<Schemas, Json.Writing> work) {
+    return LogCalls.answer(
+        exchange,
+        (client, identity) ->
+            working.run(() -> Answers.object(identity, inOwnWords(work, client.schemas()))));
+  }
+
+  /** Names what the cluster refuses by this request's fields. */
+  private static Json.Writing inOwnWords(Function<Schemas, Json.Writing> work, Schemas schemas) {
+    try {
+      return work.apply(schemas);
+    } catch (InvalidArgumentException e) {
+      throw ProblemException.invalid(
+          e.field().equals("schema.type") ? "type" : Bodies.BODY, String.valueOf(e.getMessage()));
+    } catch (FailedPreconditionException e) {
+      throw new ProblemException(
+          Problem.of(ProblemCode.FAILED_PRECONDITION, String.valueOf(e.getMessage())));
+    }
+  }
+}
