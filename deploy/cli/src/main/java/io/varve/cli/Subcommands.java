@@ -56,6 +56,11 @@ import io.varve.cli.removal.RuleListCommand;
 import io.varve.cli.removal.RuleRemoveCommand;
 import io.varve.cli.removal.RuleSetCommand;
 import io.varve.cli.removal.TrimCommand;
+import io.varve.cli.schemas.SchemaAddCommand;
+import io.varve.cli.schemas.SchemaCheckCommand;
+import io.varve.cli.schemas.SchemaCommand;
+import io.varve.cli.schemas.SchemaListCommand;
+import io.varve.cli.schemas.SchemaModeCommand;
 import io.varve.cli.servers.DemoCommand;
 import io.varve.cli.servers.GatewayCommand;
 import io.varve.cli.servers.NodeCommand;
@@ -95,6 +100,7 @@ final class Subcommands {
           LatestCommand.class,
           LogCommand.class,
           GroupCommand.class,
+          SchemaCommand.class,
           EraseCommand.class,
           RuleCommand.class,
           TrimCommand.class,
@@ -168,6 +174,12 @@ final class Subcommands {
               .addSubcommand(new GroupSkipCommand(globals, console))
               .addSubcommand(new GroupRewindCommand(globals, console))
               .addSubcommand(new GroupDeleteCommand(globals, console));
+      case "schema" ->
+          new CommandLine(new SchemaCommand())
+              .addSubcommand(new SchemaAddCommand(globals, console))
+              .addSubcommand(new SchemaListCommand(globals, console))
+              .addSubcommand(new SchemaCheckCommand(globals, console))
+              .addSubcommand(new SchemaModeCommand(globals, console));
       case "erase" ->
           new CommandLine(new EraseCommand(globals, console))
               .addSubcommand(new EraseStatusCommand(globals, console));

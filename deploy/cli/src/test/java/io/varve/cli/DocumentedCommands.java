@@ -2,6 +2,10 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cli.demo.DemoPorts;
+import io.varve.testing.Checkout;
+import io.varve.testing.Eventually;
+import io.varve.testing.Markdown;
 import io.varve.testing.processes.QuickJava;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -51,5 +55,36 @@ public final class DocumentedCommands {
     assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(process.exitValue()).as(output).isZero();
     return output;
+  }
+
+  /** Runs all commands of a page in one shell, beside a new demo, and returns what they printed. */
+  public String runBesideDemo(String page) throws Exception {
+    DemoPorts ports = ReservedPorts.forDemo();
+    String typed =
+        String.join("", Markdown.blocks(Checkout.file(page), "sh"))
+            .replace(DemoPorts.defaults().httpAddress(), ports.httpAddress());
+    Cli.Running demo =
+        new Cli()
+            .start(
+                "demo",
+                "--data",
+                directory.resolve("data").toString(),
+                "--port-base",
+                Integer.toString(ports.base()));
+    try {
+      Eventually.holds(() -> demo.out().startsWith("ready ") || demo.result().isDone());
+      return run(
+          typed,
+          Map.of(
+              "HOME",
+              directory.toString(),
+              "no_proxy",
+              "*",
+              "VARVE_TARGET",
+              ports.clientAddresses()));
+    } finally {
+      demo.stop();
+      demo.result().get(1, TimeUnit.MINUTES);
+    }
   }
 }

@@ -45,7 +45,7 @@ public final class AccessCreateCommand extends ClientCommand {
       split = ",",
       paramLabel = "RIGHT",
       description =
-          "Of read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, administer.")
+          "Of read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, schemas, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(

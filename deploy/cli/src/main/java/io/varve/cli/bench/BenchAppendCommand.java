@@ -1,6 +1,7 @@
 package io.varve.cli.bench;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.UsageException;
@@ -8,11 +9,17 @@ import io.varve.cli.load.AppendBench;
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.Spread;
 import io.varve.cli.load.Timing;
+import io.varve.client.Bytes;
 import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +55,14 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       defaultValue = "128",
       description = "Payload of an event, random bytes. Default: ${DEFAULT-VALUE}.")
   private int size;
+
+  @Option(
+      names = "--payload",
+      paramLabel = "FILE",
+      description = "Every event has this file as its payload, as JSON, instead of random bytes.")
+  private @Nullable Path payloadFile;
+
+  private Optional<Bytes> payload = Optional.empty();
 
   @Option(
       names = "--events-per-append",
@@ -119,6 +134,13 @@ public final class BenchAppendCommand extends BenchLoadCommand {
   @Override
   protected void check() {
     super.check();
+    if (payloadFile != null) {
+      if (maxSize != null) {
+        throw new UsageException("--payload and --max-size exclude each other");
+      }
+      payload = Optional.of(read(payloadFile));
+      size = payload.get().size();
+    }
     range("--size", size, 0, MAX_PAYLOAD_BYTES);
     range("--events-per-append", eventsPerAppend, 1, MAX_EVENTS);
     range("--sources", sources(), spread() == Spread.OWNED ? inFlight : 1, Integer.MAX_VALUE);
@@ -163,6 +185,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
             inFlight,
             size,
             maxSize(),
+            payload,
             tags,
             eventsPerAppend,
             timing,
@@ -197,6 +220,18 @@ public final class BenchAppendCommand extends BenchLoadCommand {
     List<String> names = IntStream.rangeClosed(1, logs).mapToObj(n -> "bench-" + n).toList();
     client.logs().create(names);
     return names.stream().map(client::log).toList();
+  }
+
+  private static Bytes read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_PAYLOAD_BYTES + 1);
+      if (bytes.length > MAX_PAYLOAD_BYTES) {
+        throw new UsageException("--payload has more than " + MAX_PAYLOAD_BYTES + " bytes");
+      }
+      return Bytes.wrap(bytes);
+    } catch (IOException e) {
+      throw new FileProblems(file.toString(), "--payload").unreadable(e);
+    }
   }
 
   private int sources() {

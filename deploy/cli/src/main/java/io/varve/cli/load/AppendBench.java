@@ -48,6 +48,7 @@ public final class AppendBench {
    * @param inFlight slots, each with one append under way
    * @param payloadBytes of each event's payload, random, at least
    * @param mostPayloadBytes and at most; every size between is as likely
+   * @param json the payload of every event, instead of random ones
    * @param tags of each event
    * @param eventsPerAppend events of one append, all to one source
    * @param conditionalShare of the appends that expect their source's exact version, 0 to 1
@@ -59,6 +60,7 @@ public final class AppendBench {
       int inFlight,
       int payloadBytes,
       int mostPayloadBytes,
+      Optional<Bytes> json,
       int tags,
       int eventsPerAppend,
       Timing timing,
@@ -201,15 +203,18 @@ public final class AppendBench {
                   });
     }
 
-    private NewEvent event(String source) {
-      int size = random.nextInt(plan.payloadBytes(), plan.mostPayloadBytes() + 1);
-      byte[] payload = new byte[size];
+    private Bytes randomPayload() {
+      byte[] payload = new byte[random.nextInt(plan.payloadBytes(), plan.mostPayloadBytes() + 1)];
       random.nextBytes(payload);
+      return Bytes.wrap(payload);
+    }
+
+    private NewEvent event(String source) {
       return NewEvent.builder(source, "Measured")
           .sourceType("Bench")
           .tags(tags)
-          .data(Bytes.wrap(payload))
-          .contentType("application/octet-stream")
+          .data(plan.json().orElseGet(this::randomPayload))
+          .contentType(plan.json().isPresent() ? "application/json" : "application/octet-stream")
           .build();
     }
   }

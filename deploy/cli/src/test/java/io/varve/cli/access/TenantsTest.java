@@ -18,6 +18,7 @@ import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
 import io.varve.client.Groups;
+import io.varve.client.InvalidArgumentException;
 import io.varve.client.LogDescription;
 import io.varve.client.LogNotFoundException;
 import io.varve.client.LogWatch;
@@ -26,6 +27,8 @@ import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
 import io.varve.client.RetryPolicy;
 import io.varve.client.Rule;
+import io.varve.client.SchemaMode;
+import io.varve.client.Schemas;
 import io.varve.client.StorageFullException;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.Subscription;
@@ -272,14 +275,7 @@ class TenantsTest {
     String token = cluster.administer("access create worker --rights consume --log shared-a");
     for (int node = 0; node < 3; node++) {
       administrator.log("shared-a").append(event("own" + node));
-      try (VarveClient worker =
-          VarveClient.builder()
-              .target(cluster.nodes.address(node))
-              .learnAddresses(false)
-              .tls(cluster.showing("client"))
-              .token(token)
-              .deadline(Eventually.PATIENCE)
-              .build()) {
+      try (VarveClient worker = at(node, token)) {
         Groups shared = worker.groups().ofPrefix("shared-");
         assertThat(shared.fetchAsync("all", "w", 9, 1, Duration.ZERO).join())
             .extracting(delivery -> delivery.events().get(0).source())
@@ -317,6 +313,49 @@ class TenantsTest {
     assertThat(administrator.groups().listAll())
         .extracting(Group::name)
         .containsExactlyInAnyOrder("all", "own");
+  }
+
+  @Test
+  void schemasNeedTheirRightAndHoldAtOnceThroughEveryNode() throws IOException {
+    administrator.logs().create(List.of("typed-a", "typed-b"));
+    String token = cluster.administer("access create typist --rights append,schemas --log typed-a");
+    for (int node = 0; node < 3; node++) {
+      try (VarveClient typist = at(node, token)) {
+        String type = "T" + node;
+        assertThat(typist.log("typed-a").schemas().add(type, "false")).isTrue();
+        assertThatThrownBy(
+                () -> typist.log("typed-a").append(NewEvent.builder("s", type).data("1").build()))
+            .isInstanceOfSatisfying(
+                InvalidArgumentException.class,
+                refused -> assertThat(refused.violation()).isPresent());
+        assertThat(typist.log("typed-a").schemas().list()).hasSize(node + 1);
+        assertThatThrownBy(typist.log("typed-a").schemas()::check)
+            .hasMessageContaining("lacks the right 'read'");
+        assertThatThrownBy(typist.log("typed-b").schemas()::list)
+            .isInstanceOf(LogNotFoundException.class);
+        assertThatThrownBy(() -> typist.schemas().ofPrefix("typed-").setMode(SchemaMode.OFF))
+            .hasMessageContaining("not for all of that prefix");
+      }
+    }
+    try (VarveClient writer = holder("untyped --rights read,append --log typed-")) {
+      Schemas schemas = writer.log("typed-a").schemas();
+      assertThat(schemas.list()).hasSize(3);
+      assertThat(schemas.check().checked()).isZero();
+      assertThatThrownBy(() -> schemas.setMode(SchemaMode.OFF))
+          .hasMessageContaining("lacks the right 'schemas'");
+      assertThatThrownBy(() -> schemas.add("T", "{}"))
+          .hasMessageContaining("lacks the right 'schemas'");
+    }
+  }
+
+  private VarveClient at(int node, String token) throws IOException {
+    return VarveClient.builder()
+        .target(cluster.nodes.address(node))
+        .learnAddresses(false)
+        .tls(cluster.showing("client"))
+        .token(token)
+        .deadline(Eventually.PATIENCE)
+        .build();
   }
 
   @Test

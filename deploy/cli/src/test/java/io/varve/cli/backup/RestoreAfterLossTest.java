@@ -1,6 +1,7 @@
 package io.varve.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
@@ -73,6 +74,7 @@ class RestoreAfterLossTest {
     URI address = URI.create("http://" + gateway.out().strip().replace("ready http=", ""));
     client = VarveClient.builder().target(nodes.addresses()).build();
     device = LocalBuffer.builder().gateway(address).directory(root.resolve("device")).open();
+    client.schemas().add("Measured", "{\"type\":\"integer\"}");
     measure(1, 10);
     device.landed().get(60, TimeUnit.SECONDS);
 
@@ -198,6 +200,8 @@ class RestoreAfterLossTest {
     try (VarveClient fresh = VarveClient.builder().target(nodes.addresses()).build()) {
       byte[] hash = fresh.chainHash(backup.get("head").asLong()).hash().toByteArray();
       assertThat(HexFormat.of().formatHex(hash)).isEqualTo(chainHash);
+      NewEvent invalid = NewEvent.builder(DEVICE, "Measured").data("0.5").build();
+      assertThatThrownBy(() -> fresh.append(invalid)).hasMessageContaining("breaks the rule");
     }
     return restored;
   }

@@ -1,0 +1,72 @@
+package io.varve.cli.schemas;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.FileProblems;
+import io.varve.cli.command.UsageException;
+import io.varve.client.EventSchema;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The options that name a schema's type, generation and file. */
+final class SchemaFile {
+
+  /** More than a node takes, so that its refusal names that limit; less than would hurt here. */
+  private static final int MOST_BYTES = 1 << 20;
+
+  @Option(names = "--type", paramLabel = "T", description = "The event type.")
+  private @Nullable String type;
+
+  @Option(
+      names = "--generation",
+      paramLabel = "N",
+      description = "The eventGeneration in the events' metadata. Default: 1.")
+  private @Nullable Integer generation;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "A JSON Schema 2020-12; - reads standard input.")
+  private @Nullable String file;
+
+  boolean isGiven() {
+    return type != null || generation != null || file != null;
+  }
+
+  /** Reads the file; once only, since it may be standard input. */
+  EventSchema read(Console console) {
+    if (type == null || file == null) {
+      throw new UsageException("a schema needs --type and a FILE");
+    }
+    if (generation != null && generation < 1) {
+      throw new UsageException("--generation must be 1 or more: " + generation);
+    }
+    FileProblems problems = new FileProblems(file, "");
+    try (InputStream in = file.equals("-") ? console.in() : Files.newInputStream(Path.of(file))) {
+      byte[] bytes = in.readNBytes(MOST_BYTES + 1);
+      if (bytes.length > MOST_BYTES) {
+        throw problems.invalid(file + " is larger than a schema may be: 64 KiB");
+      }
+      // Some editors begin a file with a byte-order mark.
+      String text =
+          UTF_8
+              .newDecoder()
+              .decode(ByteBuffer.wrap(bytes))
+              .toString()
+              .replaceFirst("^\\x{FEFF}", "");
+      return new EventSchema(type, generation == null ? 1 : generation, text);
+    } catch (CharacterCodingException e) {
+      throw problems.invalid(file + " is not UTF-8");
+    } catch (IOException e) {
+      throw problems.unreadable(e);
+    }
+  }
+}

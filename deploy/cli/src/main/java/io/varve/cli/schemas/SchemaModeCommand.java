@@ -1,0 +1,67 @@
+package io.varve.cli.schemas;
+
+import io.varve.cli.command.Console;
+import io.varve.cli.command.ExitCode;
+import io.varve.cli.command.GlobalOptions;
+import io.varve.cli.command.Output;
+import io.varve.cli.command.UsageException;
+import io.varve.client.SchemaMode;
+import io.varve.client.Schemas;
+import io.varve.client.VarveClient;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code varve schema mode}: what becomes of invalid events. */
+@Command(
+    name = "mode",
+    sortOptions = false,
+    description = "Set or print what becomes of events that break their schemas.",
+    footer = {
+      "",
+      "Examples:",
+      "  varve schema mode closed",
+      "  varve schema mode warn --log-prefix tenant-"
+    })
+public final class SchemaModeCommand extends ScopedCommand {
+
+  private static final String INHERIT = "inherit";
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "MODE",
+      description = {
+        "off; warn: they land and are counted; enforce: they are refused; closed: types without a schema too;",
+        "inherit: as the longest prefix that has a mode, or else enforce."
+      })
+  private @Nullable String word;
+
+  public SchemaModeCommand(GlobalOptions globals, Console console) {
+    super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    super.check();
+    if (word != null && !word.equals(INHERIT) && named().isEmpty()) {
+      throw new UsageException("MODE must be off, warn, enforce, closed or inherit: " + word);
+    }
+  }
+
+  private Optional<SchemaMode> named() {
+    return Stream.of(SchemaMode.values()).filter(mode -> mode.word().equals(word)).findFirst();
+  }
+
+  @Override
+  protected ExitCode run(VarveClient client, Output output) {
+    Schemas schemas = schemas(client);
+    if (word != null) {
+      named().ifPresentOrElse(schemas::setMode, schemas::clearMode);
+    }
+    String mode = schemas.mode().word();
+    output.result(out -> out.writeStringField("mode", mode), "the mode is " + mode);
+    return ExitCode.DONE;
+  }
+}
