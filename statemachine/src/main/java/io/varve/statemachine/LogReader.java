@@ -102,6 +102,9 @@ public interface LogReader {
    */
   long lastSequence(String clientId, String bufferId);
 
+  /** Whether a reaction to that event, or to a later one of its source, has landed. */
+  boolean hasReacted(Reaction reaction);
+
   /**
    * The chain hash at a position, 32 bytes; at 0 the one before the first event. Empty beyond the
    * head, and before the end of an expired stretch. Reads up to 1,023 events: hashes are kept only

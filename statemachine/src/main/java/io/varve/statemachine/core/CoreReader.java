@@ -130,6 +130,13 @@ final class CoreReader implements LogReader {
   }
 
   @Override
+  public boolean hasReacted(Reaction reaction) {
+    boolean reacted = log.hasReacted(reaction);
+    awaitPublished();
+    return reacted;
+  }
+
+  @Override
   public Optional<ByteString> chainHash(long position) {
     Published now = published.get();
     if (position < 0 || position > now.head()) {

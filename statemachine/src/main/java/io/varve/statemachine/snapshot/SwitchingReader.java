@@ -115,6 +115,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public boolean hasReacted(Reaction reaction) {
+    return read(reader -> reader.hasReacted(reaction));
+  }
+
+  @Override
   public Optional<ByteString> chainHash(long position) {
     return read(reader -> reader.chainHash(position));
   }

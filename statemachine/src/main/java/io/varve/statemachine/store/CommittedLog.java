@@ -254,6 +254,11 @@ public final class CommittedLog {
         });
   }
 
+  /** Whether the mark of a reaction is at or above its version. */
+  public boolean hasReacted(Reaction reaction) {
+    return reading(() -> log.marks().version(MarksColumn.key(reaction))) >= reaction.getVersion();
+  }
+
   /** The highest number of a client's buffer that has landed; 0 = none. */
   public long lastSequence(String clientId, String bufferId) {
     return reading(

@@ -324,4 +324,9 @@ final class ModelReader implements LogReader {
       public void close() {}
     };
   }
+
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    throw new UnsupportedOperationException("the model has no marks");
+  }
 }
