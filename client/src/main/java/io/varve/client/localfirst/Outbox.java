@@ -157,29 +157,25 @@ final class Outbox {
     if (!run.bufferId().equals(identity.bufferId()) || store.queued(number).isEmpty()) {
       return;
     }
-    if (problem.rule().isPresent()) {
+    Optional<NewEvent> intent = queuedEvent(number).filter(event -> Intents.areIn(event.source()));
+    if (intent.isPresent()) {
+      // The refusal is its verdict, so it holds back nothing.
+      var unused = makeVoid(number);
+      String reason = problem.code() + ": " + problem.detail();
+      sources.together(() -> sources.intents().refused(intent.get().id(), reason));
+    } else if (problem.rule().isPresent()) {
       // It breaks its schema: its number goes out as a void, so that it holds back no other.
       makeVoid(number)
           .ifPresent(event -> store.putInvalid(new RejectedEvent(number, event, problem)));
     } else {
       rejected.put(number, problem);
       store.problem(number, problem);
-      store
-          .queued(number)
-          .filter(json -> !json.isEmpty())
-          .map(EventJson::read)
-          .filter(event -> Intents.areIn(event.source()))
-          .ifPresent(
-              intent -> {
-                // The refusal is its verdict, so it holds back nothing.
-                discard(number);
-                sources.together(
-                    () ->
-                        sources
-                            .intents()
-                            .refused(intent.id(), problem.code() + ": " + problem.detail()));
-              });
     }
+  }
+
+  /** Empty for a void. */
+  private Optional<NewEvent> queuedEvent(long number) {
+    return store.queued(number).filter(json -> !json.isEmpty()).map(EventJson::read);
   }
 
   int rejectedCount() {
@@ -215,8 +211,7 @@ final class Outbox {
 
   /** Returns the event that had the number, which no longer shows. */
   private Optional<NewEvent> makeVoid(long number) {
-    Optional<NewEvent> event =
-        store.queued(number).filter(json -> !json.isEmpty()).map(EventJson::read);
+    Optional<NewEvent> event = queuedEvent(number);
     store.enqueue(number, "");
     event.ifPresent(gone -> sources.dequeued(gone, number));
     return event;

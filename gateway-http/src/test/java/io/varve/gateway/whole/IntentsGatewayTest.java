@@ -289,6 +289,18 @@ class IntentsGatewayTest extends WholeGatewayTest {
   }
 
   @Test
+  void anIntentThatBreaksItsSchemaIsRefusedWithThePointer() {
+    log.schemas().add("TipWanted", "{\"required\":[\"amount\"]}");
+    try (LocalBuffer buffer = open("tipper")) {
+      LocalIntent tip = buffer.intend(NewEvent.builder("tips", "TipWanted").data("{}").build());
+
+      assertThat(verdict(buffer, tip).reason()).contains("/amount", "required");
+      buffer.landed().join();
+      assertThat(buffer.rejected()).isEmpty();
+    }
+  }
+
+  @Test
   void anIntentThatTheGatewayRefusesHoldsBackNothing() {
     Gateway strict = start(config -> GatewayConfig.of(List.of(varve.target()), super.identity()));
     try (LocalBuffer buffer =

@@ -156,6 +156,8 @@ class SchemasGatewayTest extends WholeGatewayTest {
     assertThat(rejected).hasSize(1);
     assertThat(rejected.at("/0/clientSeq").asInt()).isEqualTo(2);
     assertThat(rejected.at("/0/problem/detail").asText()).contains("\"minimum\" at \"/price\"");
+    assertThat(rejected.at("/0/problem/pointer").asText()).isEqualTo("/price");
+    assertThat(rejected.at("/0/problem/rule").asText()).isEqualTo("minimum");
     assertThat(log.version(source)).isEqualTo(3);
   }
 }

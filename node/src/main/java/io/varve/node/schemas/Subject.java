@@ -2,6 +2,7 @@ package io.varve.node.schemas;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.Intents;
 import io.varve.sources.OwnSource;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.StoredEvent;
@@ -14,9 +15,6 @@ record Subject(
     String contentType,
     ByteString data,
     ByteString metadata) {
-
-  /** Devices write these, so they are checked although their names are Varve's own. */
-  private static final String INTENTS = OwnSource.PREFIX + "intents/";
 
   static Subject of(NewEvent event) {
     return new Subject(
@@ -40,7 +38,7 @@ record Subject(
 
   /** Whether no mode checks it: a record of Varve's own, or a removal that says nothing else. */
   boolean isExempt() {
-    return (OwnSource.isReserved(source) && !source.startsWith(INTENTS))
+    return (OwnSource.isReserved(source) && !Intents.areIn(source))
         || OwnType.isOwn(type)
         || (tombstone && data.isEmpty());
   }

@@ -32,6 +32,13 @@ public final class Theatres implements AutoCloseable {
           PREFIX + "lantern", List.of("A5", "A6", "B3", "B4", "D6", "D7", "D8", "F2", "G9", "G10"),
           PREFIX + "orchard", List.of("A1", "A2", "C7", "C8", "E4", "E5"));
 
+  private static final String SEAT_WANTED =
+      """
+      {"type": "object", "required": ["seat", "name"], "properties": {
+        "seat": {"type": "string", "pattern": "^[A-G]([1-9]|1[0-2])$"},
+        "name": {"type": "string", "minLength": 1, "maxLength": 40}}}
+      """;
+
   private final VarveClient client;
   private final List<GroupConsumer> consumers;
 
@@ -54,7 +61,7 @@ public final class Theatres implements AutoCloseable {
     VarveClient client =
         VarveClient.builder().target(target).deadline(Duration.ofMinutes(1)).build();
     try {
-      // SCHEMA
+      client.schemas().ofPrefix(PREFIX).add("SeatWanted", SEAT_WANTED);
       HOUSES.keySet().stream().sorted().forEach(name -> build(client, name));
       return new Theatres(client);
     } catch (RuntimeException e) {
