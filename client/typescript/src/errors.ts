@@ -47,16 +47,19 @@ export class VarveError extends Error {
   override readonly name: string = 'VarveError';
   /** The field at fault, such as `append.events[3].source`; empty if no one field is. */
   readonly field: string;
+  /** If an event breaks its schema: the JSON pointer of the value at fault, and the rule. */
+  readonly violation: { pointer: string; rule: string } | undefined;
   /** How long the node asks to wait before another attempt; 0 if it has not said. */
   readonly retryAfterMs: number;
 
   constructor(
     readonly code: ErrorCode,
     message: string,
-    details: { field?: string; retryAfterMs?: number; cause?: unknown } = {},
+    details: { field?: string; retryAfterMs?: number; violation?: VarveError['violation']; cause?: unknown } = {},
   ) {
     super(message, 'cause' in details ? { cause: details.cause } : {});
     this.field = details.field ?? '';
+    this.violation = details.violation;
     this.retryAfterMs = details.retryAfterMs ?? 0;
   }
 }

@@ -135,7 +135,13 @@ export class Log {
     source: string,
     options: FreshnessOptions & { keyPrefix?: string } = {},
   ): AsyncGenerator<RecordedEvent, void> {
-    const asked = { source: text('source', source), keyPrefix: text('keyPrefix', options.keyPrefix ?? ''), limit: 0 };
+    const asked = {
+      source: text('source', source),
+      keyPrefix: text('keyPrefix', options.keyPrefix ?? ''),
+      limit: 0,
+      sourcePrefix: '',
+      afterSource: '',
+    };
     for (let place = { afterKey: '', asOf: 0n }, more = true; more;) {
       const page = await this.call(Service.readLatest, { ...this.fresh(options), ...asked, ...place }, options);
       place = { afterKey: page.lastKey, asOf: page.asOf };

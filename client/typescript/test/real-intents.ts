@@ -1,5 +1,5 @@
 // Intents of a real device, decided here: node real-intents.js TARGETS GATEWAY VARVE_LOCAL
-// The gateway must let clients register themselves, and serve logs that begin with "my-".
+// It needs the nodes and the gateway of "varve demo".
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { type Intent, type IntentDecider, Refusal, VarveClient } from '../src/index.js';
@@ -69,6 +69,14 @@ test('what builds on a refusal, or is no JSON, is refused unasked', async () => 
     verdicts.map(({ state, reason }) => reason ?? state),
     ['no', 'builds on an intent that was not accepted', 'its data cannot be read as Yes', 'accepted', 'accepted'],
   );
+});
+
+test("an append that breaks the theatres' schema is told where", async () => {
+  const wish = { source: 'seats', type: 'SeatWanted', json: { seat: 'A1' } };
+
+  await assert.rejects(client.log('theatre-orchard').append(wish), {
+    violation: { pointer: '/name', rule: 'required' },
+  });
 });
 
 test('a decider that fails, or is missing, parks its device only', async () => {

@@ -51,7 +51,11 @@ export function unavailable(message: string): VarveError {
 
 export function fromDetail(error: pb.Error): VarveError {
   const code = BY_DETAIL[error.preciseCode] ?? BY_DETAIL[error.code] ?? 'INTERNAL';
-  return new VarveError(code, error.message || code, { field: error.field, retryAfterMs: toMillis(error.retryAfter) });
+  return new VarveError(code, error.message || code, {
+    field: error.field,
+    retryAfterMs: toMillis(error.retryAfter),
+    violation: error.violation,
+  });
 }
 
 export function fromStatus(address: string, status: StatusObject): VarveError {

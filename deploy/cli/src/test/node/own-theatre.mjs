@@ -28,7 +28,7 @@ try {
   await ada.sees('#wishes', 'A3: refused, AlreadyTaken');
   console.log('the page loads without its server');
 
-  await ada.page.evaluate(() => window.varve.intend({ type: 'SeatWanted', key: 'Z9', data: { seat: 'Z9' } }));
+  await ada.page.evaluate(() => window.varve.intend({ type: 'SeatWanted', data: { seat: 'Z9' } }));
   await ada.sees('#wishes', '/seat');
   console.log('the schema refuses a seat that the theatre does not have');
 

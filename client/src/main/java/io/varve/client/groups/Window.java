@@ -27,7 +27,7 @@ final class Window {
 
   void handled(long nanos) {
     // Bounded, so that one long pause is soon forgotten.
-    handlingNanos += ((double) Math.min(Math.max(nanos, 1), 2 * AHEAD_NANOS) - handlingNanos) / 8;
+    handlingNanos += (Math.min((double) Math.max(nanos, 1), 2 * AHEAD_NANOS) - handlingNanos) / 8;
   }
 
   /** The handlers have not come to what was fetched in advance. */

@@ -128,7 +128,7 @@ class TheatreTest {
                     ports.clientAddresses(),
                     "http://" + ports.httpAddress(),
                     Files.copy(local, clone.resolve("varve-local.mjs")).toString())))
-        .contains("# pass 3");
+        .contains("# pass 4");
   }
 
   private List<String> blocks(String heading, String language) throws IOException {

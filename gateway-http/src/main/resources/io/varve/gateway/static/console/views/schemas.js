@@ -93,8 +93,8 @@ export function show(context) {
    * @param {() => Promise<unknown>} action
    */
   function button(text, action) {
-    const element = h('button', { type: 'button', class: 'button', onclick: run }, text);
-    async function run() {
+    const element = h('button', { type: 'button', class: 'button' }, text);
+    element.addEventListener('click', async () => {
       element.disabled = true;
       replace(results);
       try {
@@ -104,7 +104,7 @@ export function show(context) {
       }
       element.disabled = false;
       results.scrollIntoView({ block: 'nearest' });
-    }
+    });
     return element;
   }
 
