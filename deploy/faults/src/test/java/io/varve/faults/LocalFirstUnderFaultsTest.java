@@ -250,7 +250,7 @@ class LocalFirstUnderFaultsTest {
                 createSigningKeys: true
                 selfRegistration: true
                 read: '*'
-                append: [canvas/, _varve/intents/]
+                append: canvas/,_varve/intents/
               """
                   .formatted(port, targets, keys));
       NodeProcess gateway =
