@@ -76,7 +76,8 @@ class LatestFold {
 
   apply(event) {
     const { key } = event;
-    if (key === undefined) return;
+    // The later pages of a snapshot may be newer than the events that follow it.
+    if (key === undefined || this.#base.get(key)?.position > event.position) return;
     if (event.tombstone) this.#base.delete(key);
     else this.#base.set(key, event);
     this.#dirty.add(key);

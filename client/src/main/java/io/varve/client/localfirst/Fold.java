@@ -20,6 +20,11 @@ interface Fold<S> {
   /** Forgets everything. */
   void reset();
 
+  /** Whether it has a newer event of the same key: a snapshot's later pages may be ahead of it. */
+  default boolean supersedes(Event event) {
+    return false;
+  }
+
   /** The log's next event of the source. */
   void apply(Event event);
 

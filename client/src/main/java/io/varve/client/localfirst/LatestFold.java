@@ -29,6 +29,12 @@ final class LatestFold implements Fold<Map<String, LocalEvent>> {
   }
 
   @Override
+  public boolean supersedes(Event event) {
+    LocalEvent known = latest.get(event.key());
+    return known != null && known.recorded().orElseThrow().position() > event.position();
+  }
+
+  @Override
   public void apply(Event event) {
     put(latest, LocalEvent.of(event));
   }

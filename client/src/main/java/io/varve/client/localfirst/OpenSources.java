@@ -216,7 +216,7 @@ final class OpenSources {
     }
     if (OwnType.isOwn(event.type())) {
       ErasureNotice.of(event).ifPresent(notice -> forget(source, Set.copyOf(notice.positions())));
-    } else {
+    } else if (!source.fold().supersedes(event)) {
       keep(source, recorded);
       source.apply(event);
     }
