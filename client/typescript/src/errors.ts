@@ -47,8 +47,8 @@ export class VarveError extends Error {
   override readonly name: string = 'VarveError';
   /** The field at fault, such as `append.events[3].source`; empty if no one field is. */
   readonly field: string;
-  /** If an event breaks its schema: the JSON pointer of the value at fault, and the rule. */
-  readonly violation: { pointer: string; rule: string } | undefined;
+  /** If an event breaks its schema: the JSON pointer of the value at fault, the rule, and what it asks for. */
+  readonly violation: { pointer: string; rule: string; detail: string } | undefined;
   /** How long the node asks to wait before another attempt; 0 if it has not said. */
   readonly retryAfterMs: number;
 

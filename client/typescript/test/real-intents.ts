@@ -75,7 +75,7 @@ test("an append that breaks the theatres' schema is told where", async () => {
   const wish = { source: 'seats', type: 'SeatWanted', json: { seat: 'A1' } };
 
   await assert.rejects(client.log('theatre-orchard').append(wish), {
-    violation: { pointer: '/name', rule: 'required' },
+    violation: { pointer: '/name', rule: 'required', detail: "required property 'name' not found" },
   });
 });
 
