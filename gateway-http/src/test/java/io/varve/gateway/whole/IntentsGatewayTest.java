@@ -199,23 +199,32 @@ class IntentsGatewayTest extends WholeGatewayTest {
   @Test
   void anErasedIntentIsRefusedAndAVerdictThatExpiresUnseenIsUnknown() {
     String hall = fresh("hall/");
+    LocalIntent expiring;
+    LocalIntent erased;
+    String client;
     try (LocalBuffer buffer = open("away")) {
-      LocalIntent expiring = buffer.intend(wish(hall, "1A"));
-      LocalIntent erased = buffer.intend(wish(hall, "2A"));
+      expiring = buffer.intend(wish(hall, "1A"));
+      erased = buffer.intend(wish(hall, "2A"));
+      client = buffer.clientId();
       buffer.landed().join();
-      buffer.simulateOffline(true);
-      long position = log.source(Intents.SOURCES + buffer.clientId()).lastPosition();
-      log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "asked");
-      try (GroupConsumer unused = boxOffice()) {
-        AwaitGroup.done(log, "box-office");
-        log.groups().rewind("box-office", GroupStart.first());
-        AwaitGroup.done(log, "box-office");
-      }
-      String verdicts = Intents.VERDICT_SOURCES + buffer.clientId();
-      assertThat(log.version(verdicts)).as("one each, though they came twice").isEqualTo(2);
-      log.rules().trim(verdicts, 1);
+    }
+    long position = log.source(Intents.SOURCES + client).lastPosition();
+    log.erasures().erase(new Erasures.Selection.Positions(List.of(position)), "asked");
+    try (GroupConsumer unused = boxOffice()) {
+      AwaitGroup.done(log, "box-office");
+      log.groups().rewind("box-office", GroupStart.first());
+      AwaitGroup.done(log, "box-office");
+    }
+    String verdicts = Intents.VERDICT_SOURCES + client;
+    assertThat(log.version(verdicts)).as("one each, though they came twice").isEqualTo(2);
+    log.rules().trim(verdicts, 1);
 
-      buffer.simulateOffline(false);
+    // The first gateway may still have the verdict among the recent events in its memory.
+    try (LocalBuffer buffer =
+        LocalBuffer.builder()
+            .gateway(start(config -> config).uri())
+            .directory(directory.resolve("away"))
+            .open()) {
       assertThat(verdict(buffer, erased).reason()).isEqualTo("erased");
       assertThat(verdict(buffer, expiring).state()).isEqualTo(LocalIntent.State.UNKNOWN);
     }
