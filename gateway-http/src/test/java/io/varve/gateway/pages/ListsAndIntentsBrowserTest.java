@@ -132,6 +132,9 @@ class ListsAndIntentsBrowserTest {
         Eventually.holds(() -> site.log().version(verdictSource) == 3);
       }
       site.log().rules().trim(verdictSource, 3);
+      // A gateway may still have the verdict among the recent events in its memory.
+      site.stop();
+      site.start();
       reload.accept("online");
       await(
           browser,
