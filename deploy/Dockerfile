@@ -22,7 +22,7 @@ RUN groupadd --gid 10001 varve \
 
 # With the native libraries of one platform: -Dvarve.architecture says which.
 COPY target/packages-parts/varve/lib /opt/varve/lib
-COPY target/varve/varve image/healthcheck /opt/varve/
+COPY target/varve/varve target/varve/THIRD-PARTY.txt image/healthcheck /opt/varve/
 RUN ln -s /opt/varve/varve /usr/local/bin/varve
 
 # Caches of loaded classes, for this image's Java. --build-arg PREPARE=false makes a smaller image that starts more slowly.

@@ -14,6 +14,12 @@
       <outputDirectory>/</outputDirectory>
       <fileMode>0755</fileMode>
     </file>
+    <!-- Not generated: no POM says what a jar shades or links. ThirdPartyListTest compares it with lib. -->
+    <file>
+      <source>${project.basedir}/src/assembly/THIRD-PARTY.txt</source>
+      <outputDirectory>/</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
   </files>
   <fileSets>
     <fileSet>

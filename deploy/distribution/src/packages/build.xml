@@ -82,6 +82,7 @@
     <tar destfile="${packages}/${top}-linux-${varve.architecture}.tar.gz" compression="gzip" longfile="posix">
       <tarfileset dir="${one}" excludes="varve" prefix="${top}"/>
       <tarfileset dir="${one}" includes="varve" prefix="${top}" filemode="755"/>
+      <tarfileset dir="${whole}" includes="THIRD-PARTY.txt" prefix="${top}"/>
       <tarfileset dir="${basedir}/src/packages/etc" prefix="${top}/examples"/>
     </tar>
 
@@ -98,6 +99,9 @@
       </data>
       <data type="file" src="${one}/varve">
         <mapper type="perm" prefix="/usr/lib/varve" filemode="755"/>
+      </data>
+      <data type="file" src="${whole}/THIRD-PARTY.txt">
+        <mapper type="perm" prefix="/usr/share/doc/varve"/>
       </data>
       <link name="/usr/bin/varve" target="../lib/varve/varve"/>
       <data type="directory" src="${basedir}/src/packages/systemd">
