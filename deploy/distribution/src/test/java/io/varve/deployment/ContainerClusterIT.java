@@ -48,6 +48,7 @@ class ContainerClusterIT {
       try {
         cluster.start();
         isConfined(cluster);
+        assertThat(cluster.execute(0, "cat", "/opt/varve/THIRD-PARTY.txt")).contains("RocksDB");
         losesItsLeader(cluster);
       } catch (Exception | Error e) {
         System.err.println(cluster.logs());
