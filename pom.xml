@@ -52,12 +52,15 @@
     <h2.version>2.4.240</h2.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.4</jackson.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.10.1</jqwik.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <re2j.version>1.8</re2j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
+    <!-- Also in deploy/benchmark/peers/kafka-server/pom.xml. -->
+    <kafka.version>4.4.0</kafka.version>
     <kubernetes.version>27.0.1</kubernetes.version>
     <logback.version>1.5.38</logback.version>
     <!-- 9 wants Jackson 3. -->
@@ -747,6 +750,10 @@
     <profile>
       <!-- The formatter, Error Prone and the rules for JavaScript; a warning fails. mvn -B test -Plint -->
       <id>lint</id>
+      <modules>
+        <!-- Only a benchmark needs it, and builds it itself: other builds are spared its libraries. -->
+        <module>deploy/benchmark/peers</module>
+      </modules>
       <properties>
         <varve.test.tags>lint</varve.test.tags>
         <skipTests>true</skipTests>
