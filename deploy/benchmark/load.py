@@ -28,7 +28,6 @@ class Load:
         self.result()  # of the run that was suspended
         results = [self.result() for _ in range(runs)]
         self.process.send_signal(signal.SIGSTOP)
-        if any(result.get(count) for result in results for count in ("err", "errors", "conflicts")):
+        if any(result.get(count) for result in results for count in ("errors", "conflicts")):
             raise RuntimeError(f"not every operation succeeded: {results}")
-        # The peers' harness has another name for the rate.
-        return [{"ops_per_s": result.get("ops_s"), **result} for result in results]
+        return results

@@ -1,57 +1,166 @@
-"""etcd and Kafka, started and loaded by the peers' harness."""
+"""etcd and Kafka, each as three processes on loopback, under load from the client in peers/."""
+import base64
 import contextlib
-import json
 import os
+import shutil
 import subprocess
+import sys
+import tempfile
 import time
+import uuid
+from pathlib import Path
 
+import machine
 from load import Load, listens
+
+CLIENT = Path(__file__).resolve().parent / "peers"
+ROOT = CLIENT.parents[2]
+START_LIMIT_SECONDS = 120
+
+# For each node, its port for clients and its port for the other nodes.
+ETCD_PORTS = {n: (5300 + 10 * n, 5301 + 10 * n) for n in (1, 2, 3)}
+KAFKA_PORTS = {n: (5302 + 10 * n, 5303 + 10 * n) for n in (1, 2, 3)}
+
+# A killed JVM would leave its statistics in the temporary directory.
+JVM_FLAGS = ["-XX:+PerfDisableSharedMem", "-Dorg.slf4j.simpleLogger.defaultLogLevel=error"]
+# The heap and the collector that Kafka's own start scripts choose.
+KAFKA_JVM_FLAGS = ["-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"]
+KAFKA_JVM_FLAGS += ["-XX:InitiatingHeapOccupancyPercent=35", "-XX:+ExplicitGCInvokesConcurrent"]
 
 
 class Peers:
-    def __init__(self, home, seconds):
-        self.home, self.seconds = home, seconds
-        self.java = os.path.join(os.environ["JAVA_HOME"], "bin/java") if "JAVA_HOME" in os.environ else "java"
-
-    def etcd(self, mode, in_flight):
-        return self.loaded("etcd", f"EtcdBench mode={mode} jitwarm=25", in_flight)
-
-    def kafka(self, in_flight):
-        return self.loaded("kafka", "KafkaBench mode=write durable=1 linger=5 jitwarm=60", [in_flight])
+    def __init__(self, work, seconds):
+        """Exits with a message if a program is missing. The servers keep their data below `work` while they run."""
+        self.work, self.seconds = Path(work).resolve(), seconds
+        require("etcd", "etcd-server")
+        java = os.path.join(os.environ["JAVA_HOME"], "bin/java") if os.environ.get("JAVA_HOME") else "java"
+        self.java = [require(java, "default-jdk-headless"), *JVM_FLAGS]
+        self.client_classes = build(CLIENT, ROOT / "pom.xml", *CLIENT.glob("src/**/*.java"))
+        self.kafka_classes = build(CLIENT / "kafka-server")
 
     @contextlib.contextmanager
-    def loaded(self, peer, client, in_flight):
-        runs = ",".join(map(str, [in_flight[0], *in_flight]))
-        try:
-            self.script(peer, "wipe")
-            self.script(peer, "start")
-            with self.client(f"{client} size=128 conc={runs} reps=1000 secs={self.seconds}") as process:
-                yield Load(process)
-        finally:
-            self.script(peer, "stop")
+    def etcd(self, mode, in_flight, warmup):
+        """`mode` is "write" or "read". A turn of len(in_flight) runs has one result for each number, in order."""
+        with self.cluster("etcd", ETCD_PORTS, etcd_command) as addresses:
+            with self.load(f"etcd-{mode}", addresses, in_flight, warmup) as load:
+                yield load
+
+    @contextlib.contextmanager
+    def kafka(self, in_flight, warmup):
+        cluster_id = base64.urlsafe_b64encode(uuid.uuid4().bytes).decode().rstrip("=")
+        with self.cluster("kafka", KAFKA_PORTS, lambda n, home: self.format_kafka(n, home, cluster_id)) as addresses:
+            with self.load("kafka", addresses, [in_flight], warmup) as load:
+                yield load
 
     def sync_and_round_trip_us(self):
         """The median of a sync that extends a file, plus that of a round trip on loopback."""
-        with self.client("Phys mode=tcpserver port=5190") as server:
-            sync = self.median_us("Phys mode=fsync")
-            while server.poll() is None and not listens(5190):
-                time.sleep(0.1)
-            return sync + self.median_us("Phys mode=tcp port=5190")
-
-    def median_us(self, client):
-        with self.client(f"{client} reps=1 secs=1") as process:
-            return json.loads(process.stdout.readlines()[-1])["p50_us"]
-
-    def script(self, peer, action):
-        environment = {**os.environ, "JAVA": self.java}
-        subprocess.run([self.home / f"{peer}.sh", action], env=environment, stdout=subprocess.DEVNULL, check=True)
+        return machine.sync_us(self.work) + machine.round_trip_us()
 
     @contextlib.contextmanager
-    def client(self, arguments):
-        command = [self.java, "-Xms512m", "-Xmx1g", "-cp", "harness/target/classes:harness/target/lib/*"]
-        command += f"peers.{arguments}".split()
-        with subprocess.Popen(command, cwd=self.home, stdout=subprocess.PIPE, text=True) as process:
-            try:
-                yield process
-            finally:
-                process.kill()
+    def cluster(self, name, ports, command_of):
+        """Starts the nodes with empty directories, and yields their addresses for clients."""
+        if taken := [port for pair in ports.values() for port in pair if listens(port)]:
+            raise RuntimeError(f"{name} needs ports that are in use: {taken}")
+        with contextlib.ExitStack() as stack:
+            home = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix=f"{name}-", dir=self.work)))
+            commands = {home / f"n{n}.log": command_of(n, home) for n in ports}
+            nodes = {}
+            for log, command in commands.items():
+                with open(log, "w") as output:
+                    nodes[log] = stack.enter_context(running(command, stdout=output, stderr=output))
+            deadline = time.monotonic() + START_LIMIT_SECONDS
+            while not all(listens(port) for port, _ in ports.values()):
+                check_alive(name, nodes)
+                if time.monotonic() > deadline:
+                    raise RuntimeError(f"{name} has not started within {START_LIMIT_SECONDS} s")
+                time.sleep(0.1)
+            yield ",".join(f"127.0.0.1:{port}" for port, _ in ports.values())
+            # Two nodes would have answered without an error, but with other figures.
+            check_alive(name, nodes)
+
+    @contextlib.contextmanager
+    def load(self, workload, addresses, in_flight, warmup):
+        # Each turn begins with the run that was suspended, whose result is dropped.
+        runs = [in_flight[0], *in_flight]
+        command = [*self.java, "-Xms512m", "-Xmx1g", "-cp", self.client_classes, "io.varve.peers.Main"]
+        command += [workload, addresses, *map(str, [warmup, self.seconds, *runs])]
+        with running(command, stdout=subprocess.PIPE, text=True) as process:
+            yield Load(process)
+
+    def format_kafka(self, n, home, cluster_id):
+        """Prepares a node's directory, and returns the command that starts the node."""
+        file = home / f"n{n}.properties"
+        file.write_text("".join(f"{key}={value}\n" for key, value in kafka_settings(n, home).items()))
+        java = [*self.java, "-cp", self.kafka_classes]
+        run([*java, "kafka.tools.StorageTool", "format", f"--cluster-id={cluster_id}", "--config", file])
+        return [*java, *KAFKA_JVM_FLAGS, "kafka.Kafka", file]
+
+
+def etcd_command(n, home):
+    clients, members = (f"http://127.0.0.1:{port}" for port in ETCD_PORTS[n])
+    flags = {
+        "name": f"n{n}",
+        "data-dir": home / f"n{n}",
+        "listen-client-urls": clients,
+        "advertise-client-urls": clients,
+        "listen-peer-urls": members,
+        "initial-advertise-peer-urls": members,
+        "initial-cluster": ",".join(f"n{m}=http://127.0.0.1:{port}" for m, (_, port) in ETCD_PORTS.items()),
+        # Nothing compacts the old versions, and at the default of 2 GiB etcd would refuse writes.
+        "quota-backend-bytes": 8 << 30,
+        "logger": "zap",
+    }
+    return ["etcd", *(f"--{flag}={value}" for flag, value in flags.items())]
+
+
+def kafka_settings(n, home):
+    clients, controllers = KAFKA_PORTS[n]
+    return {
+        "node.id": n,
+        "process.roles": "broker,controller",
+        "log.dirs": home / f"n{n}",
+        "listeners": f"PLAINTEXT://127.0.0.1:{clients},CONTROLLER://127.0.0.1:{controllers}",
+        "controller.listener.names": "CONTROLLER",
+        "controller.quorum.voters": ",".join(f"{m}@127.0.0.1:{port}" for m, (_, port) in KAFKA_PORTS.items()),
+        # A topic that the producer created would not be flushed.
+        "auto.create.topics.enable": "false",
+    }
+
+
+def build(module, *sources):
+    """Returns a Maven module's class path. Builds it first if its pom.xml or a source is newer than the last build."""
+    pom, listing = module / "pom.xml", module / "target/class-path"
+    if not listing.exists() or any(file.stat().st_mtime > listing.stat().st_mtime for file in (pom, *sources)):
+        maven = [require("mvn", "maven"), "-B", "-q", "-Dstyle.color=never", "-f", pom]
+        print(f"building {module.relative_to(ROOT)} …", file=sys.stderr)
+        listing.unlink(missing_ok=True)
+        run([*maven, "compile", "dependency:build-classpath", "-DincludeScope=runtime", f"-Dmdep.outputFile={listing}"])
+    return f"{module / 'target/classes'}:{listing.read_text()}"
+
+
+def require(program, package):
+    return shutil.which(program) or sys.exit(f"{program} is missing. On Debian: apt-get install {package}")
+
+
+def run(command):
+    """Shows the command's output only if it fails."""
+    ended = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    if ended.returncode != 0:
+        raise RuntimeError(f"{command[0]} failed:\n{ended.stdout}")
+
+
+@contextlib.contextmanager
+def running(command, **streams):
+    process = subprocess.Popen(command, stdin=subprocess.DEVNULL, **streams)
+    try:
+        yield process
+    finally:
+        # Only SIGKILL ends a suspended client, and no server's data is used again.
+        process.kill()
+        process.communicate()
+
+
+def check_alive(name, nodes):
+    for log, process in nodes.items():
+        if process.poll() is not None:
+            raise RuntimeError(f"{name}'s node {log.stem} ended with {process.returncode}:\n{log.read_text()[-4000:]}")

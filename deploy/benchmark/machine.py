@@ -1,0 +1,49 @@
+"""What this machine's disk and network take, without any database."""
+import os
+import socket
+import statistics
+import subprocess
+import tempfile
+import time
+
+
+def sync_us(directory):
+    """The median of writing 4 KiB to the end of a file and syncing it."""
+    block = bytes(4096)
+    with tempfile.TemporaryFile(dir=directory, buffering=0) as file:
+
+        def extend():
+            file.write(block)
+            os.fdatasync(file)
+
+        return median_us(extend)
+
+
+def round_trip_us():
+    """The median of sending 128 B to another process and back, by TCP on loopback."""
+    message = bytes(128)
+    with socket.create_server(("127.0.0.1", 0)) as server, socket.create_connection(server.getsockname()) as near:
+        with server.accept()[0] as far:
+            for end in (near, far):
+                end.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            echo = subprocess.Popen(["cat"], stdin=far, stdout=far)
+
+        def exchange():
+            near.sendall(message)
+            near.recv(len(message), socket.MSG_WAITALL)
+
+        try:
+            return median_us(exchange)
+        finally:
+            echo.kill()
+            echo.wait()
+
+
+def median_us(operation):
+    """Repeats it for two seconds, and ignores the earlier half of the times as a warm-up."""
+    nanos = []
+    end = time.monotonic_ns() + 2e9
+    while (began := time.monotonic_ns()) < end:
+        operation()
+        nanos.append(time.monotonic_ns() - began)
+    return statistics.median(nanos[len(nanos) // 2 :]) / 1e3
