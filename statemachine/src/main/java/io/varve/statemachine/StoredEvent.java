@@ -2,13 +2,11 @@ package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.proto.v1.RecordedEvent;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractList;
 import java.util.Arrays;
@@ -79,6 +77,9 @@ public final class StoredEvent implements Lookup {
   /** What field numbers and times add to a message at most, beside one byte for each tag. */
   private static final int MESSAGE_OVERHEAD = 64;
 
+  /** For how many tags the spans have room before they are counted. */
+  private static final int USUAL_TAGS = 2;
+
   private final byte[] record;
   private final int format;
   private final long position;
@@ -97,56 +98,55 @@ public final class StoredEvent implements Lookup {
   /** Offset and length of each string, then of each tag. */
   private final int[] spans;
 
+  private final int tagCount;
+
   // Decoded when first asked for. Threads may race: they come to the same.
   private @Nullable String @Nullable [] texts;
   private @Nullable ByteString message;
 
-  private StoredEvent(byte[] record) throws IOException {
+  private StoredEvent(byte[] record) {
     this.record = record;
-    CodedInputStream in = CodedInputStream.newInstance(record);
-    format = Byte.toUnsignedInt(in.readRawByte());
+    RecordReader in = new RecordReader(record);
+    format = in.readByte();
     if (format < FORMAT || format > MISSING_FORMAT) {
       throw new StoreException(
           "an event record has format " + format + ", not " + FORMAT + " to " + STUB_FORMAT);
     }
-    position = in.readRawVarint64();
-    version = in.readRawVarint64();
-    recordedMicros = in.readRawVarint64();
-    handedInStart = in.getTotalBytesRead();
-    flags = in.readRawByte();
+    position = in.readVarint();
+    version = in.readVarint();
+    recordedMicros = in.readVarint();
+    handedInStart = in.offset();
+    flags = in.readByte();
     occurred =
         (flags & OCCURRED) == 0
             ? Optional.empty()
             : Optional.of(
                 Timestamp.newBuilder()
-                    .setSeconds(in.readSInt64())
-                    .setNanos((int) in.readSInt64())
+                    .setSeconds(CodedInputStream.decodeZigZag64(in.readVarint()))
+                    .setNanos((int) CodedInputStream.decodeZigZag64(in.readVarint()))
                     .build());
-    sourceStart = in.getTotalBytesRead();
-    int[] found = new int[2 * FIRST_TAG];
+    sourceStart = in.offset();
+    int[] found = new int[2 * (FIRST_TAG + USUAL_TAGS)];
     skip(in, found, SOURCE, KEY);
-    int tags = in.readRawVarint32();
-    if (tags < 0 || tags > record.length) {
-      throw new IOException("it counts " + tags + " tags");
-    }
-    spans = tags == 0 ? found : Arrays.copyOf(found, 2 * (FIRST_TAG + tags));
-    skip(in, spans, FIRST_TAG, FIRST_TAG + tags);
+    tagCount = in.readSize();
+    spans = tagCount <= USUAL_TAGS ? found : Arrays.copyOf(found, 2 * (FIRST_TAG + tagCount));
+    skip(in, spans, FIRST_TAG, FIRST_TAG + tagCount);
     skip(in, spans, KEY, CLIENT_ID);
-    handedInEnd = in.getTotalBytesRead();
-    clientSequence = in.readRawVarint64();
+    handedInEnd = in.offset();
+    clientSequence = in.readVarint();
     if (clientSequence != NO_ORIGIN) {
       skip(in, spans, CLIENT_ID, FIRST_TAG);
     }
-    headerLength = in.getTotalBytesRead();
-    in.skipRawBytes(SALT_BYTES);
+    headerLength = in.offset();
+    in.skip(SALT_BYTES);
   }
 
-  private static void skip(CodedInputStream in, int[] spans, int from, int to) throws IOException {
+  private static void skip(RecordReader in, int[] spans, int from, int to) {
     for (int field = from; field < to; field++) {
-      int length = in.readRawVarint32();
-      spans[2 * field] = in.getTotalBytesRead();
+      int length = in.readSize();
+      spans[2 * field] = in.offset();
       spans[2 * field + 1] = length;
-      in.skipRawBytes(length);
+      in.skip(length);
     }
   }
 
@@ -156,11 +156,7 @@ public final class StoredEvent implements Lookup {
    * @throws StoreException if it is cut, or of an unknown format
    */
   public static StoredEvent of(byte[] record) {
-    try {
-      return new StoredEvent(record);
-    } catch (IOException e) {
-      throw new StoreException("an event record ends too early, or is malformed", e);
-    }
+    return new StoredEvent(record);
   }
 
   /** The same of a record that was stored under a position, which it must name itself. */
@@ -274,7 +270,7 @@ public final class StoredEvent implements Lookup {
 
       @Override
       public int size() {
-        return spans.length / 2 - FIRST_TAG;
+        return tagCount;
       }
     };
   }
@@ -319,46 +315,61 @@ public final class StoredEvent implements Lookup {
   public ByteString message() {
     ByteString known = message;
     if (known == null) {
-      byte[] bytes = new byte[record.length + MESSAGE_OVERHEAD + spans.length / 2];
-      CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-      try {
-        write(out);
-      } catch (IOException e) {
-        throw new IllegalStateException("the message is larger than its bound", e);
-      }
-      known = UnsafeByteOperations.unsafeWrap(bytes, 0, out.getTotalBytesWritten());
+      MessageWriter out = new MessageWriter(mostMessageBytes());
+      write(out);
+      known = out.written();
       message = known;
     }
     return known;
   }
 
-  private void write(CodedOutputStream out) throws IOException {
-    out.writeUInt64(RecordedEvent.POSITION_FIELD_NUMBER, position);
-    out.writeUInt64(RecordedEvent.VERSION_FIELD_NUMBER, version);
-    out.writeMessage(
+  private int mostMessageBytes() {
+    return record.length + MESSAGE_OVERHEAD + tagCount;
+  }
+
+  /** The encoded message that has nothing but these events, in a repeated field. */
+  public static ByteString messageOf(int field, List<StoredEvent> events) {
+    int most = 0;
+    for (StoredEvent event : events) {
+      most += MessageWriter.MOST_PREFIX_BYTES + event.mostMessageBytes();
+    }
+    MessageWriter out = new MessageWriter(most);
+    for (StoredEvent event : events) {
+      ByteString known = event.message;
+      if (known == null) {
+        int start = out.begin(field);
+        event.write(out);
+        out.end(start);
+      } else {
+        out.bytes(field, known);
+      }
+    }
+    return out.written();
+  }
+
+  private void write(MessageWriter out) {
+    out.number(RecordedEvent.POSITION_FIELD_NUMBER, position);
+    out.number(RecordedEvent.VERSION_FIELD_NUMBER, version);
+    out.time(
         RecordedEvent.RECORDED_FIELD_NUMBER,
-        Timestamp.newBuilder()
-            .setSeconds(recordedMicros / 1_000_000)
-            .setNanos((int) (recordedMicros % 1_000_000 * 1_000))
-            .build());
-    if (tombstone()) {
-      out.writeBool(RecordedEvent.TOMBSTONE_FIELD_NUMBER, true);
-    }
+        recordedMicros / 1_000_000,
+        (int) (recordedMicros % 1_000_000 * 1_000));
+    out.number(RecordedEvent.TOMBSTONE_FIELD_NUMBER, tombstone() ? 1 : 0);
     if (occurred.isPresent()) {
-      out.writeMessage(RecordedEvent.OCCURRED_FIELD_NUMBER, occurred.get());
+      out.time(
+          RecordedEvent.OCCURRED_FIELD_NUMBER,
+          occurred.get().getSeconds(),
+          occurred.get().getNanos());
     }
-    if (clientSequence != NO_ORIGIN) {
-      out.writeUInt64(RecordedEvent.CLIENT_SEQUENCE_FIELD_NUMBER, clientSequence);
-    }
-    for (int field = 0; field < spans.length / 2; field++) {
+    out.number(RecordedEvent.CLIENT_SEQUENCE_FIELD_NUMBER, clientSequence);
+    for (int field = 0; field < FIRST_TAG + tagCount; field++) {
       if (field >= FIRST_TAG || spans[2 * field + 1] > 0) {
         int number = field < FIRST_TAG ? FIELD_NUMBERS[field] : RecordedEvent.TAGS_FIELD_NUMBER;
-        out.writeByteArray(number, record, spans[2 * field], spans[2 * field + 1]);
+        out.bytes(number, record, spans[2 * field], spans[2 * field + 1]);
       }
     }
     if (dataStart() < record.length) {
-      out.writeByteArray(
-          RecordedEvent.DATA_FIELD_NUMBER, record, dataStart(), record.length - dataStart());
+      out.bytes(RecordedEvent.DATA_FIELD_NUMBER, record, dataStart(), record.length - dataStart());
     }
   }
 
@@ -382,7 +393,7 @@ public final class StoredEvent implements Lookup {
   private String text(int field) {
     @Nullable String[] known = texts;
     if (known == null) {
-      known = new String[spans.length / 2];
+      known = new String[FIRST_TAG + tagCount];
       texts = known;
     }
     String text = known[field];

@@ -132,6 +132,8 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> responses) {
+    ((ServerCallStreamObserver<SubscribeResponse>) responses)
+        .setOnReadyThreshold(reads.subscriptionBytesAhead());
     stream(
         request.getLog(),
         request.getLogIdentity(),

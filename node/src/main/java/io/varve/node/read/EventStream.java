@@ -240,7 +240,7 @@ abstract class EventStream<T> extends Serial {
                 + ". Start behind them, or ask to be told of what is missing");
       }
       events.add(event);
-      bytes += event.message().size();
+      bytes += event.size();
     }
 
     boolean isFull() {

@@ -173,6 +173,11 @@ public final class LogReads implements AutoCloseable {
         recent);
   }
 
+  /** How many bytes of a subscription may wait for the network before it stops reading. */
+  public int subscriptionBytesAhead() {
+    return options.subscriptionBytes();
+  }
+
   /** Throws if there is no such log. */
   private ServedLog served(String name) {
     if (LogNames.isDefault(name)) {
@@ -345,8 +350,7 @@ public final class LogReads implements AutoCloseable {
 
   /** Sends the events that exist, and those to come. */
   public void subscribe(
-      SubscribeRequest request, MessageSink<SubscribeResponse> caller, long deadlineNanos) {
-    MessageSink<SubscribeResponse> sink = new CountedSink<>(caller, metrics::sent);
+      SubscribeRequest request, MessageSink<SubscribeResponse> sink, long deadlineNanos) {
     ServedLog log;
     Selection selection;
     Start start;
@@ -369,7 +373,8 @@ public final class LogReads implements AutoCloseable {
             log.reader(),
             log.recent(),
             log.identity(),
-            options);
+            options,
+            metrics::subscribed);
     if (admit(subscription, sink, end)) {
       end.follows(tail.follow(log.name(), subscription::schedule));
       startWhen(

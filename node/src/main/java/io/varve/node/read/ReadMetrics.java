@@ -5,9 +5,7 @@ import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
 import io.varve.node.wire.Events;
-import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.ReadResponse;
-import io.varve.proto.v1.SubscribeResponse;
 import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
@@ -97,10 +95,8 @@ final class ReadMetrics {
     read.inc(Events.count(message, ReadResponse.EVENTS_FIELD_NUMBER));
   }
 
-  /** A subscription sent something. */
-  void sent(SubscribeResponse message) {
-    if (message.hasBatch()) {
-      subscribed.inc(Events.count(message.getBatch(), EventBatch.EVENTS_FIELD_NUMBER));
-    }
+  /** A subscription sent so many events. */
+  void subscribed(int events) {
+    subscribed.inc(events);
   }
 }

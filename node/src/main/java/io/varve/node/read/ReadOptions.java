@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param workers how many threads serve all streams
  * @param maxStreams how many reads and subscriptions may be open; past it callers are told to back
  *     off
- * @param batchEvents how many events one message holds
+ * @param batchEvents how many events one message of a read holds
  * @param batchBytes how many bytes of events, after which a message takes no further one
  * @param windowEvents how many of the newest events are kept in memory for those that follow the
  *     tail
@@ -41,6 +41,19 @@ public record ReadOptions(
   /** Two workers, 4,096 streams, 256 events or 256 KiB a message, a window of 4,096 or 8 MiB. */
   public static ReadOptions defaults() {
     return new ReadOptions(2, 4_096, 256, 256 << 10, 4_096, 8 << 20, 1_000, Duration.ofSeconds(1));
+  }
+
+  /** How many events a subscription's message holds: each costs both sides a change of threads. */
+  int subscriptionEvents() {
+    return 4 * batchEvents;
+  }
+
+  /**
+   * After how many bytes a subscription's message takes no further event. As many more may wait for
+   * the network, so that the next message is read while one is sent.
+   */
+  int subscriptionBytes() {
+    return Math.max(1, batchBytes / 2);
   }
 
   /** These, with other sizes of messages and of the window. */

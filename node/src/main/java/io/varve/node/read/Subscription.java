@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.varve.node.wire.Events;
 import io.varve.proto.v1.CaughtUp;
 import io.varve.proto.v1.Checkpoint;
-import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogDroppedException;
@@ -14,6 +13,7 @@ import io.varve.statemachine.StoredEvent;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +31,9 @@ final class Subscription extends EventStream<SubscribeResponse> {
   private final RecentEvents window;
   private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
+
+  /** Hears how many events each message has. */
+  private final IntConsumer sent;
 
   private long upTo;
 
@@ -55,7 +58,8 @@ final class Subscription extends EventStream<SubscribeResponse> {
       LogReader reader,
       RecentEvents window,
       Supplier<ByteString> logIdentity,
-      ReadOptions options) {
+      ReadOptions options,
+      IntConsumer sent) {
     super(workers, reader, sink, whenOver);
     this.selection = selection;
     this.tellsMissing = tellsMissing;
@@ -63,6 +67,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
     this.window = window;
     this.logIdentity = logIdentity;
     this.options = options;
+    this.sent = sent;
   }
 
   /** Begins to send the events after a position. */
@@ -172,14 +177,12 @@ final class Subscription extends EventStream<SubscribeResponse> {
 
   private void send(Batch batch) {
     if (!batch.isEmpty()) {
-      SubscribeResponse message =
+      sent.accept(batch.events().size());
+      tell(
           notice()
-              .setBatch(
-                  EventBatch.newBuilder()
-                      .setUnknownFields(
-                          Events.asField(EventBatch.EVENTS_FIELD_NUMBER, batch.events())))
-              .build();
-      tell(message);
+              .setUnknownFields(
+                  Events.asBatch(SubscribeResponse.BATCH_FIELD_NUMBER, batch.events()))
+              .build());
       told = batch.events().get(batch.events().size() - 1).position();
     } else if (upTo - told >= options.checkpointPositions()) {
       checkpoint();
@@ -201,6 +204,6 @@ final class Subscription extends EventStream<SubscribeResponse> {
   }
 
   private Batch batch() {
-    return new Batch(options.batchEvents(), options.batchBytes(), tellsMissing);
+    return new Batch(options.subscriptionEvents(), options.subscriptionBytes(), tellsMissing);
   }
 }

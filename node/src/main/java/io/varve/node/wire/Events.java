@@ -1,7 +1,9 @@
 package io.varve.node.wire;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
+import io.varve.proto.v1.EventBatch;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;
 
@@ -18,6 +20,14 @@ public final class Events {
     UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
     events.forEach(event -> field.addLengthDelimited(event.message()));
     return UnknownFieldSet.newBuilder().addField(number, field.build()).build();
+  }
+
+  /** The same for a field that has an {@link EventBatch} of them, which is encoded in one piece. */
+  public static UnknownFieldSet asBatch(int number, List<StoredEvent> events) {
+    ByteString batch = StoredEvent.messageOf(EventBatch.EVENTS_FIELD_NUMBER, events);
+    return UnknownFieldSet.newBuilder()
+        .addField(number, UnknownFieldSet.Field.newBuilder().addLengthDelimited(batch).build())
+        .build();
   }
 
   /** How many events were put into a message's field. */

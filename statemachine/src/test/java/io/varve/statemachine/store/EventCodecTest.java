@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TestRecords;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -129,6 +131,24 @@ class EventCodecTest {
                 .setBufferId("b")
                 .setClientSequence(most)
                 .build());
+  }
+
+  @Test
+  void aBatchHasEventsOfEveryLengthWhetherTheirMessagesAreKnownOrNot() throws Exception {
+    List<StoredEvent> events = new ArrayList<>();
+    EventBatch.Builder expected = EventBatch.newBuilder();
+    // Their lengths take one to four bytes.
+    for (int size : new int[] {0, 120, 16_300, 16_400, 3 << 20, 1}) {
+      NewEvent event = BARE.toBuilder().setData(ByteString.copyFrom(new byte[size])).build();
+      for (int position = 1; position <= 2; position++) {
+        events.add(StoredEvent.of(record(event, position, 1, 1)));
+        expected.addEvents(TestRecords.recorded(event, position, 1, 1));
+      }
+      assertThat(events.get(events.size() - 1).message().size()).isGreaterThan(size);
+    }
+
+    assertThat(EventBatch.parseFrom(StoredEvent.messageOf(EventBatch.EVENTS_FIELD_NUMBER, events)))
+        .isEqualTo(expected.build());
   }
 
   @Test

@@ -1,0 +1,90 @@
+package io.varve.statemachine;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
+
+/** Writes the fields of a message into an array that has room for them. Not thread-safe. */
+final class MessageWriter {
+  /** The most that a field's tag and length take. */
+  static final int MOST_PREFIX_BYTES = 7;
+
+  /** What the length of an inner message is expected to take: it has 128 bytes to 16 KiB. */
+  private static final int USUAL_LENGTH_BYTES = 2;
+
+  private final byte[] target;
+  private int at;
+
+  MessageWriter(int capacity) {
+    this.target = new byte[capacity];
+  }
+
+  /** What was written, without a copy. */
+  ByteString written() {
+    return UnsafeByteOperations.unsafeWrap(target, 0, at);
+  }
+
+  /** Leaves 0 out, as the default. */
+  void number(int field, long value) {
+    if (value != 0) {
+      varint(field << 3 | WireFormat.WIRETYPE_VARINT);
+      varint(value);
+    }
+  }
+
+  void time(int field, long seconds, int nanos) {
+    sized(field);
+    // Two numbers are short enough for a length of one byte.
+    int start = ++at;
+    number(Timestamp.SECONDS_FIELD_NUMBER, seconds);
+    number(Timestamp.NANOS_FIELD_NUMBER, nanos);
+    target[start - 1] = (byte) (at - start);
+  }
+
+  void bytes(int field, byte[] source, int offset, int length) {
+    sized(field);
+    varint(length);
+    System.arraycopy(source, offset, target, at, length);
+    at += length;
+  }
+
+  void bytes(int field, ByteString value) {
+    sized(field);
+    varint(value.size());
+    value.copyTo(target, at);
+    at += value.size();
+  }
+
+  /** Begins an inner message, whose fields come next. Returns what {@link #end} needs. */
+  int begin(int field) {
+    sized(field);
+    at += USUAL_LENGTH_BYTES;
+    return at;
+  }
+
+  /** Ends an inner message: writes its length before it. */
+  void end(int start) {
+    int length = at - start;
+    int shift = CodedOutputStream.computeUInt32SizeNoTag(length) - USUAL_LENGTH_BYTES;
+    if (shift != 0) {
+      System.arraycopy(target, start, target, start + shift, length);
+    }
+    at = start - USUAL_LENGTH_BYTES;
+    varint(length);
+    at += length;
+  }
+
+  private void sized(int field) {
+    varint(field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+  }
+
+  private void varint(long value) {
+    long rest = value;
+    for (; (rest & ~0x7FL) != 0; rest >>>= 7) {
+      target[at++] = (byte) (rest | 0x80);
+    }
+    target[at++] = (byte) rest;
+  }
+}
