@@ -9,16 +9,21 @@ import java.util.List;
 final class Chunk {
 
   private final List<RecordedEvent> events;
-  private final List<SubscriptionItem> notice;
+  private final List<? extends SubscriptionItem> items;
   private int next;
 
-  private Chunk(List<RecordedEvent> events, List<SubscriptionItem> notice) {
+  private Chunk(List<RecordedEvent> events, List<? extends SubscriptionItem> items) {
     this.events = events;
-    this.notice = notice;
+    this.items = items;
   }
 
   static Chunk of(List<RecordedEvent> events) {
     return new Chunk(events, List.of());
+  }
+
+  /** Of items that need no converting. */
+  static Chunk ofItems(List<? extends SubscriptionItem> items) {
+    return new Chunk(List.of(), items);
   }
 
   static Chunk of(SubscriptionItem notice) {
@@ -31,13 +36,13 @@ final class Chunk {
   }
 
   boolean hasNext() {
-    return next < events.size() + notice.size();
+    return next < events.size() + items.size();
   }
 
   SubscriptionItem next() {
     int index = next++;
     return index < events.size()
         ? Convert.event(events.get(index))
-        : notice.get(index - events.size());
+        : items.get(index - events.size());
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.client.internal.read;
 
+import io.varve.client.Event;
 import io.varve.client.Head;
 import io.varve.client.InternalException;
 import io.varve.client.RetryPolicy;
@@ -10,8 +11,6 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Nodes;
 import io.varve.client.internal.transport.TaskThread;
-import io.varve.proto.v1.LogServiceGrpc;
-import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.SubscribeResponse;
 import java.time.Duration;
@@ -21,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** One subscription, whatever node serves it: without a gap or a duplicate. */
-final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeResponse> {
+final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMessage> {
 
   private static final long NONE = -1;
 
@@ -56,7 +55,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeRes
       Supplier<CompletableFuture<Head>> heads,
       Duration silence,
       Sink sink) {
-    super(nodes, log, thread, policy, LogServiceGrpc.getSubscribeMethod());
+    super(nodes, log, thread, policy, SubscribeMessage.METHOD);
     this.log = log;
     this.options = options;
     this.sink = sink;
@@ -153,23 +152,24 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeRes
   }
 
   @Override
-  boolean accept(SubscribeResponse response) {
+  boolean accept(SubscribeMessage message) {
+    SubscribeResponse response = message.envelope();
     log.learn(response.getLogIdentity(), 0);
     heardNanos = System.nanoTime();
     switch (response.getNoticeCase()) {
       case BATCH -> {
-        List<RecordedEvent> events = response.getBatch().getEventsList();
+        List<Event> events = message.events();
         if (events.isEmpty()) {
           return false;
         }
         checkOrder(events);
-        RecordedEvent last = events.get(events.size() - 1);
-        lastPosition = last.getPosition();
+        Event last = events.get(events.size() - 1);
+        lastPosition = last.position();
         passed(lastPosition);
         if (options.source().isPresent()) {
-          afterVersion = last.getVersion();
+          afterVersion = last.version();
         }
-        return sink.take(Chunk.of(events));
+        return sink.take(Chunk.ofItems(events));
       }
       case CAUGHT_UP -> {
         long position = response.getCaughtUp().getPosition();
@@ -195,14 +195,13 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeRes
   }
 
   /** What a node may never get wrong is checked rather than handed on. */
-  private void checkOrder(List<RecordedEvent> events) {
+  private void checkOrder(List<Event> events) {
     boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
     long before = gapless ? afterPosition : lastPosition;
-    for (RecordedEvent event : events) {
-      long position = event.getPosition();
+    for (Event event : events) {
+      long position = event.position();
       if (before != NONE
-          && (position <= before
-              || (gapless && position != before + 1 && !ReadCall.isMissing(event)))) {
+          && (position <= before || (gapless && position != before + 1 && !event.isMissing()))) {
         throw new InternalException(
             "the node sent position " + position + " after " + before, null);
       }
