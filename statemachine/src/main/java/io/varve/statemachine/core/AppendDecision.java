@@ -6,6 +6,8 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.command.AppendBytes;
+import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.condition.ConditionCheck;
 import io.varve.statemachine.condition.RecordedTime;
 import io.varve.statemachine.dedup.AppendMemory;
@@ -31,15 +33,17 @@ final class AppendDecision {
   private final AppendMemory memory;
   private final OriginMemory origins;
   private final ConditionCheck conditions;
+  private final PlainAppend plain;
   private final EncodedEvents encoded;
 
   /**
    * For one log.
    *
-   * @param encoded a buffer, which the logs of a store share
+   * @param plain holds buffers, which the logs of a store share
    */
-  AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins, EncodedEvents encoded) {
-    this.encoded = encoded;
+  AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins, PlainAppend plain) {
+    this.plain = plain;
+    this.encoded = plain.events();
     this.log = log;
     this.memory = memory;
     this.origins = origins;
@@ -51,16 +55,40 @@ final class AppendDecision {
    *
    * @param recordedMicros when the leader received it
    */
-  Outcome decide(Append append, long recordedMicros) {
+  Outcome decide(AppendBytes bytes, long recordedMicros) {
     Optional<LogSettings> settings = log.settings();
     if (settings.isEmpty()) {
       return NOT_FOUNDED;
     }
+    if (plain.read(bytes) && plainLands(settings.get())) {
+      return landPlain(recordedMicros);
+    }
+    Append append = bytes.parse();
     Optional<Refused> malformed = AppendStructure.check(append);
     if (malformed.isPresent()) {
       return malformed.get();
     }
     return decide(append, recordedMicros, settings.get());
+  }
+
+  /**
+   * A shortcut that spares parsing. It refuses nothing: a plain append that does not land is
+   * decided again like any other.
+   */
+  private boolean plainLands(LogSettings settings) {
+    return (!plain.hasId()
+            || memory.isNew(
+                plain.idHigh(), plain.idLow(), plain.knownPosition(), settings.dedupWindow()))
+        && plain.holdsIn(log);
+  }
+
+  private Appended landPlain(long stampMicros) {
+    Appended appended =
+        log.append(encoded, RecordedTime.now(stampMicros, log.recordedMicros()).micros());
+    if (plain.hasId()) {
+      memory.remember(plain.idHigh(), plain.idLow(), appended, encoded);
+    }
+    return appended;
   }
 
   private Outcome decide(Append append, long recordedMicros, LogSettings settings) {
@@ -97,7 +125,7 @@ final class AppendDecision {
     if (append.getEventsCount() == 0) {
       return new Appended(0, 0, List.of(), recorded.micros(), false);
     }
-    Appended appended = log.append(append.getEventsList(), encoded, recorded.micros());
+    Appended appended = log.append(encoded, recorded.micros());
     if (append.hasAppendId()) {
       memory.remember(append.getAppendId(), appended, encoded);
     }

@@ -1,12 +1,12 @@
 package io.varve.statemachine.core;
 
-import io.varve.proto.v1.Append;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.command.AppendBytes;
+import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInStore;
 import io.varve.statemachine.store.Catalog;
-import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.StagedStore;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -35,7 +35,7 @@ final class AwakeLogs {
 
   private final StagedStore staged;
   private final Catalog catalog;
-  private final EncodedEvents encoded;
+  private final PlainAppend plain;
   private final long mostWeight;
   private final Map<String, Awake> awake = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -44,15 +44,15 @@ final class AwakeLogs {
 
   private long weight;
 
-  AwakeLogs(StagedStore staged, Catalog catalog, EncodedEvents encoded, StoreOptions options) {
+  AwakeLogs(StagedStore staged, Catalog catalog, PlainAppend plain, StoreOptions options) {
     this.staged = staged;
     this.catalog = catalog;
-    this.encoded = encoded;
+    this.plain = plain;
     this.mostWeight = (long) options.cachedSources() + options.cachedLabels();
   }
 
   /** Decides an append to a log. */
-  Outcome decide(String name, Append append, long recordedMicros) {
+  Outcome decide(String name, AppendBytes append, long recordedMicros) {
     LogCore log = use(name);
     return log == null
         ? new Outcome.Refused(Outcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name))
@@ -76,7 +76,7 @@ final class AwakeLogs {
         .find(name)
         .filter(entry -> !entry.dropped())
         .map(staged::wake)
-        .map(log -> new Awake(new LogCore(log, new IdsInStore(log), encoded)))
+        .map(log -> new Awake(new LogCore(log, new IdsInStore(log), plain)))
         .orElse(null);
   }
 

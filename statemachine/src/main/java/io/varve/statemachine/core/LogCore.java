@@ -1,12 +1,12 @@
 package io.varve.statemachine.core;
 
 import io.varve.proto.replicated.v1.Founding;
-import io.varve.proto.v1.Append;
 import io.varve.statemachine.Outcome;
+import io.varve.statemachine.command.AppendBytes;
+import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.AppendIds;
 import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.dedup.OriginMemory;
-import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.StagedLog;
 
@@ -16,11 +16,11 @@ final class LogCore {
   private final AppendIds ids;
   private final AppendDecision decision;
 
-  LogCore(StagedLog log, AppendIds ids, EncodedEvents encoded) {
+  LogCore(StagedLog log, AppendIds ids, PlainAppend plain) {
     this.log = log;
     this.ids = ids;
     this.decision =
-        new AppendDecision(log, new AppendMemory(log, ids), new OriginMemory(log), encoded);
+        new AppendDecision(log, new AppendMemory(log, ids), new OriginMemory(log), plain);
   }
 
   StagedLog staged() {
@@ -46,7 +46,7 @@ final class LogCore {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
-  Outcome decide(Append append, long recordedMicros) {
+  Outcome decide(AppendBytes append, long recordedMicros) {
     return decision.decide(append, recordedMicros);
   }
 

@@ -2,7 +2,6 @@ package io.varve.statemachine.core;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.Erase;
@@ -21,6 +20,8 @@ import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
+import io.varve.statemachine.command.BatchBytes;
+import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInMemory;
 import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.CommittedLog;
@@ -32,6 +33,7 @@ import io.varve.statemachine.store.Rewriting;
 import io.varve.statemachine.store.StagedLog;
 import io.varve.statemachine.store.StagedStore;
 import io.varve.statemachine.store.StoreState;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,11 +53,15 @@ public final class StoreCore implements AutoCloseable {
   /** The format of commands that need no higher {@link FormatLevel}: every release knows them. */
   public static final int COMMAND_FORMAT = FormatLevel.FIRST.number();
 
+  /** A buffer that a large entry made grow beyond this is not kept. */
+  private static final int KEPT_BYTES = 2 << 20;
+
   private final LogStore store;
   private final StagedStore staged;
   private final LogCore log;
   private final AwakeLogs others;
   private final EncodedEvents encoded = new EncodedEvents();
+  private final PlainAppend plain = new PlainAppend(encoded);
   private final LogReader reader;
   private final CoreLogs logs;
 
@@ -70,14 +76,17 @@ public final class StoreCore implements AutoCloseable {
 
   private boolean failed;
 
+  /** Holds the command that is being applied. */
+  private byte[] buffer = {};
+
   private StoreCore(LogStore store, StoreOptions options) {
     this.store = store;
     this.knownLevel = options.formatLevel();
     this.staged = new StagedStore(store, options);
     CommittedLog committed = new CommittedLog(store.defaultLog());
     IdsInMemory ids = new IdsInMemory(staged.defaultLog(), committed);
-    this.log = new LogCore(staged.defaultLog(), ids, encoded);
-    this.others = new AwakeLogs(staged, new Catalog(store), encoded, options);
+    this.log = new LogCore(staged.defaultLog(), ids, plain);
+    this.others = new AwakeLogs(staged, new Catalog(store), plain, options);
     this.published =
         new Published(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
@@ -114,12 +123,17 @@ public final class StoreCore implements AutoCloseable {
    *     format level is not active
    */
   public Applied apply(long term, long index, ByteString command) {
+    return apply(term, index, command.asReadOnlyByteBuffer());
+  }
+
+  /** The same for the remaining bytes of a buffer. */
+  public Applied apply(long term, long index, ByteBuffer command) {
     requireIntact();
     if (index <= appliedIndex()) {
       return new Applied.Skipped();
     }
     failed = true;
-    Applied applied = decide(parse(command));
+    Applied applied = decide(command);
     StoreState state = staged.commit(term, index);
     Set<String> changed =
         applied instanceof Applied.LogsChanged listed
@@ -134,15 +148,22 @@ public final class StoreCore implements AutoCloseable {
     return applied;
   }
 
+  private Applied decide(ByteBuffer command) {
+    int size = command.remaining();
+    byte[] bytes = size <= buffer.length ? buffer : new byte[size];
+    command.get(command.position(), bytes, 0, size);
+    if (bytes.length <= KEPT_BYTES) {
+      buffer = bytes;
+    }
+    return BatchBytes.read(bytes, size)
+        .map(this::decide)
+        .orElseGet(() -> decide(parse(bytes, size)));
+  }
+
   private Applied decide(Command command) {
+    requireKnown(command.getFormat());
     return switch (command.getKindCase()) {
-      case APPEND_BATCH -> {
-        AppendBatch batch = command.getAppendBatch();
-        requireActive(
-            Math.max(
-                command.getFormat(), batch.getLogsCount() == 0 ? 0 : FormatLevel.LOGS.number()));
-        yield decide(batch);
-      }
+      case APPEND_BATCH -> decide(BatchBytes.of(command.getFormat(), command.getAppendBatch()));
       case CREATE_LOGS -> {
         requireActive(FormatLevel.LOGS.number());
         CreateLogs create = command.getCreateLogs();
@@ -174,15 +195,17 @@ public final class StoreCore implements AutoCloseable {
     };
   }
 
-  private Applied decide(AppendBatch batch) {
-    staged.seedSalts(batch.getSaltSeed());
-    List<Outcome> outcomes = new ArrayList<>(batch.getAppendsCount());
-    for (int i = 0; i < batch.getAppendsCount(); i++) {
-      String name = i < batch.getLogsCount() ? batch.getLogs(i) : "";
+  private Applied decide(BatchBytes batch) {
+    requireKnown(batch.format());
+    requireActive(Math.max(batch.format(), batch.logs().isEmpty() ? 0 : FormatLevel.LOGS.number()));
+    staged.seedSalts(batch.saltSeed());
+    List<Outcome> outcomes = new ArrayList<>(batch.appends().size());
+    for (int i = 0; i < batch.appends().size(); i++) {
+      String name = i < batch.logs().size() ? batch.logs().get(i) : "";
       outcomes.add(
           LogNames.isDefault(name)
-              ? log.decide(batch.getAppends(i), batch.getRecordedMicros())
-              : others.decide(name, batch.getAppends(i), batch.getRecordedMicros()));
+              ? log.decide(batch.appends().get(i), batch.recordedMicros())
+              : others.decide(name, batch.appends().get(i), batch.recordedMicros()));
     }
     return new Applied.Appends(outcomes);
   }
@@ -228,21 +251,22 @@ public final class StoreCore implements AutoCloseable {
     }
   }
 
-  private Command parse(ByteString bytes) {
-    Command command;
+  private static Command parse(byte[] bytes, int size) {
     try {
-      command = Command.parseFrom(bytes);
+      return Command.parser().parseFrom(bytes, 0, size);
     } catch (InvalidProtocolBufferException e) {
       throw new UnknownCommandException("the command cannot be parsed: " + e.getMessage(), e);
     }
-    if (command.getFormat() < FormatLevel.FIRST.number() || command.getFormat() > knownLevel) {
+  }
+
+  private void requireKnown(int format) {
+    if (format < FormatLevel.FIRST.number() || format > knownLevel) {
       throw new UnknownCommandException(
           "the command has format "
-              + Integer.toUnsignedString(command.getFormat())
+              + Integer.toUnsignedString(format)
               + "; this version of Varve knows "
               + knownLevel);
     }
-    return command;
   }
 
   /**

@@ -31,12 +31,28 @@ public final class AppendMemory {
    * @param window for how many positions an id is remembered
    */
   public Optional<Outcome> recall(AppendId id, EncodedEvents events, long window) {
-    long first = index.find(high(id.getId()), low(id.getId()));
-    long edge = log.head() - window;
-    if (first != 0 && first > edge) {
+    long first = firstPosition(high(id.getId()), low(id.getId()), window);
+    if (first != 0) {
       return Optional.of(answer(log.remembered(first).orElseThrow(), events));
     }
-    long known = id.getKnownPosition();
+    return checkKnownPosition(id.getKnownPosition(), window);
+  }
+
+  /** Whether an append with this id is to be decided: {@link #recall} would have no answer. */
+  public boolean isNew(long idHigh, long idLow, long knownPosition, long window) {
+    return firstPosition(idHigh, idLow, window) == 0
+        && checkKnownPosition(knownPosition, window).isEmpty();
+  }
+
+  /** Of the append with an id; 0 if it is not remembered. */
+  private long firstPosition(long idHigh, long idLow, long window) {
+    long first = index.find(idHigh, idLow);
+    return first > log.head() - window ? first : 0;
+  }
+
+  private Optional<Outcome> checkKnownPosition(long known, long window) {
+    long edge = log.head() - window;
+
     if (Long.compareUnsigned(known, log.head()) > 0) {
       return Optional.of(
           new Refused(
@@ -64,12 +80,17 @@ public final class AppendMemory {
 
   /** Remembers an append that landed. */
   public void remember(AppendId id, Appended appended, EncodedEvents events) {
+    remember(high(id.getId()), low(id.getId()), appended, events);
+  }
+
+  /** The same, by the two halves of its id. */
+  public void remember(long idHigh, long idLow, Appended appended, EncodedEvents events) {
     int count = (int) (appended.lastPosition() - appended.firstPosition() + 1);
     AppendRow row =
         new AppendRow(
             appended.firstPosition(),
-            high(id.getId()),
-            low(id.getId()),
+            idHigh,
+            idLow,
             count,
             events.digestHigh(),
             events.digestLow());

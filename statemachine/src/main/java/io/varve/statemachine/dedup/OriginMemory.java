@@ -160,8 +160,7 @@ public final class OriginMemory {
       positions.add(landing[i]);
       run.next();
     }
-    Appended appended =
-        log.append(append.getEventsList(), firstEvent, encoded, recordedMicros, known, sequences);
+    Appended appended = log.append(encoded, firstEvent, recordedMicros, known, sequences);
     log.take(known, landing);
     return appended;
   }

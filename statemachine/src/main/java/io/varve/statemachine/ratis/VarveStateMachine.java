@@ -1,7 +1,5 @@
 package io.varve.statemachine.ratis;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
@@ -9,6 +7,7 @@ import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -216,7 +215,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     long term = entry.getTerm();
     long index = entry.getIndex();
     StateMachineLogEntryProto body = entry.getStateMachineLogEntry();
-    ByteString command = UnsafeByteOperations.unsafeWrap(body.getLogData().asReadOnlyByteBuffer());
+    ByteBuffer command = body.getLogData().asReadOnlyByteBuffer();
     StoreCore core = store.core();
     if (index > core.appliedIndex()) {
       disk.onCommitted(index);
@@ -228,7 +227,7 @@ public final class VarveStateMachine extends BaseStateMachine {
       listener.onOutcomes(ClientInvocationId.valueOf(body), outcomes);
       listener.onApplied(index, core.reader().head());
     }
-    passed(index, command.size());
+    passed(index, command.remaining());
   }
 
   /** Configuration and metadata entries. */

@@ -26,6 +26,14 @@ final class ByteReader {
     return at;
   }
 
+  byte[] array() {
+    return bytes;
+  }
+
+  void seek(int offset) {
+    at = offset;
+  }
+
   int remaining() {
     return bytes.length - at;
   }

@@ -7,8 +7,6 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
 
 /**
  * The canonical bytes of an append's events as the caller handed them in: per event the caller's
@@ -22,45 +20,113 @@ public final class EncodedEvents {
 
   private final Sha256 sha256 = new Sha256();
   private final byte[] digest = new byte[ChainHash.BYTES];
+  private final EventNames names = new EventNames();
   private boolean digested;
 
   private ByteWriter out = new ByteWriter(4 << 10);
   private int[] headerStarts = new int[16];
   private int[] sourceStarts = new int[16];
-  private int[] sourceEnds = new int[16];
   private int[] headerEnds = new int[16];
   private int[] payloadStarts = new int[16];
   private int[] payloadEnds = new int[16];
+  private int count;
 
   /** Encodes these events in place of those before. */
   public void encode(List<NewEvent> events) {
-    encode(events, this::writeHeaderPart, NewEvent::getData);
+    clear();
+    for (NewEvent event : events) {
+      Timestamp time = event.getOccurred();
+      begin(event.getTombstone(), event.hasOccurred(), time.getSeconds(), time.getNanos());
+      writeFields(event);
+      payload(event.getData());
+    }
   }
 
-  /** The same of events as they were stored. */
+  /** The same of events as they were stored, for their digest alone. */
   public void encodeStored(List<StoredEvent> events) {
-    encode(events, (event, index) -> out.write(event.handedIn()), StoredEvent::data);
+    clear();
+    for (StoredEvent event : events) {
+      begin();
+      out.write(event.handedIn());
+      payload(event.data());
+    }
   }
 
-  private <E> void encode(
-      List<E> events, ObjIntConsumer<E> writeHeaderPart, Function<E, ByteString> data) {
+  /** Forgets all events. */
+  public void clear() {
     if (out.array().length > KEPT_BYTES) {
       out = new ByteWriter(4 << 10);
     }
     out.clear();
-    ensure(events.size());
-    for (int i = 0; i < events.size(); i++) {
-      E event = events.get(i);
-      ByteString payload = data.apply(event);
-      headerStarts[i] = out.size();
-      writeHeaderPart.accept(event, i);
-      headerEnds[i] = out.size();
-      out.writeVarint(payload.size());
-      payloadStarts[i] = out.size();
-      out.write(payload);
-      payloadEnds[i] = out.size();
-    }
+    count = 0;
     digested = false;
+  }
+
+  /**
+   * Begins another event. Its fields follow in the order of the record, and its payload ends it.
+   *
+   * @param occurred whether it has an occurred time, of these seconds and nanoseconds
+   */
+  public void begin(boolean tombstone, boolean occurred, long seconds, int nanos) {
+    begin();
+    out.writeByte((tombstone ? StoredEvent.TOMBSTONE : 0) | (occurred ? StoredEvent.OCCURRED : 0));
+    if (occurred) {
+      out.writeSignedVarint(seconds);
+      out.writeSignedVarint(nanos);
+    }
+    sourceStarts[count] = out.size();
+  }
+
+  private void begin() {
+    if (count == headerStarts.length) {
+      grow();
+    }
+    headerStarts[count] = out.size();
+  }
+
+  /** Adds a string in UTF-8, or the metadata. */
+  public void field(byte[] bytes, int offset, int length) {
+    out.writeVarint(length);
+    out.write(bytes, offset, length);
+  }
+
+  /** Says how many of the next fields are tags. */
+  public void tagCount(int tags) {
+    out.writeVarint(tags);
+  }
+
+  /** Ends an event. */
+  public void payload(byte[] bytes, int offset, int length) {
+    beginPayload(length);
+    out.write(bytes, offset, length);
+  }
+
+  private void payload(ByteString payload) {
+    beginPayload(payload.size());
+    out.write(payload);
+  }
+
+  private void beginPayload(int length) {
+    headerEnds[count] = out.size();
+    out.writeVarint(length);
+    payloadStarts[count] = out.size();
+    payloadEnds[count++] = out.size() + length;
+  }
+
+  /** How many events it has. */
+  public int count() {
+    return count;
+  }
+
+  /** Decodes a source's name. Given the same bytes, {@link #names} then has the same string. */
+  public String source(byte[] bytes, int offset, int length) {
+    return names.source(bytes, offset, length);
+  }
+
+  /** The names by which an event is found. Valid until the next call. */
+  EventNames names(int index) {
+    names.start(out.array(), sourceStarts[index]);
+    return names;
   }
 
   /** The first eight bytes of the SHA-256 of all of it. */
@@ -108,7 +174,7 @@ public final class EncodedEvents {
 
   /** Hashes a new event's source, with its length. */
   void hashSource(int index, Sha256 hash) {
-    hash.update(out.array(), sourceStarts[index], sourceEnds[index] - sourceStarts[index]);
+    hash.update(out.array(), sourceStarts[index], names(index).sourceSize());
   }
 
   void writeHeader(int index, ByteWriter target) {
@@ -119,18 +185,8 @@ public final class EncodedEvents {
     target.write(out.array(), payloadStarts[index], payloadLength(index));
   }
 
-  private void writeHeaderPart(NewEvent event, int index) {
-    boolean occurred = event.hasOccurred();
-    out.writeByte(
-        (event.getTombstone() ? StoredEvent.TOMBSTONE : 0) | (occurred ? StoredEvent.OCCURRED : 0));
-    if (occurred) {
-      Timestamp time = event.getOccurred();
-      out.writeSignedVarint(time.getSeconds());
-      out.writeSignedVarint(time.getNanos());
-    }
-    sourceStarts[index] = out.size();
+  private void writeFields(NewEvent event) {
     out.writeString(event.getSource());
-    sourceEnds[index] = out.size();
     out.writeString(event.getType());
     out.writeString(event.getSourceType());
     out.writeString(event.getStreamType());
@@ -145,15 +201,12 @@ public final class EncodedEvents {
     out.writeBytes(event.getMetadata());
   }
 
-  private void ensure(int events) {
-    if (events > headerStarts.length) {
-      int capacity = Math.max(events, headerStarts.length * 2);
-      headerStarts = Arrays.copyOf(headerStarts, capacity);
-      sourceStarts = Arrays.copyOf(sourceStarts, capacity);
-      sourceEnds = Arrays.copyOf(sourceEnds, capacity);
-      headerEnds = Arrays.copyOf(headerEnds, capacity);
-      payloadStarts = Arrays.copyOf(payloadStarts, capacity);
-      payloadEnds = Arrays.copyOf(payloadEnds, capacity);
-    }
+  private void grow() {
+    int capacity = 2 * count;
+    headerStarts = Arrays.copyOf(headerStarts, capacity);
+    sourceStarts = Arrays.copyOf(sourceStarts, capacity);
+    headerEnds = Arrays.copyOf(headerEnds, capacity);
+    payloadStarts = Arrays.copyOf(payloadStarts, capacity);
+    payloadEnds = Arrays.copyOf(payloadEnds, capacity);
   }
 }

@@ -3,7 +3,7 @@ package io.varve.statemachine.store;
 import java.util.function.LongFunction;
 
 /** What the writer knows of one label: its number, and its newest position once it was needed. */
-final class LabelEntry {
+final class LabelEntry extends ListEntry {
   private static final long UNKNOWN = -1;
 
   private final long number;

@@ -54,7 +54,7 @@ final class LabelTable {
       cache.put(label, entry);
     }
     if (entry.add(position)) {
-      labels.add(log.list(entry.number()), position);
+      labels.add(entry, log.list(entry.number()), position, position);
     }
   }
 

@@ -1,12 +1,16 @@
 package io.varve.statemachine.store;
 
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stretch of one list's positions: rising, and never empty. One thread may add while others read.
  */
 final class ListBlock {
+  private static final AtomicIntegerFieldUpdater<ListBlock> SIZE =
+      AtomicIntegerFieldUpdater.newUpdater(ListBlock.class, "size");
+
   private final long start;
   private volatile long[] positions;
   private volatile int size;
@@ -52,7 +56,8 @@ final class ListBlock {
       positions = Arrays.copyOf(positions, index * 2);
     }
     positions[index] = position;
-    size = index + 1;
+    // Readers need the order of the two writes. A full fence would also wait for memory.
+    SIZE.lazySet(this, index + 1);
   }
 
   /** The place of its first position. */

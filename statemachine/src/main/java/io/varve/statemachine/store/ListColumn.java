@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -16,6 +18,10 @@ abstract class ListColumn extends Column {
   /** Replaced, never cleared: a reader keeps the map that goes with the rows it sees. */
   private volatile Map<Long, ListBlock> tails = new ConcurrentHashMap<>();
 
+  /** The tails that were begun for an entry, numbered on from those that were written. */
+  private final List<ListBlock> numbered = new ArrayList<>();
+
+  private long firstNumber;
   private long tailPositions;
   private final ByteWriter value = new ByteWriter(1 << 10);
 
@@ -41,6 +47,20 @@ abstract class ListColumn extends Column {
       tail.add(position);
     }
     tailPositions++;
+  }
+
+  /** The same, without a search if the list's entry knows the tail. */
+  final void add(ListEntry entry, long list, long place, long position) {
+    if (entry.tail >= firstNumber) {
+      numbered.get((int) (entry.tail - firstNumber)).add(position);
+      tailPositions++;
+    } else if (tails.containsKey(list)) {
+      add(list, place, position);
+    } else {
+      add(list, place, position);
+      entry.tail = firstNumber + numbered.size();
+      numbered.add(tails.get(list));
+    }
   }
 
   /** By list. They may reach beyond the head, into the entry that is being applied. */
@@ -70,6 +90,8 @@ abstract class ListColumn extends Column {
   final void forgetTails() {
     tails = new ConcurrentHashMap<>();
     tailPositions = 0;
+    firstNumber += numbered.size();
+    numbered.clear();
   }
 
   final void put(Batch batch, long list, ListBlock block, int from, int to) {

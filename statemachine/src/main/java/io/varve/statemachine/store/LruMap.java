@@ -1,16 +1,23 @@
 package io.varve.statemachine.store;
 
-import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map that forgets what was used least recently, but only when told to: between entries, so that
+ * A map that forgets what was not used lately, but only when told to: between entries, so that
  * nothing staged is ever forgotten. Not thread-safe.
+ *
+ * <p>A use only marks its value, which then gets a second chance. Keeping the exact order would
+ * change references between old objects, and each such change is work for the collector.
  */
-final class LruMap<K, V> {
+final class LruMap<K, V extends LruMap.Value> {
+  /** What the map can hold. */
+  static class Value {
+    private boolean used;
+  }
 
-  private final LinkedHashMap<K, V> map = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<K, V> map = new LinkedHashMap<>();
   private final int capacity;
 
   LruMap(int capacity) {
@@ -19,7 +26,11 @@ final class LruMap<K, V> {
 
   /** The value of a key, which counts as used; null if there is none. */
   @Nullable V get(K key) {
-    return map.get(key);
+    V value = map.get(key);
+    if (value != null) {
+      ((Value) value).used = true;
+    }
+    return value;
   }
 
   void put(K key, V value) {
@@ -36,10 +47,13 @@ final class LruMap<K, V> {
 
   /** Forgets down to the capacity. */
   void trim() {
-    Iterator<V> eldestFirst = map.values().iterator();
     while (map.size() > capacity) {
-      eldestFirst.next();
-      eldestFirst.remove();
+      K key = map.keySet().iterator().next();
+      V eldest = map.remove(key);
+      if (((Value) eldest).used) {
+        ((Value) eldest).used = false;
+        map.put(key, eldest);
+      }
     }
   }
 }

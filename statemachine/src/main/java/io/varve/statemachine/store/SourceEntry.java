@@ -1,7 +1,7 @@
 package io.varve.statemachine.store;
 
 /** What the writer knows of one source: its number, and its newest event. */
-final class SourceEntry {
+final class SourceEntry extends ListEntry {
 
   private final String name;
 

@@ -58,7 +58,7 @@ final class SourceTable {
   /** Adds an event to a source; returns its version. */
   long add(SourceEntry source, long position) {
     long version = source.add(position);
-    bySource.add(log.list(source.number()), version, position);
+    bySource.add(source, log.list(source.number()), version, position);
     return version;
   }
 

@@ -91,16 +91,15 @@ public final class StagedLog implements LogView {
   /**
    * Appends events.
    *
-   * @param events the events, at least one
-   * @param encoded the same events, encoded
+   * @param encoded the events, at least one
    * @param recorded their recorded time, not before {@link #recordedMicros()}
    */
-  public Outcome.Appended append(List<NewEvent> events, EncodedEvents encoded, long recorded) {
+  public Outcome.Appended append(EncodedEvents encoded, long recorded) {
     long first = head + 1;
     recordedMicros = recorded;
     List<SourceEntry> touched = new ArrayList<>(1);
-    for (int i = 0; i < events.size(); i++) {
-      append(events.get(i), encoded, i, StoredEvent.NO_ORIGIN, NOBODY, first, touched);
+    for (int i = 0; i < encoded.count(); i++) {
+      append(encoded, i, StoredEvent.NO_ORIGIN, NOBODY, first, touched);
     }
     return appended(first, touched);
   }
@@ -109,28 +108,22 @@ public final class StagedLog implements LogView {
    * Appends the later events of an origin's run. Which numbers have landed by that is for {@link
    * #take} to say.
    *
-   * @param events the run's events
+   * @param encoded the run's events
    * @param from the index of the first to append; their number if there is none
-   * @param encoded the same events, encoded
    * @param recorded their recorded time, not before {@link #recordedMicros()}
    * @param origin who wrote them
    * @param sequences the origin's number of each event to append
    */
   public Outcome.Appended append(
-      List<NewEvent> events,
-      int from,
-      EncodedEvents encoded,
-      long recorded,
-      StagedOrigin origin,
-      long[] sequences) {
-    if (from == events.size()) {
+      EncodedEvents encoded, int from, long recorded, StagedOrigin origin, long[] sequences) {
+    if (from == encoded.count()) {
       return new Outcome.Appended(0, 0, List.of(), recorded, false);
     }
     long first = head + 1;
     recordedMicros = recorded;
     List<SourceEntry> touched = new ArrayList<>(1);
-    for (int i = from; i < events.size(); i++) {
-      append(events.get(i), encoded, i, sequences[i - from], origin.headerPart(), first, touched);
+    for (int i = from; i < encoded.count(); i++) {
+      append(encoded, i, sequences[i - from], origin.headerPart(), first, touched);
     }
     return appended(first, touched);
   }
@@ -144,7 +137,6 @@ public final class StagedLog implements LogView {
   }
 
   private void append(
-      NewEvent event,
       EncodedEvents encoded,
       int index,
       long clientSequence,
@@ -152,19 +144,23 @@ public final class StagedLog implements LogView {
       long first,
       List<SourceEntry> touched) {
     long position = ++head;
-    SourceEntry source = sources.findOrCreate(event.getSource(), batch);
+    EventNames names = encoded.names(index);
+    SourceEntry source = sources.findOrCreate(names.source(), batch);
     long version = sources.add(source, position);
+    // The record has the type first, but new labels are numbered in the order of their kinds.
+    String type = names.label(LabelKind.EVENT_TYPE);
+    labels.add(LabelKind.SOURCE_TYPE, names.label(LabelKind.SOURCE_TYPE), position, batch);
+    labels.add(LabelKind.STREAM_TYPE, names.label(LabelKind.STREAM_TYPE), position, batch);
+    labels.add(LabelKind.STREAM_ID, names.label(LabelKind.STREAM_ID), position, batch);
+    labels.add(LabelKind.EVENT_TYPE, type, position, batch);
+    for (int tags = names.tagCount(); tags > 0; tags--) {
+      labels.add(LabelKind.TAG, names.label(LabelKind.TAG), position, batch);
+    }
+    String key = names.key();
+    if (!key.isEmpty()) {
+      log.latest().put(batch, source.number(), key, position);
+    }
     writeRecord(encoded, index, position, version, clientSequence, origin);
-    labels.add(LabelKind.SOURCE_TYPE, event.getSourceType(), position, batch);
-    labels.add(LabelKind.STREAM_TYPE, event.getStreamType(), position, batch);
-    labels.add(LabelKind.STREAM_ID, event.getStreamId(), position, batch);
-    labels.add(LabelKind.EVENT_TYPE, event.getType(), position, batch);
-    for (int i = 0; i < event.getTagsCount(); i++) {
-      labels.add(LabelKind.TAG, event.getTags(i), position, batch);
-    }
-    if (!event.getKey().isEmpty()) {
-      log.latest().put(batch, source.number(), event.getKey(), position);
-    }
     if (source.isFirstOf(first)) {
       touched.add(source);
     }
@@ -284,7 +280,7 @@ public final class StagedLog implements LogView {
   /** Appends an event of Varve's own, and returns its position. */
   public long appendOwn(NewEvent event, EncodedEvents encoded, long stampMicros) {
     encoded.encode(List.of(event));
-    return append(List.of(event), encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
+    return append(encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
   }
 
   /** Has the rows of its lists reach up to a position. As the first thing of an entry. */

@@ -1,0 +1,60 @@
+package io.varve.statemachine.store;
+
+import io.varve.statemachine.condition.LabelKind;
+import java.util.Arrays;
+
+/**
+ * Reads the names by which one of {@link EncodedEvents} is found, in the order of its record:
+ * source, type, source type, stream type, stream id, tags, key. Not thread-safe.
+ */
+final class EventNames {
+  private final RepeatedText sources = new RepeatedText();
+  private final RepeatedText keys = new RepeatedText();
+  private final RepeatedText[] labels = new RepeatedText[LabelKind.values().length];
+  private ByteReader in = new ByteReader(new byte[0]);
+
+  EventNames() {
+    Arrays.setAll(labels, kind -> new RepeatedText());
+  }
+
+  /** Begins at an event's source. */
+  void start(byte[] bytes, int offset) {
+    if (in.array() != bytes) {
+      in = new ByteReader(bytes);
+    }
+    in.seek(offset);
+  }
+
+  String source(byte[] bytes, int offset, int length) {
+    return sources.of(bytes, offset, length);
+  }
+
+  String source() {
+    return next(sources);
+  }
+
+  /** Passes the source, and returns how many bytes it takes with its length. */
+  int sourceSize() {
+    int start = in.offset();
+    in.skipString();
+    return in.offset() - start;
+  }
+
+  String label(LabelKind kind) {
+    return next(labels[kind.ordinal()]);
+  }
+
+  int tagCount() {
+    return (int) in.readVarint();
+  }
+
+  String key() {
+    return next(keys);
+  }
+
+  private String next(RepeatedText text) {
+    int length = in.readLength();
+    in.skip(length);
+    return text.of(in.array(), in.offset() - length, length);
+  }
+}
