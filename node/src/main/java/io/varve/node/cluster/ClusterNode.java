@@ -485,7 +485,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       return CompletableFuture.failedFuture(
           new NotAppendedException("this node takes no part in a cluster yet"));
     }
-    return raft.get().replicate(command.toByteString());
+    return raft.get().replicate(command.toByteArray(), command.getAppendBatch().getAppendsCount());
   }
 
   @Override

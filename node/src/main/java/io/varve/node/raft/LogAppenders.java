@@ -19,6 +19,7 @@ final class LogAppenders {
   private final Set<TrackedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<Confirmation> confirmations = ConcurrentHashMap.newKeySet();
   private final MemberLinks links = new MemberLinks();
+  private final CommitHold commitHold = new CommitHold();
 
   void add(TrackedAppender appender) {
     appenders.add(appender);
@@ -28,6 +29,10 @@ final class LogAppenders {
   /** What is known of each member, whether or not it has a sender now. */
   MemberLinks links() {
     return links;
+  }
+
+  CommitHold commitHold() {
+    return commitHold;
   }
 
   void remove(TrackedAppender appender) {

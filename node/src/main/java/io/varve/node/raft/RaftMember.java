@@ -370,11 +370,17 @@ public final class RaftMember implements GroupMember {
 
   @Override
   public CompletableFuture<List<Outcome>> replicate(ByteString command) {
-    if (command.size() > config.tuning().entryBytes() - 1024) {
+    return replicate(command.toByteArray(), 0);
+  }
+
+  /** The same for a command that has so many appends. Its array must not change any more. */
+  public CompletableFuture<List<Outcome>> replicate(byte[] command, int appends) {
+    appenders.commitHold().expect(appends);
+    if (command.length > config.tuning().entryBytes() - 1024) {
       return CompletableFuture.failedFuture(
           new NotAppendedException(
               "the entry has "
-                  + command.size()
+                  + command.length
                   + " bytes; the limit (entryBytes) is "
                   + config.tuning().entryBytes()));
     }
@@ -385,8 +391,7 @@ public final class RaftMember implements GroupMember {
             .setServerId(division.getId())
             .setGroupId(groupId)
             .setCallId(entry.callId())
-            .setMessage(
-                Message.valueOf(UnsafeByteOperations.unsafeWrap(command.asReadOnlyByteBuffer())))
+            .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
             .setType(RaftClientRequest.writeRequestType())
             .build();
     CompletableFuture<RaftClientReply> reply;

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower that has everything learns a new commit index at once. Ratis wakes the sender for
  * it, but the sender then finds no entries and sends nothing until the next heartbeat. Only while
- * entries follow each other closely is it left to the next one, for {@link #HOLD_NANOS} at most: a
- * message of its own costs nearly as much as an entry.
+ * entries follow each other closely is it left to the next one, for as long as {@link CommitHold}
+ * says: a message of its own costs nearly as much as an entry.
  *
  * <p>The sender is woken only if it has something to send. Ratis wakes it for every answer.
  *
@@ -71,11 +71,6 @@ final class TrackedAppender extends GrpcLogAppender {
 
   /** How long the sender waits after it found nothing to send; it is woken earlier if there is. */
   private static final long IDLE_MILLIS = 5;
-
-  /** Entries follow closely if they are sent so soon after the answer to those before. */
-  private static final long CLOSELY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
-
-  private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LogAppenders appenders;
   private final MemberDisk disk;
@@ -255,8 +250,8 @@ final class TrackedAppender extends GrpcLogAppender {
     int entries = request.getEntriesCount();
     if (entries > 0) {
       long now = System.nanoTime();
-      boolean closely = hasPendingDataRequests() || now - entriesAnsweredNanos < CLOSELY_NANOS;
-      heldUntilNanos = closely ? now + HOLD_NANOS : now;
+      long gap = hasPendingDataRequests() ? 0 : now - entriesAnsweredNanos;
+      heldUntilNanos = now + appenders.commitHold().nanosAfter(gap);
     }
     // A heartbeat beside entries names no place in the log, and commits nothing.
     if (entries > 0 || request.hasPreviousLog()) {
