@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param electionTimeoutMax and at most this long; the leader that hears no majority for this long
  *     steps down
  * @param logSegmentBytes the size of a Raft log file
- * @param logPreallocatedBytes by how much a log file grows ahead of what is written
+ * @param logPreallocatedBytes by how much a log file grows ahead of what is written. The disk is
+ *     sent zeros for that room, unless an entry fills it before the next sync
  * @param logCacheBytes how much of closed log files stays in memory
  * @param entryBytes the largest Raft entry, and how much is sent to a follower at once; an append
  *     of 4 MiB must fit
@@ -75,7 +76,7 @@ public record RaftTuning(
         Duration.ofMillis(1_000),
         Duration.ofMillis(1_600),
         64L * MIB,
-        4L * MIB,
+        256 << 10,
         64L * MIB,
         8 * MIB,
         64,
