@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.SessionProtocol;
 import com.linecorp.armeria.server.GracefulShutdown;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.netty.util.NetUtil;
@@ -196,6 +197,15 @@ public final class Gateway implements AutoCloseable {
             .quietPeriod(Duration.ZERO)
             .timeout(config.drain().plus(LAST_WORDS))
             .build());
+    // Armeria flushes an answer's headers and its body one by one: two packets, and two system
+    // calls.
+    server.childChannelPipelineCustomizer(
+        pipeline ->
+            pipeline.replace(
+                FlushConsolidationHandler.class,
+                null,
+                new FlushConsolidationHandler(
+                    FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true)));
     ResetFloods.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
     // Last, since pages take whatever nothing else does.
