@@ -5,6 +5,9 @@ import statistics
 import subprocess
 import tempfile
 import time
+from pathlib import Path
+
+SECTOR_BYTES = 512
 
 
 def sync_us(directory):
@@ -17,6 +20,31 @@ def sync_us(directory):
             os.fdatasync(file)
 
         return median_us(extend)
+
+
+def has_disk(directory):
+    return disk_counters(directory).exists()
+
+
+def disk_counters(directory):
+    device = os.stat(directory).st_dev
+    return Path(f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat")
+
+
+def written_bytes_at_rest(directory):
+    """Waits until the directory's disk takes less than 1 MiB in two seconds, and returns what it has taken in all."""
+
+    def written():
+        os.sync()
+        return int(disk_counters(directory).read_text().split()[6]) * SECTOR_BYTES
+
+    before = written()
+    for _ in range(150):
+        time.sleep(2)
+        if (now := written()) - before < 1 << 20:
+            return now
+        before = now
+    raise RuntimeError(f"the disk of {directory} has not come to rest in five minutes")
 
 
 def round_trip_us():

@@ -11,25 +11,28 @@ from load import Load, listens
 # A gRPC message with an AppendRequest: one event of the source "s" and the type "T".
 APPEND = bytes.fromhex("000000000a 1a08 0a06 0a0173 120154")
 START_LIMIT_SECONDS = 120
+# The last digit of a node's ports.
+CLIENTS, PEERS, ADMIN = 0, 1, 2
 
 
 class Cluster:
     NODES = (1, 2, 3)
 
-    def __init__(self, launcher, work, seconds):
-        self.launcher, self.work, self.seconds = launcher, work, seconds
+    def __init__(self, launcher, work, seconds, first_port=5100):
+        """The cluster uses ports from `first_port` to 80 above it."""
+        self.launcher, self.work, self.seconds, self.first_port = launcher, work, seconds, first_port
+        self.gateway_url = f"http://127.0.0.1:{first_port + 80}"
         self.processes = {}
         self.safepoints_read = {}
         self.targets = ",".join(map(self.address, self.NODES))
         self.environment = {"VARVE_MEMORY": "3GiB", **os.environ, "VARVE_TARGET": self.targets}
         members = [
-            {"id": f"n{n}", "clientAddress": self.address(n), "peerAddress": f"127.0.0.1:51{n}1"} for n in self.NODES
+            {"id": f"n{n}", "clientAddress": self.address(n), "peerAddress": self.address(n, PEERS)} for n in self.NODES
         ]
         (work / "node.yaml").write_text(json.dumps({"members": members}))
 
-    @staticmethod
-    def address(node):
-        return f"127.0.0.1:51{node}0"
+    def address(self, node, service=CLIENTS):
+        return f"127.0.0.1:{self.first_port + 10 * node + service}"
 
     def varve(self, command):
         return subprocess.check_output([self.launcher, *command.split()], env=self.environment, text=True)
@@ -53,18 +56,20 @@ class Cluster:
     def warm_up(self, scenario, seconds):
         self.varve(f"bench {scenario} --warmup 0 --seconds {seconds}")
 
+    def head(self):
+        return json.loads(self.varve("head --json"))["head"]
+
     def followers(self):
         described = self.varve("cluster describe")
         return [n for n in self.NODES if f"leader n{n}" not in described]
 
     def start(self, n):
-        command = f"node --config node.yaml --node-id n{n} --data n{n} --set adminListen=127.0.0.1:51{n}2"
+        command = f"node --config node.yaml --node-id n{n} --data n{n} --set adminListen={self.address(n, ADMIN)}"
         self.processes[n] = self.spawn(command, f"n{n}")
 
-    @staticmethod
-    def metric(node, name):
+    def metric(self, node, name):
         """Its values on a node, by their labels."""
-        text = subprocess.check_output(["curl", "-sf", "--noproxy", "*", f"http://127.0.0.1:51{node}2/metrics"], text=True)
+        text = subprocess.check_output(["curl", "-sf", "--noproxy", "*", f"http://{self.address(node, ADMIN)}/metrics"], text=True)
         return {labels: float(value) for labels, value in re.findall(rf"(?m)^{name}(\{{.*\}}|) (\S+)$", text)}
 
     def restart(self, nodes):
@@ -125,12 +130,13 @@ class Cluster:
 
     @contextlib.contextmanager
     def gateway(self):
-        settings = {"listen": "127.0.0.1:5180", "targets": self.targets, "identity": {"mode": "open"}}
+        listen = self.gateway_url.removeprefix("http://")
+        settings = {"listen": listen, "targets": self.targets, "identity": {"mode": "open"}}
         (self.work / "gateway.yaml").write_text(json.dumps(settings))
         with self.spawn("gateway --config gateway.yaml", "gateway") as process:
             try:
                 self.await_ready(process, "gateway")
-                yield f"http://{settings['listen']}"
+                yield self.gateway_url
             finally:
                 process.terminate()
 
