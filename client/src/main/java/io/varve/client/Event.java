@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * An event as the log holds it. Labels that were not set are empty strings.
  *
- * @param position its place in the log: 1, 2, 3 … 2^63−1, without gaps
+ * @param position its place in the log: 1, 2, 3 … 2^63−1, without gaps until events expire
  * @param source the event source: what the event is about
  * @param version the source's version with this event; a source's first event has version 1
  * @param type the event type

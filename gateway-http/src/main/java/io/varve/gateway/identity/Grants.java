@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * source; {@code {client}} within a prefix stands for the client's id. A prefix is compared with
  * the source as it is, character by character: a source is a name, not a path. Whatever they say,
  * nobody may append to {@linkplain OwnSource Varve's own sources}, and only who may read every
- * source may read those. Immutable.
+ * source may read those; a client's own intents and verdicts are the exceptions. Immutable.
  *
  * @param read prefixes of the sources it may read, at most {@value #MAX_PREFIXES}
  * @param append prefixes of the sources it may append to, as many
