@@ -356,10 +356,8 @@ public final class StoredEvent implements Lookup {
         (int) (recordedMicros % 1_000_000 * 1_000));
     out.number(RecordedEvent.TOMBSTONE_FIELD_NUMBER, tombstone() ? 1 : 0);
     if (occurred.isPresent()) {
-      out.time(
-          RecordedEvent.OCCURRED_FIELD_NUMBER,
-          occurred.get().getSeconds(),
-          occurred.get().getNanos());
+      Timestamp time = occurred.get();
+      out.time(RecordedEvent.OCCURRED_FIELD_NUMBER, time.getSeconds(), time.getNanos());
     }
     out.number(RecordedEvent.CLIENT_SEQUENCE_FIELD_NUMBER, clientSequence);
     for (int field = 0; field < FIRST_TAG + tagCount; field++) {
