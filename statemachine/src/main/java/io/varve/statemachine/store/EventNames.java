@@ -1,7 +1,8 @@
 package io.varve.statemachine.store;
 
 import io.varve.statemachine.condition.LabelKind;
-import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
 
 /**
  * Reads the names by which one of {@link EncodedEvents} is found, in the order of its record:
@@ -10,11 +11,13 @@ import java.util.Arrays;
 final class EventNames {
   private final RepeatedText sources = new RepeatedText();
   private final RepeatedText keys = new RepeatedText();
-  private final RepeatedText[] labels = new RepeatedText[LabelKind.values().length];
+  private final Map<LabelKind, RepeatedText> labels = new EnumMap<>(LabelKind.class);
   private ByteReader in = new ByteReader(new byte[0]);
 
   EventNames() {
-    Arrays.setAll(labels, kind -> new RepeatedText());
+    for (LabelKind kind : LabelKind.values()) {
+      labels.put(kind, new RepeatedText());
+    }
   }
 
   /** Begins at an event's source. */
@@ -41,7 +44,7 @@ final class EventNames {
   }
 
   String label(LabelKind kind) {
-    return next(labels[kind.ordinal()]);
+    return next(labels.get(kind));
   }
 
   int tagCount() {
