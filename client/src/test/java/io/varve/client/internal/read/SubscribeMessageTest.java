@@ -47,7 +47,7 @@ class SubscribeMessageTest {
     int which = random.nextInt(4);
     String text = List.of("", "é", "éé", field.getName().repeat(40)).get(which);
     return switch (field.getJavaType()) {
-      case LONG -> (1L << 20 * which) - 1;
+      case LONG -> (1L << (20 * which)) - 1;
       case BOOLEAN -> random.nextBoolean();
       case STRING -> text;
       case BYTE_STRING -> ByteString.copyFromUtf8(text);
