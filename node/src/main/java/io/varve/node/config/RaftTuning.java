@@ -76,7 +76,7 @@ public record RaftTuning(
         Duration.ofMillis(1_000),
         Duration.ofMillis(1_600),
         64L * MIB,
-        256 << 10,
+        64 << 10,
         64L * MIB,
         8 * MIB,
         64,
