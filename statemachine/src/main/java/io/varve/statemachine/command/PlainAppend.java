@@ -37,7 +37,9 @@ public final class PlainAppend {
     this.events = events;
   }
 
-  /** Reads an append, and returns whether it is plain. If not, nothing of it may be used. */
+  /**
+   * Reads an append, and returns whether it is plain. If not, only {@link #encodeAll} may follow.
+   */
   public boolean read(AppendBytes append) {
     int end = append.to;
     in.start(append.array, append.from, end);
@@ -95,6 +97,18 @@ public final class PlainAppend {
     }
     knownPosition = in.varint();
     return in.isAt(end);
+  }
+
+  /**
+   * Leaves all events of the append that was read last in {@link #events}, also if it is not plain.
+   *
+   * @param parsed that append
+   */
+  public void encodeAll(Append parsed) {
+    // Events come first, so most often what is not plain stands behind them.
+    if (events.count() != parsed.getEventsCount()) {
+      events.encode(parsed.getEventsList());
+    }
   }
 
   /** Whether every source has the version that is expected of it. */

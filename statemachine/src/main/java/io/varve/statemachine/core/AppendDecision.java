@@ -92,7 +92,7 @@ final class AppendDecision {
   }
 
   private Outcome decide(Append append, long recordedMicros, LogSettings settings) {
-    encoded.encode(append.getEventsList());
+    plain.encodeAll(append);
     RecordedTime recorded = recorded(append, recordedMicros);
     if (append.hasOrigin()) {
       return origins.decide(append, encoded, recorded);

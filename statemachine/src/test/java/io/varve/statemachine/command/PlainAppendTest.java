@@ -94,6 +94,7 @@ class PlainAppendTest {
         change.accept(append);
 
         assertThat(read(append.build().toByteArray())).as("%s", append).isFalse();
+        assertEncodesAll(append.build());
       }
     }
   }
@@ -108,11 +109,17 @@ class PlainAppendTest {
       } else {
         bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
       }
-      if (read(bytes)) {
-        try {
-          assertReadAs(Append.parseFrom(bytes));
+      boolean isPlain = read(bytes);
+      try {
+        Append parsed = Append.parseFrom(bytes);
+        if (isPlain) {
+          assertReadAs(parsed);
           taken++;
-        } catch (InvalidProtocolBufferException e) {
+        } else {
+          assertEncodesAll(parsed);
+        }
+      } catch (InvalidProtocolBufferException e) {
+        if (isPlain) {
           // A leader has parsed every append, so no entry has such text.
           assertThat(e).hasMessageContaining("invalid UTF-8");
         }
@@ -122,6 +129,19 @@ class PlainAppendTest {
     assertThat(taken).isBetween(5_000, 25_000);
   }
 
+  @Test
+  void encodesEventsThatStandBehindOtherFields() throws Exception {
+    ByteString twoInOne =
+        usual()
+            .setOrigin(Origin.getDefaultInstance())
+            .build()
+            .toByteString()
+            .concat(usual().build().toByteString());
+
+    assertThat(read(twoInOne.toByteArray())).isFalse();
+    assertEncodesAll(Append.parseFrom(twoInOne));
+  }
+
   /** With other bytes before and behind it, as in an entry. */
   private boolean read(byte[] append) {
     byte[] entry = bytes(append.length + 20).toByteArray();
@@ -129,14 +149,23 @@ class PlainAppendTest {
     return plain.read(new AppendBytes(entry, 10, 10 + append.length));
   }
 
-  private void assertReadAs(Append append) {
+  private void assertEncodesAll(Append append) {
+    plain.encodeAll(append);
+    assertHasTheEventsOf(append);
+  }
+
+  private void assertHasTheEventsOf(Append append) {
     EncodedEvents parsed = new EncodedEvents();
     parsed.encode(append.getEventsList());
 
-    assertThat(AppendStructure.check(append)).isEmpty();
-    assertThat(append.hasOrigin() || append.hasRecorded() || append.hasReaction()).isFalse();
     assertThat(encoded.count()).isEqualTo(append.getEventsCount());
     assertThat(encoded.digestHigh()).isEqualTo(parsed.digestHigh());
+  }
+
+  private void assertReadAs(Append append) {
+    assertHasTheEventsOf(append);
+    assertThat(AppendStructure.check(append)).isEmpty();
+    assertThat(append.hasOrigin() || append.hasRecorded() || append.hasReaction()).isFalse();
     assertThat(plain.holdsIn(log))
         .isEqualTo(new ConditionCheck(log).check(append.getConditionsList(), 0).isEmpty());
     assertThat(plain.hasId()).isEqualTo(append.hasAppendId());
