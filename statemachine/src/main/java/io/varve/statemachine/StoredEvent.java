@@ -1,7 +1,6 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
 import com.google.protobuf.Timestamp;
@@ -106,7 +105,7 @@ public final class StoredEvent implements Lookup {
 
   private StoredEvent(byte[] record) {
     this.record = record;
-    RecordReader in = new RecordReader(record);
+    ByteReader in = new ByteReader(record);
     format = in.readByte();
     if (format < FORMAT || format > MISSING_FORMAT) {
       throw new StoreException(
@@ -122,13 +121,13 @@ public final class StoredEvent implements Lookup {
             ? Optional.empty()
             : Optional.of(
                 Timestamp.newBuilder()
-                    .setSeconds(CodedInputStream.decodeZigZag64(in.readVarint()))
-                    .setNanos((int) CodedInputStream.decodeZigZag64(in.readVarint()))
+                    .setSeconds(in.readSignedVarint())
+                    .setNanos((int) in.readSignedVarint())
                     .build());
     sourceStart = in.offset();
     int[] found = new int[2 * (FIRST_TAG + USUAL_TAGS)];
     skip(in, found, SOURCE, KEY);
-    tagCount = in.readSize();
+    tagCount = in.readLength();
     spans = tagCount <= USUAL_TAGS ? found : Arrays.copyOf(found, 2 * (FIRST_TAG + tagCount));
     skip(in, spans, FIRST_TAG, FIRST_TAG + tagCount);
     skip(in, spans, KEY, CLIENT_ID);
@@ -141,9 +140,9 @@ public final class StoredEvent implements Lookup {
     in.skip(SALT_BYTES);
   }
 
-  private static void skip(RecordReader in, int[] spans, int from, int to) {
+  private static void skip(ByteReader in, int[] spans, int from, int to) {
     for (int field = from; field < to; field++) {
-      int length = in.readSize();
+      int length = in.readLength();
       spans[2 * field] = in.offset();
       spans[2 * field + 1] = length;
       in.skip(length);

@@ -1,5 +1,7 @@
 package io.varve.statemachine;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+
 /**
  * A committed command this node cannot understand. Nothing was applied; the node must halt, for to
  * skip the entry would be to diverge.
@@ -11,7 +13,8 @@ public final class UnknownCommandException extends RuntimeException {
     super(message);
   }
 
-  public UnknownCommandException(String message, Throwable cause) {
-    super(message, cause);
+  /** For bytes that are no command. */
+  public UnknownCommandException(InvalidProtocolBufferException cause) {
+    super("the command cannot be parsed: " + cause.getMessage(), cause);
   }
 }

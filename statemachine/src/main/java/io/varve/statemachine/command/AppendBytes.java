@@ -30,7 +30,7 @@ public final class AppendBytes {
     try {
       return Append.parser().parseFrom(array, from, to - from);
     } catch (InvalidProtocolBufferException e) {
-      throw new UnknownCommandException("the command cannot be parsed: " + e.getMessage(), e);
+      throw new UnknownCommandException(e);
     }
   }
 }

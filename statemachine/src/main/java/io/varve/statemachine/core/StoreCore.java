@@ -255,7 +255,7 @@ public final class StoreCore implements AutoCloseable {
     try {
       return Command.parser().parseFrom(bytes, 0, size);
     } catch (InvalidProtocolBufferException e) {
-      throw new UnknownCommandException("the command cannot be parsed: " + e.getMessage(), e);
+      throw new UnknownCommandException(e);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
+
 /**
  * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. The row of
  * an event that has expired is deleted.

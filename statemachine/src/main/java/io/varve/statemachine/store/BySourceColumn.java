@@ -1,5 +1,8 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
+
 /**
  * {@code by_source}: source number, version → the positions of that version and the next ones; or
  * the {@link Gap} that ends with that version.

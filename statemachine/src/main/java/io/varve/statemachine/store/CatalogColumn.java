@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.LogEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

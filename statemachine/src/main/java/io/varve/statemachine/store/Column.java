@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 import java.util.List;
@@ -174,7 +176,10 @@ public final class EncodedEvents {
 
   /** Hashes a new event's source, with its length. */
   void hashSource(int index, Sha256 hash) {
-    hash.update(out.array(), sourceStarts[index], names(index).sourceSize());
+    ByteReader in = new ByteReader(out.array());
+    in.seek(sourceStarts[index]);
+    in.skipString();
+    hash.update(out.array(), sourceStarts[index], in.offset() - sourceStarts[index]);
   }
 
   void writeHeader(int index, ByteWriter target) {

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.condition.LabelKind;
 import java.util.EnumMap;
 import java.util.Map;
@@ -34,13 +35,6 @@ final class EventNames {
 
   String source() {
     return next(sources);
-  }
-
-  /** Passes the source, and returns how many bytes it takes with its length. */
-  int sourceSize() {
-    int start = in.offset();
-    in.skipString();
-    return in.offset() - start;
   }
 
   String label(LabelKind kind) {

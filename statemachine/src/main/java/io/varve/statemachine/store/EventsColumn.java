@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;

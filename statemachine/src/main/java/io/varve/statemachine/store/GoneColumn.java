@@ -2,6 +2,8 @@ package io.varve.statemachine.store;
 
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.condition.LabelKind;

@@ -18,7 +18,7 @@ final class LabelTable {
   private final LogColumns log;
   private final NamesColumn names;
   private final LabelsColumn labels;
-  private final LruMap<Label, LabelEntry> cache;
+  private final SecondChanceMap<Label, LabelEntry> cache;
 
   private long nextNumber;
 
@@ -32,7 +32,7 @@ final class LabelTable {
     this.log = log;
     this.names = log.names();
     this.labels = log.store().labels();
-    this.cache = new LruMap<>(capacity);
+    this.cache = new SecondChanceMap<>(capacity);
     this.nextNumber = nextNumber;
   }
 

@@ -1,5 +1,8 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
+
 /** {@code labels}: label number, position → the next positions. One posting list per label. */
 final class LabelsColumn extends ListColumn {
   static final String NAME = "labels";

@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,11 +44,11 @@ abstract class ListColumn extends Column {
   final void add(long list, long place, long position) {
     ListBlock tail = tails.get(list);
     if (tail == null) {
-      tails.put(list, new ListBlock(place, position));
+      var unused = begin(list, place, position);
     } else {
       tail.add(position);
+      tailPositions++;
     }
-    tailPositions++;
   }
 
   /** The same, without a search if the list's entry knows the tail. */
@@ -57,10 +59,16 @@ abstract class ListColumn extends Column {
     } else if (tails.containsKey(list)) {
       add(list, place, position);
     } else {
-      add(list, place, position);
       entry.tail = firstNumber + numbered.size();
-      numbered.add(tails.get(list));
+      numbered.add(begin(list, place, position));
     }
+  }
+
+  private ListBlock begin(long list, long place, long position) {
+    ListBlock tail = new ListBlock(place, position);
+    tails.put(list, tail);
+    tailPositions++;
+    return tail;
   }
 
   /** By list. They may reach beyond the head, into the entry that is being applied. */

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.validation.AppendStructure;
 import java.io.IOException;

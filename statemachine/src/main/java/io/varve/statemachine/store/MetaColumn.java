@@ -1,6 +1,8 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
 import java.util.Optional;
 import java.util.OptionalLong;

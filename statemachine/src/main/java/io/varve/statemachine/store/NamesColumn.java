@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.condition.LabelKind;
 import java.nio.charset.StandardCharsets;
 import org.rocksdb.ReadOptions;

@@ -1,5 +1,7 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -15,7 +15,7 @@ final class OriginTable {
 
   private final OriginsColumn origins;
   private final ByOriginColumn byOrigin;
-  private final LruMap<OriginName, StagedOrigin> cache = new LruMap<>(CACHED);
+  private final SecondChanceMap<OriginName, StagedOrigin> cache = new SecondChanceMap<>(CACHED);
   private final List<StagedOrigin> staged = new ArrayList<>();
 
   /** How many origins have a number. */

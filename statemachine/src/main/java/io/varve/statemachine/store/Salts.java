@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoredEvent;
 import java.util.Arrays;
 

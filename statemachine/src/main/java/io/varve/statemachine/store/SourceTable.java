@@ -14,7 +14,7 @@ final class SourceTable {
   private final SourcesColumn sources;
   private final BySourceColumn bySource;
   private final LogColumns log;
-  private final LruMap<String, SourceEntry> cache;
+  private final SecondChanceMap<String, SourceEntry> cache;
 
   private long nextNumber;
 
@@ -25,7 +25,7 @@ final class SourceTable {
     this.log = log;
     this.sources = log.sources();
     this.bySource = log.store().bySource();
-    this.cache = new LruMap<>(capacity);
+    this.cache = new SecondChanceMap<>(capacity);
     this.nextNumber = nextNumber;
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.OwnType;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.ConflictingEvent;

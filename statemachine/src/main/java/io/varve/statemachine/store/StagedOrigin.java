@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * What the writer knows of one origin: which of its numbers have landed and where, those that the
  * entry being applied adds included. Not thread-safe.
  */
-public final class StagedOrigin extends LruMap.Value {
+public final class StagedOrigin extends SecondChanceMap.Value {
 
   /** Stands for the position of a number whose event has expired. */
   public static final long EXPIRED = -1;

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.EventBatch;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TestRecords;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class LruMapTest {
-  private final LruMap<String, LruMap.Value> map = new LruMap<>(2);
+class SecondChanceMapTest {
+  private final SecondChanceMap<String, SecondChanceMap.Value> map = new SecondChanceMap<>(2);
 
   private void put(String... keys) {
     for (String key : keys) {
-      map.put(key, new LruMap.Value());
+      map.put(key, new SecondChanceMap.Value());
     }
   }
 

@@ -1,15 +1,17 @@
-package io.varve.statemachine.store;
+package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.varve.statemachine.StoreException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what a {@link ByteWriter} wrote. Running past the end is a {@link StoreException}. */
-final class ByteReader {
+/**
+ * Reads what a {@link ByteWriter} wrote. Running past the end is a {@link StoreException}. Not
+ * thread-safe.
+ */
+public final class ByteReader {
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -18,39 +20,39 @@ final class ByteReader {
   private int at;
 
   /** Over an array that is not changed any more: byte strings read here share it. */
-  ByteReader(byte[] bytes) {
+  public ByteReader(byte[] bytes) {
     this.bytes = bytes;
   }
 
-  int offset() {
+  public int offset() {
     return at;
   }
 
-  byte[] array() {
+  public byte[] array() {
     return bytes;
   }
 
-  void seek(int offset) {
+  public void seek(int offset) {
     at = offset;
   }
 
-  int remaining() {
+  public int remaining() {
     return bytes.length - at;
   }
 
-  int readByte() {
+  public int readByte() {
     require(1);
     return bytes[at++] & 0xFF;
   }
 
-  long readLong() {
+  public long readLong() {
     require(Long.BYTES);
     long value = (long) LONG.get(bytes, at);
     at += Long.BYTES;
     return value;
   }
 
-  long readVarint() {
+  public long readVarint() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
       int next = readByte();
@@ -62,30 +64,30 @@ final class ByteReader {
     throw new StoreException("a varint is longer than ten bytes");
   }
 
-  long readSignedVarint() {
+  public long readSignedVarint() {
     long value = readVarint();
     return (value >>> 1) ^ -(value & 1);
   }
 
-  String readString() {
+  public String readString() {
     int length = readLength();
     String value = length == 0 ? "" : new String(bytes, at, length, StandardCharsets.UTF_8);
     at += length;
     return value;
   }
 
-  void skipString() {
+  public void skipString() {
     int length = readLength(); // Moves, so it must not stand within a compound assignment.
     at += length;
   }
 
   /** A byte string with its length before it. */
-  ByteString readBytes() {
+  public ByteString readBytes() {
     return readBytes(readLength());
   }
 
   /** The next bytes, so many. */
-  ByteString readBytes(int length) {
+  public ByteString readBytes(int length) {
     require(length);
     if (length == 0) {
       return ByteString.EMPTY;
@@ -95,18 +97,18 @@ final class ByteReader {
     return value;
   }
 
-  void skip(int length) {
+  public void skip(int length) {
     require(length);
     at += length;
   }
 
-  void copyTo(ByteWriter target, int length) {
+  public void copyTo(ByteWriter target, int length) {
     require(length);
     target.write(bytes, at, length);
     at += length;
   }
 
-  int readLength() {
+  public int readLength() {
     long length = readVarint();
     if (length < 0 || length > remaining()) {
       throw new StoreException("a length of " + length + " runs past the end");
@@ -121,7 +123,7 @@ final class ByteReader {
   }
 
   /** Eight bytes of an array as a number, most significant first. */
-  static long longAt(byte[] bytes, int offset) {
+  public static long longAt(byte[] bytes, int offset) {
     return (long) LONG.get(bytes, offset);
   }
 }

@@ -1,4 +1,4 @@
-package io.varve.statemachine.store;
+package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
 import java.lang.invoke.MethodHandles;
@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growing byte array with the few encodings the store's formats are made of. */
-final class ByteWriter {
+/** A growing byte array with the few encodings the store's formats are made of. Not thread-safe. */
+public final class ByteWriter {
 
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -16,41 +16,41 @@ final class ByteWriter {
   private byte[] bytes;
   private int size;
 
-  ByteWriter(int capacity) {
+  public ByteWriter(int capacity) {
     bytes = new byte[capacity];
   }
 
   /** The array written to; replaced when it grows, so not to be kept across writes. */
-  byte[] array() {
+  public byte[] array() {
     return bytes;
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
-  void clear() {
+  public void clear() {
     size = 0;
   }
 
-  byte[] toByteArray() {
+  public byte[] toByteArray() {
     return Arrays.copyOf(bytes, size);
   }
 
-  void writeByte(int value) {
+  public void writeByte(int value) {
     ensure(1);
     bytes[size++] = (byte) value;
   }
 
   /** Eight bytes, most significant first. */
-  void writeLong(long value) {
+  public void writeLong(long value) {
     ensure(Long.BYTES);
     LONG.set(bytes, size, value);
     size += Long.BYTES;
   }
 
   /** Seven bits per byte, least significant group first; at most ten bytes. */
-  void writeVarint(long value) {
+  public void writeVarint(long value) {
     ensure(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
@@ -61,28 +61,28 @@ final class ByteWriter {
   }
 
   /** A signed number as a varint, small magnitudes short. */
-  void writeSignedVarint(long value) {
+  public void writeSignedVarint(long value) {
     writeVarint((value << 1) ^ (value >> 63));
   }
 
-  void write(byte[] source) {
+  public void write(byte[] source) {
     write(source, 0, source.length);
   }
 
-  void write(byte[] source, int offset, int length) {
+  public void write(byte[] source, int offset, int length) {
     ensure(length);
     System.arraycopy(source, offset, bytes, size, length);
     size += length;
   }
 
-  void write(ByteString source) {
+  public void write(ByteString source) {
     ensure(source.size());
     source.copyTo(bytes, size);
     size += source.size();
   }
 
   /** The length in bytes as a varint, then UTF-8. */
-  void writeString(String value) {
+  public void writeString(String value) {
     if (value.isEmpty()) {
       writeByte(0);
       return;
@@ -93,27 +93,27 @@ final class ByteWriter {
   }
 
   /** The length as a varint, then the bytes. */
-  void writeBytes(ByteString value) {
+  public void writeBytes(ByteString value) {
     writeVarint(value.size());
     write(value);
   }
 
   /** Overwrites four bytes that stand already, least significant first. */
-  void setIntLittleEndian(int at, int value) {
+  public void setIntLittleEndian(int at, int value) {
     for (int i = 0; i < Integer.BYTES; i++) {
       bytes[at + i] = (byte) (value >>> (i * 8));
     }
   }
 
   /** Leaves out bytes, to be overwritten later; they are zero. */
-  void skip(int count) {
+  public void skip(int count) {
     ensure(count);
     Arrays.fill(bytes, size, size + count, (byte) 0);
     size += count;
   }
 
   /** How many bytes a value takes as a varint. */
-  static int varintLength(long value) {
+  public static int varintLength(long value) {
     return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
   }
 

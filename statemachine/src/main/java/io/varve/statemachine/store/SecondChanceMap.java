@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A use only marks its value, which then gets a second chance. Keeping the exact order would
  * change references between old objects, and each such change is work for the collector.
  */
-final class LruMap<K, V extends LruMap.Value> {
+final class SecondChanceMap<K, V extends SecondChanceMap.Value> {
   /** What the map can hold. */
   static class Value {
     private boolean used;
@@ -20,7 +20,7 @@ final class LruMap<K, V extends LruMap.Value> {
   private final Map<K, V> map = new LinkedHashMap<>();
   private final int capacity;
 
-  LruMap(int capacity) {
+  SecondChanceMap(int capacity) {
     this.capacity = capacity;
   }
 
