@@ -132,6 +132,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> responses) {
+    // gRPC takes this only while the call is being started, and the stream may begin later.
     ((ServerCallStreamObserver<SubscribeResponse>) responses)
         .setOnReadyThreshold(reads.subscriptionBytesAhead());
     stream(

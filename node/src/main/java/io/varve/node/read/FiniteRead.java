@@ -13,6 +13,7 @@ import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends the events that exist when it begins. */
@@ -63,6 +64,9 @@ final class FiniteRead extends EventStream<ReadResponse> {
   private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
 
+  /** Is shown each message. */
+  private final Consumer<ReadResponse> sent;
+
   private long left;
   private boolean begun;
 
@@ -79,12 +83,14 @@ final class FiniteRead extends EventStream<ReadResponse> {
       Range range,
       LogReader reader,
       Supplier<ByteString> logIdentity,
-      ReadOptions options) {
+      ReadOptions options,
+      Consumer<ReadResponse> sent) {
     super(workers, reader, sink, whenOver);
     this.range = range;
     this.reader = reader;
     this.logIdentity = logIdentity;
     this.options = options;
+    this.sent = sent;
     this.left = range.limit() == 0 ? Long.MAX_VALUE : range.limit();
   }
 
@@ -133,7 +139,9 @@ final class FiniteRead extends EventStream<ReadResponse> {
       if (leftOut > 0 || searching) {
         response.setLookedAt(lookedAt);
       }
-      sink().next(response.build());
+      ReadResponse message = response.build();
+      sent.accept(message);
+      sink().next(message);
     }
     if (exhausted) {
       complete();

@@ -325,8 +325,7 @@ public final class LogReads implements AutoCloseable {
   }
 
   /** Sends the events that exist. */
-  public void read(ReadRequest request, MessageSink<ReadResponse> caller, long deadlineNanos) {
-    MessageSink<ReadResponse> sink = new CountedSink<>(caller, metrics::sent);
+  public void read(ReadRequest request, MessageSink<ReadResponse> sink, long deadlineNanos) {
     ServedLog log;
     FiniteRead.Range range;
     try {
@@ -338,7 +337,8 @@ public final class LogReads implements AutoCloseable {
     }
     StreamEnd end = new StreamEnd();
     FiniteRead read =
-        new FiniteRead(workers, sink, end, range, log.reader(), log.identity(), options);
+        new FiniteRead(
+            workers, sink, end, range, log.reader(), log.identity(), options, metrics::sent);
     if (admit(read, sink, end)) {
       startWhen(
           () -> log.freshness().reached(request.getConsistency(), deadlineNanos),

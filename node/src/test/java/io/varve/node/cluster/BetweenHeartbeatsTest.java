@@ -10,6 +10,7 @@ import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
 import io.varve.testing.nodes.TestCluster;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -59,6 +60,27 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
       cluster.node(leader).announceCommit();
       for (String id : cluster.ids()) {
         cluster.awaitHead(id, position);
+      }
+      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
+    }
+  }
+
+  /** The leader holds such a commit back for the next entry, and none comes. */
+  @Test
+  void followersHearOfTheLastCommitOfACrowdBeforeTheNextHeartbeat() {
+    cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
+    String leader = cluster.awaitLeader();
+    Append[] crowd = new Append[64];
+    Arrays.fill(crowd, Append.newBuilder().addEvents(TestCluster.event("s", 10)).build());
+
+    for (int round = 1; round <= 10; round++) {
+      for (int entry = 0; entry < 3; entry++) {
+        cluster.node(leader).replicate(TestCluster.command(crowd)).join();
+      }
+      long started = System.nanoTime();
+      cluster.node(leader).announceCommit();
+      for (String id : cluster.ids()) {
+        cluster.awaitHead(id, 3L * round * crowd.length);
       }
       assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
     }

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
@@ -22,6 +23,7 @@ import io.varve.proto.v1.GetAppendResponse;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.GetSourceRequest;
 import io.varve.proto.v1.GetSourceResponse;
+import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.PrefixFilter;
 import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
@@ -36,6 +38,7 @@ import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -562,6 +565,29 @@ class LogReadsTest {
     assertThat(positions(sink.next())).containsExactly(4L, 5L);
     sink.cancel();
     Eventually.holds("its end", () -> reads.openStreams() == 0);
+  }
+
+  @Test
+  void aSubscriptionThatCatchesUpGetsUpTo1024EventsInAMessage() throws Exception {
+    reopen(options -> options.withSizes(options.batchEvents(), 1, options.checkpointPositions()));
+    for (int i = 0; i < 11; i++) {
+      land(Append.newBuilder().addAllEvents(Collections.nCopies(100, event("a", "T"))).build());
+    }
+    PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
+
+    assertThat(positions(sink.next())).hasSize(1_024);
+    assertThat(positions(sink.next())).hasSize(76);
+  }
+
+  @Test
+  void aSubscriptionsMessageEndsWithTheEventThatPasses128KiB() throws Exception {
+    NewEvent large =
+        event("a", "T").toBuilder().setData(ByteString.copyFrom(new byte[10 << 10])).build();
+    land(Append.newBuilder().addAllEvents(Collections.nCopies(20, large)).build());
+    PacedSink<SubscribeResponse> sink = subscribe(SubscribeRequest.newBuilder());
+
+    assertThat(positions(sink.next())).hasSize(13);
+    assertThat(positions(sink.next())).hasSize(7);
   }
 
   @Test

@@ -17,8 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A {@link SubscribeResponse} whose events are decoded as the application gets them. A subscriber
- * that catches up would otherwise spend most of its time on messages that are only copied.
+ * A {@link SubscribeResponse} whose events are decoded straight into the application's class. A
+ * subscriber that catches up would otherwise spend most of its time on messages that are only
+ * copied.
  *
  * @param envelope the response; its batch, if it has one, is empty
  * @param events those of its batch
