@@ -263,7 +263,11 @@ final class OpenSources {
     for (Pulled.Recorded recorded : latest.events()) {
       keep(source, recorded);
       source.apply(recorded.event());
-      cameBack(source, recorded.event());
+      // A later page may be newer than the snapshot, which then lacks own events before this one.
+      // It comes again behind them.
+      if (recorded.event().position() <= latest.asOf()) {
+        cameBack(source, recorded.event());
+      }
     }
   }
 
