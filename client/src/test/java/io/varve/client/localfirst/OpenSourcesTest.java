@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
+import io.varve.sources.Intents;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -51,12 +52,14 @@ class OpenSourcesTest {
               NewEvent.builder("s", "New").key("a").build(),
               NewEvent.builder("s", "Other").key("b").build())) {
         ledger.outbox().append(event);
-        log.append(event);
+        log.push(
+            "client",
+            ledger.identity().bufferId(),
+            List.of(new FakeLog.Element(log.head() + 1, event)));
       }
-      String buffer = ledger.identity().bufferId();
 
-      Pulled snapshot = new Pulled.Latest(List.of(own(1, buffer), own(3, buffer)), 1);
-      for (Pulled next : List.of(snapshot, own(2, buffer), own(3, buffer))) {
+      Pulled snapshot = new Pulled.Latest(List.of(at(1), at(3)), 1);
+      for (Pulled next : List.of(snapshot, at(2), at(3))) {
         sources.pulled(log.identity(), Set.of("s"), List.of(next));
         assertThat(source.view().state().values())
             .map(LocalEvent::type)
@@ -71,31 +74,28 @@ class OpenSourcesTest {
     }
   }
 
-  /** The event at a position, as this client's of the same number. */
-  private Pulled.Recorded own(int position, String bufferId) {
-    Event plain = log.events().get(position - 1);
-    Event event =
-        new Event(
-            plain.position(),
-            plain.source(),
-            plain.version(),
-            plain.type(),
-            plain.sourceType(),
-            plain.streamType(),
-            plain.streamId(),
-            plain.tags(),
-            plain.key(),
-            plain.tombstone(),
-            plain.data(),
-            plain.contentType(),
-            plain.metadata(),
-            plain.occurred(),
-            plain.recorded(),
-            plain.id(),
-            "client",
-            bufferId,
-            position);
-    return new Pulled.Recorded(event, EventJson.write(event));
+  @Test
+  void aWishStaysUntilItsEventsComeInOrderAlthoughALaterPageHasOne(@TempDir Path directory) {
+    KeptIntent intent = IntentBook.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
+    log.append(NewEvent.builder("s", "Old").key("a").build());
+    log.append(NewEvent.builder("s", "Decided").key("a").tag(Intents.TAG + intent.id).build());
+    log.append(NewEvent.builder("s", "Other").key("b").tag(Intents.TAG + intent.id).build());
+    try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
+      OpenSources sources = Ledger.open(store, "client", 1).sources();
+      sources.intents().add(intent);
+      SourceState<Map<String, LocalEvent>> source = open(sources);
+
+      sources.pulled(
+          log.identity(), Set.of("s"), List.of(new Pulled.Latest(List.of(at(1), at(3)), 1)));
+      assertThat(source.view().state().values())
+          .map(LocalEvent::type)
+          .containsExactly("Wished", "Other");
+
+      sources.pulled(log.identity(), Set.of("s"), List.of(at(2)));
+      assertThat(source.view().state().values())
+          .map(LocalEvent::type)
+          .containsExactly("Decided", "Other");
+    }
   }
 
   private static SourceState<Map<String, LocalEvent>> open(OpenSources sources) {
