@@ -24,27 +24,33 @@ public final class ByteReader {
     this.bytes = bytes;
   }
 
+  /** Where in the array the next read begins. */
   public int offset() {
     return at;
   }
 
+  /** The whole array, not a copy. */
   public byte[] array() {
     return bytes;
   }
 
+  /** Goes on at an offset, from 0 to the length of the array. */
   public void seek(int offset) {
     at = offset;
   }
 
+  /** How many bytes are left to read. */
   public int remaining() {
     return bytes.length - at;
   }
 
+  /** One byte, from 0 to 255. */
   public int readByte() {
     require(1);
     return bytes[at++] & 0xFF;
   }
 
+  /** Eight bytes, most significant first. */
   public long readLong() {
     require(Long.BYTES);
     long value = (long) LONG.get(bytes, at);
@@ -52,6 +58,7 @@ public final class ByteReader {
     return value;
   }
 
+  /** What {@link ByteWriter#writeVarint} wrote. */
   public long readVarint() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
@@ -64,11 +71,13 @@ public final class ByteReader {
     throw new StoreException("a varint is longer than ten bytes");
   }
 
+  /** What {@link ByteWriter#writeSignedVarint} wrote. */
   public long readSignedVarint() {
     long value = readVarint();
     return (value >>> 1) ^ -(value & 1);
   }
 
+  /** UTF-8 with its length in bytes before it. */
   public String readString() {
     int length = readLength();
     String value = length == 0 ? "" : new String(bytes, at, length, StandardCharsets.UTF_8);
@@ -76,6 +85,7 @@ public final class ByteReader {
     return value;
   }
 
+  /** Passes a string without decoding it. */
   public void skipString() {
     int length = readLength(); // Moves, so it must not stand within a compound assignment.
     at += length;
@@ -97,17 +107,20 @@ public final class ByteReader {
     return value;
   }
 
+  /** Passes so many bytes. */
   public void skip(int length) {
     require(length);
     at += length;
   }
 
+  /** Reads so many bytes into a writer. */
   public void copyTo(ByteWriter target, int length) {
     require(length);
     target.write(bytes, at, length);
     at += length;
   }
 
+  /** A varint that is at most the number of bytes behind it. */
   public int readLength() {
     long length = readVarint();
     if (length < 0 || length > remaining()) {

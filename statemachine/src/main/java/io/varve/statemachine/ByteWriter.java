@@ -16,6 +16,7 @@ public final class ByteWriter {
   private byte[] bytes;
   private int size;
 
+  /** Empty, with room for so many bytes before it grows. */
   public ByteWriter(int capacity) {
     bytes = new byte[capacity];
   }
@@ -25,18 +26,22 @@ public final class ByteWriter {
     return bytes;
   }
 
+  /** How many bytes are written. */
   public int size() {
     return size;
   }
 
+  /** Forgets what was written, and keeps the room. */
   public void clear() {
     size = 0;
   }
 
+  /** A copy of what is written. */
   public byte[] toByteArray() {
     return Arrays.copyOf(bytes, size);
   }
 
+  /** The lowest eight bits. */
   public void writeByte(int value) {
     ensure(1);
     bytes[size++] = (byte) value;
@@ -65,16 +70,19 @@ public final class ByteWriter {
     writeVarint((value << 1) ^ (value >> 63));
   }
 
+  /** The bytes, without their length. */
   public void write(byte[] source) {
     write(source, 0, source.length);
   }
 
+  /** A part of an array, without its length. */
   public void write(byte[] source, int offset, int length) {
     ensure(length);
     System.arraycopy(source, offset, bytes, size, length);
     size += length;
   }
 
+  /** The bytes, without their length. */
   public void write(ByteString source) {
     ensure(source.size());
     source.copyTo(bytes, size);

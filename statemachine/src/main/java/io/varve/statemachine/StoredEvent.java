@@ -109,7 +109,7 @@ public final class StoredEvent implements Lookup {
     format = in.readByte();
     if (format < FORMAT || format > MISSING_FORMAT) {
       throw new StoreException(
-          "an event record has format " + format + ", not " + FORMAT + " to " + STUB_FORMAT);
+          "it has format " + format + ", not " + FORMAT + " to " + STUB_FORMAT);
     }
     position = in.readVarint();
     version = in.readVarint();
@@ -155,7 +155,11 @@ public final class StoredEvent implements Lookup {
    * @throws StoreException if it is cut, or of an unknown format
    */
   public static StoredEvent of(byte[] record) {
-    return new StoredEvent(record);
+    try {
+      return new StoredEvent(record);
+    } catch (StoreException e) {
+      throw new StoreException("an event record cannot be read: " + e.getMessage(), e);
+    }
   }
 
   /** The same of a record that was stored under a position, which it must name itself. */

@@ -198,7 +198,9 @@ class EventCodecTest {
         .hasMessageContaining("format 9");
     for (int length = 0; length < record.length - FULL.getData().size(); length++) {
       byte[] cut = Arrays.copyOf(record, length);
-      assertThatThrownBy(() -> StoredEvent.of(cut)).isInstanceOf(StoreException.class);
+      assertThatThrownBy(() -> StoredEvent.of(cut))
+          .isInstanceOf(StoreException.class)
+          .hasMessageStartingWith("an event record cannot be read: ");
     }
   }
 
