@@ -55,13 +55,7 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory, 3, RARE_HEARTBEATS).start().awaitReady();
     String leader = cluster.awaitLeader();
     for (int i = 0; i < 20; i++) {
-      long position = cluster.append("s", 1).lastPosition();
-      long started = System.nanoTime();
-      cluster.node(leader).announceCommit();
-      for (String id : cluster.ids()) {
-        cluster.awaitHead(id, position);
-      }
-      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
+      assertAllHearOf(cluster.append("s", 1).lastPosition(), leader);
     }
   }
 
@@ -77,13 +71,17 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
       for (int entry = 0; entry < 3; entry++) {
         cluster.node(leader).replicate(TestCluster.command(crowd)).join();
       }
-      long started = System.nanoTime();
-      cluster.node(leader).announceCommit();
-      for (String id : cluster.ids()) {
-        cluster.awaitHead(id, 3L * round * crowd.length);
-      }
-      assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
+      assertAllHearOf(3L * round * crowd.length, leader);
     }
+  }
+
+  private void assertAllHearOf(long position, String leader) {
+    long started = System.nanoTime();
+    cluster.node(leader).announceCommit();
+    for (String id : cluster.ids()) {
+      cluster.awaitHead(id, position);
+    }
+    assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(BEFORE_A_HEARTBEAT);
   }
 
   /** What comes while the leader's sender is busy must not wait until the sender looks again. */
