@@ -33,6 +33,16 @@ class RulesPageTest {
   private volatile Duration passed = Duration.ZERO;
   private final InstantSource clock = () -> Instant.now().plus(passed);
 
+  /** A node distrusts its clock's leap until it hears of the others', and any node may be asked. */
+  private void putClocksForward(TestCluster cluster, Duration ahead) {
+    passed = ahead;
+    Instant then = clock.instant();
+    for (String id : cluster.ids()) {
+      Eventually.holds(
+          id + " follows its clock", () -> !cluster.node(id).clock().instant().isBefore(then));
+    }
+  }
+
   private static List<String> read(Cli cli, String... flags) {
     Cli.Result result =
         cli.run(
@@ -78,10 +88,9 @@ class RulesPageTest {
           .as("in their first minute")
           .contains("\n0 events would expire");
 
-      passed = Duration.ofMinutes(2);
-      Eventually.value(
-          () -> cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out(),
-          text -> text.contains("4 events would expire now"));
+      putClocksForward(cluster, Duration.ofMinutes(2));
+      assertThat(cli.run("rule", "set", "--prefix=sensor/", "--max-count=2").out())
+          .contains("4 events would expire now");
       List<String> printed = page.run(cli, 0);
       assertThat(printed.get(1)).contains("3 events would expire now", "no invariant");
       assertThat(printed.get(3))
@@ -111,7 +120,7 @@ class RulesPageTest {
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":1}", "2", "3")::equals);
-      passed = Duration.ofHours(2);
+      putClocksForward(cluster, Duration.ofHours(2));
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":3}")::equals);
