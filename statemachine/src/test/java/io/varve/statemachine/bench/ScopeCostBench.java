@@ -21,7 +21,9 @@ class ScopeCostBench {
         new Runner(
                 new OptionsBuilder()
                     .include(ScopeCost.class.getName())
-                    .jvmArgsAppend("-Xmx1g")
+                    // Not the flags of the tests' JVM, which has a larger heap and one compiler.
+                    .jvmArgs("-Xmx1g")
+                    .shouldFailOnError(true)
                     .build())
             .run()) {
       String key = run.getParams().getParam("asks") + run.getParams().getParam("stored");
