@@ -7,6 +7,7 @@ import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
@@ -125,7 +126,7 @@ final class StoredLog implements AutoCloseable {
 
   private static Command founding() {
     return Command.newBuilder()
-        .setFormat(1)
+        .setFormat(FormatLevel.NEWEST)
         .setFounding(
             Founding.newBuilder()
                 .setLogIdentity(ByteString.copyFrom(new byte[16]))
