@@ -27,7 +27,7 @@ final class StateCache<S> {
           private static final long serialVersionUID = 1L;
 
           @Override
-          protected boolean removeEldestEntry(Map.Entry<String, Entry<S>> eldest) {
+          protected boolean removeEldestEntry(Map.Entry<String, StateCache.Entry<S>> eldest) {
             return size() > StateCache.this.capacity;
           }
         };
