@@ -2,6 +2,7 @@ package io.varve.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cli.command.GlobalOptions;
 import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import java.io.IOException;
@@ -20,7 +21,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The launcher, with a stand-in for Java that says how it was called, and one for Maven. */
 class LauncherTest {
@@ -241,6 +245,63 @@ class LauncherTest {
     assertThat(run("gateway", "--config", "x").lines()).contains("-Xmxgatewaym");
     assertThat(run("append", "--source", "demo", "--type", "--play").lines()).contains("-Xmx256m");
     assertThat(run("token", "grant", "--name", "demo").lines()).contains("-Xmx256m");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "group consume g -- node x.js",
+        "log create demo",
+        "log create restore",
+        "schema add gateway x.json",
+        "--log node read",
+        "--log=a erase --source bench"
+      })
+  void argumentIsNotTakenForTheCommand(String arguments) throws Exception {
+    assertThat(jvmFlags(arguments)).isEqualTo(jvmFlags("head"));
+  }
+
+  @Test
+  void commandIsFoundAfterEveryGlobalFlag() throws Exception {
+    List<String> ofNode = jvmFlags("node");
+    for (OptionSpec flag : CommandSpec.forAnnotatedObject(new GlobalOptions()).options()) {
+      String arguments = flag.longestName() + " demo".repeat(flag.arity().min()) + " node";
+      assertThat(jvmFlags(arguments)).as(arguments).isEqualTo(ofNode);
+    }
+  }
+
+  @Test
+  void logRestoreGetsTheFlagsOfRestore() throws Exception {
+    assertThat(jvmFlags("log --json restore backups"))
+        .isEqualTo(jvmFlags("restore backups"))
+        .isNotEqualTo(jvmFlags("head"));
+  }
+
+  private List<String> jvmFlags(String arguments) throws Exception {
+    List<String> lines = run(arguments.split(" ", -1)).lines();
+    return lines.subList(0, lines.indexOf("io.varve.cli.Varve"));
+  }
+
+  /** macOS has a stub in /usr/bin; version managers have a directory of shims. */
+  @ParameterizedTest
+  @CsvSource({"usr/bin, false", "usr/bin, true", "manager/shims, false"})
+  void stubIsAskedForItsJdk(String stubs, boolean inJavaHome) throws Exception {
+    Path bin = Files.createDirectories(directory.resolve(stubs));
+    script(bin.resolve("javac"), "exit 1");
+    script(
+        bin.resolve("java"),
+        "[ -z \"$JAVA_HOME\" ] || exit 1",
+        "echo '    java.home = " + jdk + "' >&2",
+        "echo '    java.specification.version = 17' >&2");
+    script(
+        directory.resolve("maven/bin/mvn"),
+        "echo \"$JAVA_HOME\" >'" + directory + "/builds'",
+        "mkdir -p deploy/target/varve/lib");
+    environment.put("JAVA_HOME", inJavaHome ? bin.getParent().toString() : "");
+    environment.put("PATH", bin + ":" + System.getenv("PATH"));
+
+    assertThat(run("head").lines()).contains("io.varve.cli.Varve");
+    assertThat(builds()).containsExactly(jdk.toString());
   }
 
   @Test
