@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     footer = {
       "",
+      "--log NAME may also come before the commands that take it.",
       "'varve prepare' makes every later start faster; run it once after unpacking.",
       "",
       "Exit codes: 0 done, 1 refused or invalid, 2 usage, 3 conflict,",
@@ -67,7 +69,7 @@ public final class Varve implements Callable<Integer> {
     // No flag is of these types, which picocli would load for every command.
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     // The JDK's logging opens every jar when it starts, and help needs neither it nor names.
-    if (!List.of(args).contains("--help")) {
+    if (Stream.of(args).takeWhile(argument -> !argument.equals("--")).noneMatch("--help"::equals)) {
       NameCache.shorten();
       SLF4JBridgeHandler.removeHandlersForRootLogger();
       SLF4JBridgeHandler.install();
@@ -85,7 +87,7 @@ public final class Varve implements Callable<Integer> {
     }
     Varve varve = new Varve();
     CommandLine line = varve.commandLine(console, args);
-    int code = line.execute(args);
+    int code = line.execute(LeadingLogFlag.moveToSubcommand(line, List.of(args)));
     Optional<String> unwritten = console.out().failure();
     if (unwritten.isPresent() && code == ExitCode.DONE.code() && !console.out().readerHasLeft()) {
       // Not "refused": what the command was to do may be done.
