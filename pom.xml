@@ -6,7 +6,7 @@
 
   <groupId>io.varve</groupId>
   <artifactId>varve</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Varve</name>
   <description>A clustered log database: one totally ordered, Raft-replicated log with conditional appends.</description>
@@ -614,6 +614,9 @@
             <forkCount>${varve.test.forks}</forkCount>
             <groups>${varve.test.tags}</groups>
             <runOrder>alphabetical</runOrder>
+            <systemPropertyVariables>
+              <varve.version>${project.version}</varve.version>
+            </systemPropertyVariables>
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
               <configurationParameters>
@@ -632,6 +635,11 @@
                  nodes in the process for long enough to cause elections. -->
             <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.varve</groupId>
     <artifactId>varve</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -99,6 +99,36 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <!-- The commit that the version flag prints; empty without git. The repository is named, so that sources
+           unpacked inside another one do not get that one's commit. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                      outputproperty="varve.commit" errorproperty="git.error" resultproperty="git.exit">
+                  <arg line="--git-dir=.git describe --always --dirty --abbrev=7 --exclude=*"/>
+                </exec>
+                <property name="varve.commit" value=""/>
+                <echo file="${project.build.outputDirectory}/io/varve/cli/command/commit.txt" message="${varve.commit}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 
   <profiles>
     <profile>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.varve</groupId>
     <artifactId>varve</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -140,7 +140,6 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <executions>
           <execution>
             <id>packages</id>
@@ -179,9 +178,6 @@
             <include>**/*Test.java</include>
             <include>**/*IT.java</include>
           </includes>
-          <systemPropertyVariables>
-            <varve.version>${project.version}</varve.version>
-          </systemPropertyVariables>
           <!-- The tests pull no image, not even Testcontainers' reaper: they remove their containers themselves. -->
           <environmentVariables>
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>

@@ -59,8 +59,7 @@ class ContainerClusterIT {
 
   private static void isConfined(ContainerCluster cluster) throws Exception {
     assertThat(cluster.execute(0, "id", "-u")).isEqualTo("10001\n");
-    assertThat(cluster.execute(0, "varve", "--version"))
-        .isEqualTo("varve " + System.getProperty("varve.version") + "\n");
+    VersionTest.assertVersionAndCommit(cluster.execute(0, "varve", "--version"));
     assertThat(cluster.execute(0, "varve", "head", "--deadline", "60", "--json"))
         .startsWith("{\"head\":0,");
     assertThat(cluster.execute(0, "ls", "-A", "/tmp")).as("what a kill would leave").isEmpty();

@@ -27,6 +27,15 @@ class InstallationPageIT {
   private static final Path PACKAGES = Checkout.file("deploy/target/packages");
   private static final Path PAGE = Checkout.file("docs/installation.md");
 
+  /** Installs the package under the version that 0.1 to 0.3 had. */
+  private static final String DOWNGRADE =
+      """
+      dpkg-deb --raw-extract varve_*.deb /tmp/old
+      sed -i 's/^Version: .*/Version: 0.1.0~SNAPSHOT/' /tmp/old/DEBIAN/control
+      dpkg-deb -Znone --build /tmp/old /tmp/old.deb
+      dpkg --install /tmp/old.deb
+      """;
+
   @Test
   void thePackagesHaveTheNativeLibrariesOfOnePlatform() throws IOException {
     Path lib = Checkout.file("deploy/target/packages-parts/varve/lib");
@@ -79,8 +88,9 @@ class InstallationPageIT {
         first.await("journalctl --unit varve-gateway | grep 'ready http='");
 
         String process = "systemctl show --property MainPID varve";
+        second.run(DOWNGRADE);
         String before = second.run(process);
-        second.run("sudo apt-get install --reinstall ./varve_*.deb");
+        second.run(install);
         assertThat(second.run("systemctl is-active varve")).isEqualTo("active\n");
         assertThat(second.run(process)).as("another process than before").isNotEqualTo(before);
 

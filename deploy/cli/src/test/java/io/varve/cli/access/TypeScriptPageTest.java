@@ -38,7 +38,7 @@ class TypeScriptPageTest {
 
   @Test
   void theExamplesWork() throws Exception {
-    String archive = "varve-client-0.1.0.tgz";
+    String archive = "varve-client-" + System.getProperty("varve.version") + ".tgz";
     assertThat(PAGE).content().contains(archive);
     NodePackages.add(packed.resolve(archive).toString(), directory);
     // The default timeout is for a machine that is not shared with six nodes and their tests.
