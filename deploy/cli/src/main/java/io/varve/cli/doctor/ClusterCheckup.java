@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,7 +42,7 @@ public final class ClusterCheckup {
       checkup.leader(best.get());
       checkup.majority(best.get());
       best.get().cluster().members().forEach(member -> checkup.member(best.get(), member));
-      checkup.versions();
+      checkup.findings.add(ReleaseCheckup.of(survey.nodes().values(), best.get().cluster()));
       checkup.findings.addAll(ClockCheckup.of(survey.nodes().values()));
       survey.nodes().values().forEach(checkup::node);
     }
@@ -209,34 +207,6 @@ public final class ClusterCheckup {
     } else {
       findings.add(Finding.ok("member", member.id(), seen));
     }
-  }
-
-  private void versions() {
-    Map<String, Set<String>> nodes =
-        survey.nodes().values().stream()
-            .collect(
-                Collectors.groupingBy(
-                    node -> version(node),
-                    Collectors.mapping(NodeSight::id, Collectors.toCollection(TreeSet::new))));
-    String seen =
-        nodes.entrySet().stream()
-            .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
-            .sorted()
-            .collect(Collectors.joining("; "));
-    findings.add(
-        nodes.size() == 1
-            ? Finding.ok("release", "", seen)
-            : Finding.warning(
-                "release",
-                "",
-                seen,
-                "finish the upgrade; docs/runbook.md#an-upgrade-stopped-half-way"));
-  }
-
-  private static String version(NodeSight node) {
-    // Nodes that tell of themselves have a clock.
-    String none = node.report().clock().isPresent() ? "an unpacked build" : "an older release";
-    return node.report().version().isEmpty() ? none : node.report().version();
   }
 
   private void node(NodeSight node) {
