@@ -12,6 +12,7 @@
   <description>A clustered log database: one totally ordered, Raft-replicated log with conditional appends.</description>
 
   <modules>
+    <module>deploy/test-logging</module>
     <module>proto</module>
     <module>statemachine</module>
     <module>node</module>
@@ -109,6 +110,9 @@
     <!-- Tests run for a short time: compiling little and collecting simply halves the processor time of most. Their
          classes are not verified; those of the nodes that run as processes are. -->
     <varve.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
+    <!-- The directory for the output of tests; empty leaves it on the console. -->
+    <varve.test.logs>${project.build.directory}/test-logs</varve.test.logs>
+    <varve.test.jdkArgs/>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>
@@ -161,6 +165,11 @@
       <dependency>
         <groupId>io.varve</groupId>
         <artifactId>varve-gateway-http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.varve</groupId>
+        <artifactId>varve-test-logging</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -616,6 +625,7 @@
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
               <varve.version>${project.version}</varve.version>
+              <varve.test.logs>${varve.test.logs}</varve.test.logs>
             </systemPropertyVariables>
             <properties>
               <!-- Each test gets a plain thread. JUnit's own belong to a ForkJoinPool, on which commands behave differently. -->
@@ -633,7 +643,7 @@
             <!-- Ratis's followers take their leader's entries on the common pool: tests whose tasks block there must leave
                  threads to the nodes in the same process. The heap starts large, because a full collection stops all
                  nodes in the process for long enough to cause elections. -->
-            <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jvmArgs}</argLine>
+            <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jdkArgs} ${varve.test.jvmArgs}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -698,6 +708,16 @@
 
   <profiles>
     <profile>
+      <!-- RocksDB is native code and Netty uses Unsafe: newer JDKs warn of both in every JVM. -->
+      <id>newer-jdk</id>
+      <activation>
+        <jdk>[23,)</jdk>
+      </activation>
+      <properties>
+        <varve.test.jdkArgs>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</varve.test.jdkArgs>
+      </properties>
+    </profile>
+    <profile>
       <!-- The tests that need other programs: browsers, proxies, npm, PostgreSQL, Docker. -->
       <id>system</id>
       <properties>
@@ -730,7 +750,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- A test that is named with -Dtest runs, whatever its tier. -->
+      <!-- A test that is named with -Dtest runs whatever its tier, and prints to the console. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -739,6 +759,7 @@
       </activation>
       <properties>
         <varve.test.tags/>
+        <varve.test.logs/>
         <varve.test.timeout>10 m</varve.test.timeout>
       </properties>
     </profile>

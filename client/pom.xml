@@ -96,8 +96,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

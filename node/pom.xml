@@ -78,8 +78,8 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- Cycles between packages. -->
@@ -102,7 +102,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Not on the class path: other modules use this one's tests, and have a configuration of their own. -->
+            <!-- Not on the class path: other modules use this one's tests, and log less. -->
             <logback.configurationFile>${project.basedir}/src/test/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
         </configuration>

@@ -48,8 +48,8 @@
       <artifactId>url-connection-client</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

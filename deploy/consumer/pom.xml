@@ -62,8 +62,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

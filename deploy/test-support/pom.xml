@@ -44,8 +44,8 @@
       <artifactId>archunit-junit5</artifactId>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>io.varve</groupId>
+      <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Tests print what they prove; libraries only what is wrong. -->
+<!-- TestLogFile redirects standard error to a file. -->
 <configuration>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
@@ -7,6 +7,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{24} - %msg%n</pattern>
     </encoder>
   </appender>
+  <logger name="io.varve" level="${varve.log:-INHERITED}"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>
