@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reads: what they select, how they survive lost nodes, and how little they hold. */
+@Tag("integration")
 class ReadTest extends ScriptedClusterTest {
 
   private static List<Long> positions(EventStream events) {

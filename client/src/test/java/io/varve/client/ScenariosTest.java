@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Holds the Java client to {@code client/scenarios}, and shows that they find wrong clients. */
+@Tag("integration")
 class ScenariosTest {
 
   @ParameterizedTest

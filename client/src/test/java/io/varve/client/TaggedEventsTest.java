@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * labels, and filters that leave out event types. The node decides scopes in few steps, so that few
  * events make a busy label.
  */
+@Tag("integration")
 class TaggedEventsTest {
 
   private static final long STEPS = 1_000;

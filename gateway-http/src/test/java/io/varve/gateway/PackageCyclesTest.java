@@ -1,8 +1,10 @@
 package io.varve.gateway;
 
 import io.varve.testing.PackageCycles;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class PackageCyclesTest {
   @Test
   void noneGoesThroughTheGateway() {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a real node serves on its admin port, against what docs/metrics.md says of it. */
 @Timeout(120)
+@Tag("integration")
 class MetricsPageTest {
 
   private static final Path PAGE = Path.of("..", "docs", "metrics.md");

@@ -7,9 +7,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.varve.node.offender.Offender;
 import io.varve.testing.PackageCycles;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No cycle goes through the packages of {@code statemachine} and {@code node}. */
+@Tag("integration")
 public class PackageCyclesTest {
   @Test
   void thereIsNone() {

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that appends and pushes is killed at random instants, over and over. */
 @StartsFirst
+@Tag("integration")
 class LocalBufferKillTest {
 
   private static final int KILLS = 6;

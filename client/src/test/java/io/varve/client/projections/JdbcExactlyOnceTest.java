@@ -12,9 +12,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each event is applied exactly once, whatever breaks between the database and a projection. */
+@Tag("integration")
 class JdbcExactlyOnceTest extends ProjectionTestBase {
 
   private static final int EVENTS = 9;

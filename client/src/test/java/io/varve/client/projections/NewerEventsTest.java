@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rolling upgrade: a projection of the older program meets what the newer one has written. */
+@Tag("integration")
 class NewerEventsTest extends ProjectionTestBase {
 
   @EventType("SeatSold")

@@ -13,9 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An event that cannot be applied stops its source, and nothing else. */
+@Tag("integration")
 class ParkingTest extends ProjectionTestBase {
 
   private final Set<Long> bad = ConcurrentHashMap.newKeySet();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * paused past their lease. {@code -Dvarve.projections.seed=N} makes other choices.
  */
 @StartsFirst
+@Tag("integration")
 class SharedProjectionTest extends ProjectionTestBase {
 
   private static final int PARTITIONS = 8;

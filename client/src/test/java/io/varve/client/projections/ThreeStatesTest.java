@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Whatever a handler, a thread or the store does, a projection goes on, parks, or ends with a
  * cause.
  */
+@Tag("integration")
 class ThreeStatesTest extends ProjectionTestBase {
 
   @EventType

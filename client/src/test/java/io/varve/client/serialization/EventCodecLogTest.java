@@ -12,10 +12,12 @@ import io.varve.client.commands.EventType;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Objects through a real log. */
+@Tag("integration")
 class EventCodecLogTest {
 
   @RegisterExtension static final RealNode NODE = new RealNode();

@@ -24,11 +24,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exit codes that a healthy cluster does not give; the others are tested with each command. */
+@Tag("integration")
 class ExitCodesTest {
 
   @ParameterizedTest

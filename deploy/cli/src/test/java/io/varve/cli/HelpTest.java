@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.testing.Programs;
 import io.varve.testing.processes.QuickJava;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class HelpTest {
   @Test
   void loadsNeitherServersNorTheNetwork() {

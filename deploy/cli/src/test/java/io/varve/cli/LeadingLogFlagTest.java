@@ -21,7 +21,7 @@ class LeadingLogFlagTest {
     assertThat(run(cli, "read --source leading").out()).isEmpty();
     assertThat(run(cli, "--log read group describe leading --json").out()).contains("\"read\"");
 
-    assertThat(run(cli, "--log read group delete leading").exit()).isZero();
+    assertThat(run(cli, "--log read group delete leading --yes").exit()).isZero();
     assertThat(run(cli, "log drop read --yes").exit()).isZero();
   }
 

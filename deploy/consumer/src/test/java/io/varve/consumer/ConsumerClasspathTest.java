@@ -21,6 +21,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * compile, no gRPC and no Protocol Buffers; to run, all that is needed. This module is such a
  * project; its build writes its class paths down.
  */
+@Tag("integration")
 class ConsumerClasspathTest {
 
   private static final String PROGRAM =

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.TestFactory;
  * deploy} and {@code proto ← client ← gateway-http ← deploy}. The core is deterministic, Ratis and
  * RocksDB stay in their rooms, and no gRPC type shows in the client's public signatures.
  */
+@Tag("integration")
 class ModuleDirectionsTest {
   private static final String PROTO = "io.varve.proto..";
   private static final String CORE = "io.varve.statemachine..";

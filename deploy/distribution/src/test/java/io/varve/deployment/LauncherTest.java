@@ -27,6 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The launcher, with a stand-in for Java that says how it was called, and one for Maven. */
+@Tag("integration")
 class LauncherTest {
   @TempDir Path directory;
   private Path tree = Path.of("");

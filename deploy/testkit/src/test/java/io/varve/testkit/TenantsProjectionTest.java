@@ -25,12 +25,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Projections over many logs of one node. */
 @VarveTest
 @Timeout(120)
+@Tag("integration")
 class TenantsProjectionTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

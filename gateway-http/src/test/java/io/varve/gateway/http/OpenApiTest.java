@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The running gateway against the document it serves. */
+@Tag("integration")
 class OpenApiTest extends RouteTest {
   private final OpenApi api = OpenApi.ofClassPath();
 

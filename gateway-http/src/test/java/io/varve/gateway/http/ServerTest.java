@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What all answers of the server have in common, whatever the route. */
+@Tag("integration")
 class ServerTest extends RouteTest {
 
   /** Sends text as it is and reads the answer until the server ends the connection. */

@@ -37,6 +37,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two gateways with the same signing keys, over a real log and real HTTP. */
 @StartsFirst
+@Tag("integration")
 class IdentityServiceTest {
   private static final String CHALLENGE = "/v1/identity/challenge";
   private static final String TOKEN = "/v1/identity/token";

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
  * the client has read the event: more than from commit to delivery. Both clocks are this machine's.
  * The processes are given a time to compile themselves, which is told of and not counted.
  */
+@Tag("integration")
 class StreamLoadTest {
   private static final int SLICE_SECONDS = 5;
 

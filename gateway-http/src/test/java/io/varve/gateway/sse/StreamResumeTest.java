@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * However often a client's line is cut, on whichever gateway and by whichever protocol it comes
  * back: it gets what the log has, once, in order.
  */
+@Tag("integration")
 class StreamResumeTest {
   private static final int APPENDS = 800;
   private static final int SOURCES = 24;

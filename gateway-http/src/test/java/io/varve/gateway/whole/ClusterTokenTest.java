@@ -25,12 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that knows gateways by a token: nobody can go past the gateway and write as a client. */
 @Timeout(120)
+@Tag("integration")
 class ClusterTokenTest {
   private static final String TOKEN = "cluster-0123456789abcdef01234567";
 

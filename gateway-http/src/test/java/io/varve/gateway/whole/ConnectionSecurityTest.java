@@ -17,11 +17,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Connections that smuggle, that dawdle, and too many of them. */
+@Tag("integration")
 class ConnectionSecurityTest extends WholeGatewayTest {
   private static final Duration SHORT = Duration.ofSeconds(2);
 

@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests made to mislead: names, bodies and headers. */
+@Tag("integration")
 class HostileInputSecurityTest extends WholeGatewayTest {
   private static final String EVENT = "{\"events\":[{\"type\":\"Painted\"}]}";
   private static final int MIB = 1 << 20;

@@ -7,9 +7,11 @@ import io.varve.client.NewEvent;
 import java.net.URLEncoder;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every name that the log takes can be read over HTTP. */
+@Tag("integration")
 class NamesTest extends WholeGatewayTest {
 
   @Test

@@ -42,6 +42,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Logins as Cognito, Clerk, Keycloak and Entra ID make them. The tokens are written after those
  * providers' documentation, and signed by an issuer of the test's own.
  */
+@Tag("integration")
 class ProvidersTest extends WholeGatewayTest {
   private RSAKey signing;
   private HttpServer issuer;

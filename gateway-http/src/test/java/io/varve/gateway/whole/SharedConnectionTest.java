@@ -21,12 +21,14 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One HTTP/2 connection of a proxy: users who come and go cut nobody off, and a flood of resets
  * ends it.
  */
+@Tag("integration")
 class SharedConnectionTest extends WholeGatewayTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A link that carries a megabyte in several times the timeouts of buffer and gateway carries it,
  * both ways.
  */
+@Tag("integration")
 class SlowLinkTest extends WholeGatewayTest {
   private static final int BYTES_A_MILLI = 250;
 

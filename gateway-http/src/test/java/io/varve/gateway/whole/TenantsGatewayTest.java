@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A gateway before the logs of tenants: a caller of one learns nothing of another. */
 @Timeout(120)
+@Tag("integration")
 class TenantsGatewayTest extends WholeGatewayTest {
   private final String prefix = fresh("t") + ".";
   private final String mine = prefix + "mine";

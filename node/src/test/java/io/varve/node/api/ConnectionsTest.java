@@ -35,12 +35,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of connections, and that their calls are counted. */
 @Timeout(60)
+@Tag("integration")
 class ConnectionsTest {
 
   private static final byte PING = 6;

@@ -74,6 +74,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -84,6 +85,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there, fails this test.
  */
 @Timeout(120)
+@Tag("integration")
 class FieldLimitsTest {
 
   private static final Path PAGE = Path.of("..", "docs", "limits.md");

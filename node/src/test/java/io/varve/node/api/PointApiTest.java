@@ -44,12 +44,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The calls with one answer: newest events per key, sources, times, origins, chain hashes. */
 @Timeout(60)
+@Tag("integration")
 class PointApiTest {
 
   @TempDir private Path directory;

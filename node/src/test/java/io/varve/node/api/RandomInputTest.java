@@ -29,12 +29,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever comes in at any method: the node goes on serving, and nothing of it stays behind. */
 @Timeout(120)
+@Tag("integration")
 class RandomInputTest {
 
   private static final int CALLS_PER_METHOD = 200;

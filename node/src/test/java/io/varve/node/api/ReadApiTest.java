@@ -53,12 +53,14 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** That every call of the log but appends arrives where it should, over gRPC. */
 @Timeout(60)
+@Tag("integration")
 class ReadApiTest {
 
   @TempDir private Path directory;

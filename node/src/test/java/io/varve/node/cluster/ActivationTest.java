@@ -12,12 +12,14 @@ import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a cluster goes on to a format level that an older release does not know. */
 @Timeout(120)
+@Tag("integration")
 class ActivationTest {
 
   private static final RaftTuning OLDER =

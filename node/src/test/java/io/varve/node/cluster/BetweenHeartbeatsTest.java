@@ -12,12 +12,14 @@ import io.varve.testing.nodes.TestCluster;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** With heartbeats and elections so rare that nothing can come of them. */
 @Timeout(180)
 @StartsFirst
+@Tag("integration")
 class BetweenHeartbeatsTest extends WithOwnCluster {
   /** Heartbeats every 15 s: what happens sooner has another reason. */
   private static final RaftTuning RARE_HEARTBEATS =

@@ -14,11 +14,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What is damaged on one node's disk comes back from its peers, whenever it is noticed. */
 @Timeout(180)
+@Tag("integration")
 class DamagedDiskTest extends WithOwnCluster {
 
   private static final int EVENTS = 20;

@@ -15,12 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A leader that has to send a follower what is damaged on its own disk. */
 @Timeout(180)
 @Elections
+@Tag("integration")
 class DamagedLeaderTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;

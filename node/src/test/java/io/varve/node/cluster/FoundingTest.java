@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @StartsFirst
 @Elections
+@Tag("integration")
 class FoundingTest extends WithOwnCluster {
 
   private static final UUID CLUSTER = new UUID(0x1234, 0x5678);

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Members come and go while the cluster serves. */
 @Timeout(240)
 @StartsFirst
+@Tag("integration")
 class MembershipTest extends WithOwnCluster {
 
   private Membership leading() {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @StartsFirst
 @Elections
+@Tag("integration")
 class OutcomesTest extends WithOwnCluster {
   /** For barriers that are to be passed, however long it takes. */
   private static final RaftTuning PATIENT = TestCluster.QUICK.withReadTimeout(Eventually.PATIENCE);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.statemachine.Outcome;
 import io.varve.testing.Elections;
 import io.varve.testing.nodes.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Entries in, outcomes out, leaders lost and all nodes restarted. */
 @Timeout(180)
 @Elections
+@Tag("integration")
 class ReplicationTest extends WithOwnCluster {
 
   @Test

@@ -22,11 +22,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A copy of a store founds a new cluster that has everything. */
 @Timeout(120)
+@Tag("integration")
 class RestorationTest extends WithOwnCluster {
 
   /** Writes some events and stops; answers with a copy of the store. */

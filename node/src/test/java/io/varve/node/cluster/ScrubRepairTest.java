@@ -15,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Bits that flip where nobody reads are found, and mended, whatever they are part of. */
 @Timeout(180)
+@Tag("integration")
 class ScrubRepairTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;

@@ -12,11 +12,13 @@ import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Snapshots are taken by bytes of log, the log is purged, and a node that lags is sent one. */
 @Timeout(240)
+@Tag("integration")
 class SnapshotInstallTest extends WithOwnCluster {
 
   private static final int KIB = 1 << 10;

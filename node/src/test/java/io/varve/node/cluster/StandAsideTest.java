@@ -13,12 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A node whose disk fails or is full takes part in nothing, and comes back in the same process. */
 @Timeout(180)
 @Elections
+@Tag("integration")
 class StandAsideTest extends WithOwnCluster {
 
   @Test

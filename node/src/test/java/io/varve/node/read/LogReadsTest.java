@@ -49,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ import org.slf4j.LoggerFactory;
 
 @Timeout(60)
 @Isolated("reads what the process logs")
+@Tag("integration")
 class LogReadsTest {
 
   private static final ReadConsistency LOCAL = ReadConsistency.newBuilder().setLocal(true).build();

@@ -14,12 +14,14 @@ import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoreOptions;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What only shows in histories longer than the properties' own: kept chain hashes, and rows of
  * forgotten appends being trimmed from the store.
  */
+@Tag("integration")
 class LongHistoryTest {
 
   private static final int ENTRIES = 40;

@@ -34,8 +34,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /** Each log of a store gets what the model gives a log that is alone. */
+@Tag("integration")
 class ManyLogsTest {
   private static final List<String> NAMES = List.of("default", "a", "a.", "tenant-7");
 

@@ -9,6 +9,7 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.lifecycle.AfterContainer;
 
@@ -16,6 +17,7 @@ import net.jqwik.api.lifecycle.AfterContainer;
  * Replicas fed the same commands hold equal state and give equal outcomes, whatever happens to them
  * on the way and however the appends are grouped.
  */
+@Tag("integration")
 class ReplicaEqualityTest {
 
   private static final Tally TALLY = new Tally();

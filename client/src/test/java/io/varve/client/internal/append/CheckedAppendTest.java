@@ -28,11 +28,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scopes that a log does not take as they are, against one that decides everything. */
+@Tag("integration")
 class CheckedAppendTest {
 
   private static final NewEvent EVENT = NewEvent.builder("new", "New").tags("a", "b").build();

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with a {@code clientDomain}, and a command line that knows none of its names. */
+@Tag("integration")
 class FromOutsideTest {
   @TempDir Path directory;
 

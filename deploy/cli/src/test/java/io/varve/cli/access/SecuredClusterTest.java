@@ -59,12 +59,14 @@ import java.util.zip.ZipInputStream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes with TLS and tokens: who is served, and in which words the others are refused. */
+@Tag("integration")
 class SecuredClusterTest {
   private static final Duration HOUR = Duration.ofHours(1);
   private static final List<String> NODE = List.of("varve-node", "127.0.0.1");

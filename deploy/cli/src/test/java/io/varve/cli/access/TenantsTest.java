@@ -59,6 +59,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tenants on a secured cluster of three: a caller of one log learns nothing of another. */
 @Timeout(180)
+@Tag("integration")
 class TenantsTest {
   private static final String MINE = "tenant-mine";
   private static final String THEIRS = "tenant-theirs";
@@ -203,6 +205,7 @@ class TenantsTest {
     assertThat(administrator.version("s")).isZero();
   }
 
+  @Tag("smoke")
   @Test
   void aTokenThatNamesNoLogIsForTheDefaultOne() throws IOException {
     try (VarveClient plain = holder("plain --rights read,append")) {

@@ -35,12 +35,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a cluster that serves, and checks what became of it. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class BackupCommandTest {
 
   @TempDir Path root;

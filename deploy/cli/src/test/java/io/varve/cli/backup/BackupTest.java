@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The two ways to a backup that {@code docs/reliability.md} names, and what is new after each. */
+@Tag("integration")
 class BackupTest {
 
   /** What an event has anew when it was imported. */

@@ -26,6 +26,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 /** Backups in an S3-compatible store on this machine, which checks signatures. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class BackupToS3Test {
   private static final String TARGET = "s3://backups/varve/one";
 

@@ -18,12 +18,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backs up a cluster that serves, and founds another one on the backup. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class RestoreCommandTest {
 
   @TempDir Path root;

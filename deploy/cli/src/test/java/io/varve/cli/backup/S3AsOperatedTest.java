@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * MockAws}.
  */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class S3AsOperatedTest {
   private static final String TARGET = "s3://backups/varve";
 

@@ -8,12 +8,14 @@ import io.varve.cli.SharedCluster;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class BenchAppendCommandTest {
 
   @ParameterizedTest

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs what docs/membership.md says, on a cluster of this machine. */
 @Timeout(180)
+@Tag("integration")
 class MembershipPageTest {
   private static final Path PAGE = Checkout.file("docs/membership.md");
 

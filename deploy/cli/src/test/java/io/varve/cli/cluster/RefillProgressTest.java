@@ -7,12 +7,14 @@ import io.varve.cli.Cli;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A refill at a limited speed, as {@code cluster describe} shows it. */
 @Timeout(180)
+@Tag("integration")
 class RefillProgressTest {
   private static final int MIB = 1 << 20;
 

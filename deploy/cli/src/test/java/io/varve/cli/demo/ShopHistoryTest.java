@@ -19,9 +19,11 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The history is what docs/demo-history.md says it is. */
+@Tag("integration")
 class ShopHistoryTest {
   private static final Path DOCUMENT = Checkout.file("docs/demo-history.md");
   private static final Pattern ROW =

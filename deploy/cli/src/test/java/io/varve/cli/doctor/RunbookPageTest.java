@@ -18,12 +18,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Breaks a cluster as docs/runbook.md has it, and mends it by the page's commands. */
 @Timeout(180)
+@Tag("integration")
 class RunbookPageTest {
   private static final Path DOCTOR = Path.of("src", "main", "java", "io", "varve", "cli", "doctor");
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The sections of docs/runbook.md that need a cluster of their own, each followed as it is written.
  */
 @Timeout(240)
+@Tag("integration")
 class RunbookRescuesTest {
   private static final String MISSING = "Acknowledged events are missing";
   private static final String MOVED = "All machines get new addresses";

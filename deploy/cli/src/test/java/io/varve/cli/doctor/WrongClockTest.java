@@ -14,12 +14,14 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A clock that is a year ahead: in a cluster, and on a single node that was started with it. */
 @Timeout(180)
+@Tag("integration")
 class WrongClockTest {
   private static final InstantSource AHEAD =
       InstantSource.offset(InstantSource.system(), Duration.ofDays(365));

@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs what docs/personal-data.md shows on three nodes, and searches their files for the bytes. */
 @Timeout(400)
+@Tag("integration")
 class PersonalDataPageTest {
 
   @TempDir Path directory;

@@ -38,11 +38,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class GatewayCommandTest {
   private static final Path PAGE = Checkout.file("docs/gateway.md");
   private static final Pattern READY = Pattern.compile("ready http=(127\\.0\\.0\\.1:\\d+)\n");

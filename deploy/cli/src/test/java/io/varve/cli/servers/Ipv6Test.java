@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every place that takes HOST:PORT takes an IPv6 address in brackets. */
+@Tag("integration")
 class Ipv6Test {
   private static final Pattern READY =
       Pattern.compile("ready node=n\\d grpc=\\[::1]:\\d+ admin=(\\[::1]:\\d+)\n");

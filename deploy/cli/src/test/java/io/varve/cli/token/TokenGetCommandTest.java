@@ -27,12 +27,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code varve token get}: what it prints lets one in. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class TokenGetCommandTest {
 
   @TempDir Path directory;
