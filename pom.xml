@@ -97,12 +97,11 @@
     <google-java-format.version>1.28.0</google-java-format.version>
 
     <!-- The tags of the tests that run; each other tier has a profile below. See docs/testing.md. -->
-    <varve.test.tags>!(system | faults | kubernetes | lint) | smoke</varve.test.tags>
+    <varve.test.tags>!(integration | system | faults | kubernetes | lint) | smoke</varve.test.tags>
     <!--
-      How many test classes of a module run at the same time: so many JVMs with so many threads each. Most tests wait most of the
-      time. Threads are cheaper, because every JVM loads and compiles the same classes again.
+      How many test classes of a module run at the same time. They share one JVM, because each further one would load and
+      compile the same classes again.
     -->
-    <varve.test.forks>1</varve.test.forks>
     <varve.test.threads>1</varve.test.threads>
     <varve.test.parallel>true</varve.test.parallel>
     <!-- One test's limit; a hang is a failure with a stack, not a build that never ends. -->
@@ -112,7 +111,9 @@
     <varve.test.jit>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</varve.test.jit>
     <!-- The directory for the output of tests; empty leaves it on the console. -->
     <varve.test.logs>${project.build.directory}/test-logs</varve.test.logs>
+    <!-- Set by the profiles newer-jdk and coverage. -->
     <varve.test.jdkArgs/>
+    <varve.test.agent/>
     <!-- Extra JVM flags for tests (debuggers, profilers). -->
     <varve.test.jvmArgs/>
   </properties>
@@ -385,7 +386,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -554,11 +555,6 @@
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -620,7 +616,6 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <forkCount>${varve.test.forks}</forkCount>
             <groups>${varve.test.tags}</groups>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
@@ -643,7 +638,7 @@
             <!-- Ratis's followers take their leader's entries on the common pool: tests whose tasks block there must leave
                  threads to the nodes in the same process. The heap starts large, because a full collection stops all
                  nodes in the process for long enough to cause elections. -->
-            <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jdkArgs} ${varve.test.jvmArgs}</argLine>
+            <argLine>-Xms2g -Xmx4g -Xmn192m -Djava.util.concurrent.ForkJoinPool.common.parallelism=64 ${varve.test.jit} ${varve.test.jdkArgs} @{varve.test.agent} ${varve.test.jvmArgs}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -718,6 +713,13 @@
       </properties>
     </profile>
     <profile>
+      <!-- The slow tests that need only a JDK and Maven. -->
+      <id>integration</id>
+      <properties>
+        <varve.test.tags>integration &amp; !(system | faults | smoke)</varve.test.tags>
+      </properties>
+    </profile>
+    <profile>
       <!-- The tests that need other programs: browsers, proxies, npm, PostgreSQL, Docker. -->
       <id>system</id>
       <properties>
@@ -777,7 +779,73 @@
       </properties>
     </profile>
     <profile>
-      <!-- The formatter, Error Prone and the rules for JavaScript; a warning fails. mvn -B test -Plint -->
+      <!-- Adds jars with sources and Javadoc to every published module. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <configuration>
+              <skipSource>${maven.deploy.skip}</skipSource>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+              <doclint>all,-missing</doclint>
+              <excludePackageNames>io.varve.client.internal,io.varve.client.internal.*</excludePackageNames>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Measures coverage in the tests' own JVMs. deploy/pom.xml writes the report. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>varve.test.agent</propertyName>
+                  <includes>io.varve.*</includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The formatter, Error Prone, unused dependencies and the rules for JavaScript; a warning fails. mvn -B test -Plint -->
       <id>lint</id>
       <modules>
         <!-- Only a benchmark needs it, and builds it itself: other builds are spared its libraries. -->
@@ -801,6 +869,42 @@
                 <goals>
                   <goal>check</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>unused-dependencies</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <ignoreUnusedRuntime>true</ignoreUnusedRuntime>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <ignoredUsedUndeclaredDependencies>*</ignoredUsedUndeclaredDependencies>
+                  <ignoredUnusedDeclaredDependencies>
+                    <!-- Declared for all modules. -->
+                    <artifact>org.jspecify</artifact>
+                    <artifact>org.assertj</artifact>
+                    <artifact>org.junit.jupiter:junit-jupiter</artifact>
+                    <!-- These only bring others. -->
+                    <artifact>::pom</artifact>
+                    <artifact>net.jqwik:jqwik</artifact>
+                    <artifact>:*spring-boot-starter*</artifact>
+                    <!-- Loaded at run time: by JUnit, gRPC and s3proxy. -->
+                    <artifact>:varve-test-logging</artifact>
+                    <artifact>:protobuf-java-util</artifact>
+                    <artifact>:grpc-netty-shaded</artifact>
+                    <artifact>:grpc-protobuf</artifact>
+                    <artifact>:jakarta.servlet-api</artifact>
+                    <artifact>:jackson-dataformat-xml</artifact>
+                  </ignoredUnusedDeclaredDependencies>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -24,10 +24,6 @@
       <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.github.ben-manes.caffeine</groupId>
-      <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-common</artifactId>
     </dependency>
@@ -54,16 +50,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.varve</groupId>
       <artifactId>varve-test-logging</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <properties>
-    <!-- Not threads: jqwik runs one property at a time. -->
-    <varve.test.forks>2</varve.test.forks>
-  </properties>
 
   <build>
     <plugins>

@@ -123,12 +123,24 @@
               <classpathDependencyExcludes>
                 <exclude>org.springframework:*</exclude>
                 <exclude>org.springframework.boot:*</exclude>
+                <exclude>io.micrometer:*</exclude>
               </classpathDependencyExcludes>
               <additionalClasspathDependencies>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-actuator-autoconfigure</artifactId>
                   <version>${spring-boot-3.version}</version>
+                  <exclusions>
+                    <!-- The client brings Jackson. -->
+                    <exclusion>
+                      <groupId>com.fasterxml.jackson.core</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                    <exclusion>
+                      <groupId>com.fasterxml.jackson.datatype</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
                 </dependency>
                 <dependency>
                   <groupId>org.springframework.boot</groupId>
