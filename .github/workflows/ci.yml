@@ -1,0 +1,48 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  ci:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # .ci/run installs Debian's packages, starts a container engine and creates network namespaces.
+    container:
+      image: buildpack-deps:bookworm
+      # The engine's storage cannot be on the container's overlay file system.
+      options: --privileged --init --shm-size 2g --volume /tmp
+    env:
+      # No engine listens here, so .ci/run starts its own instead of using the runner's.
+      DOCKER_HOST: unix:///tmp/none.sock
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Released versions are built from the history.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: .ci/run
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: test-logs
+          path: |
+            **/target/test-logs
+            **/target/surefire-reports
+            **/target/screenshots
