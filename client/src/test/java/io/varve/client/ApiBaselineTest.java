@@ -1,14 +1,11 @@
 package io.varve.client;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,14 +26,7 @@ class ApiBaselineTest {
     for (Class<?> type : PublicApiTest.publicTypes()) {
       describe(type, now);
     }
-    TreeSet<String> promised = new TreeSet<>(Files.readAllLines(BASELINE));
-
-    assertThat(now).as("what was promised breaks its users when it is gone").containsAll(promised);
-    if ("accept".equals(System.getProperty("varve.api"))) {
-      Files.write(BASELINE, now);
-    } else {
-      assertThat(promised).as("-Dvarve.api=accept promises what is new").containsAll(now);
-    }
+    ApiBaseline.check(BASELINE, now);
   }
 
   private static void describe(Class<?> type, Set<String> api) {

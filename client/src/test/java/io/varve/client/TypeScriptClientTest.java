@@ -2,6 +2,7 @@ package io.varve.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.testing.Checkout;
 import io.varve.testing.Programs;
 import io.varve.testing.TypeScriptPackage;
 import java.io.IOException;
@@ -14,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs the TypeScript client's unit tests, and holds it to {@code client/scenarios}. */
+/**
+ * Runs the TypeScript client's unit tests, and holds it to {@code client/scenarios}. Its build also
+ * provides the tool that compares both npm packages with their API baselines.
+ */
 @Tag("system")
 @Tag("sample")
 class TypeScriptClientTest {
@@ -32,6 +36,21 @@ class TypeScriptClientTest {
     assertThat(Programs.run(List.of("npm", "--prefix", built.toString(), "run", "test:built")))
         .containsPattern("# pass [1-9]")
         .contains("# fail 0", "# skipped 0");
+  }
+
+  @Test
+  void varveClientMatchesItsApiBaseline() throws IOException {
+    ApiBaseline.check(Checkout.file("client/typescript/api.txt"), apiOf(built));
+  }
+
+  @Test
+  void varveLocalMatchesItsApiBaseline() throws IOException {
+    ApiBaseline.check(Checkout.file("gateway-http/src/main/npm/api.txt"), apiOf(Checkout.ROOT));
+  }
+
+  private static List<String> apiOf(Path npmPackage) {
+    String program = built.resolve("target/test/print-api.js").toString();
+    return Programs.run(List.of("node", program, npmPackage.toString())).lines().toList();
   }
 
   @ParameterizedTest
