@@ -55,6 +55,17 @@ export class FakeGateway {
     return this.events.length;
   }
 
+  /** The log as JSON values, for `load`. */
+  dump() {
+    return { logIdentity: this.logIdentity, events: this.events, origins: [...this.origins], verdicts: [...this.#verdicts] };
+  }
+
+  load(dump) {
+    const { logIdentity, events, origins, verdicts } = structuredClone(dump);
+    Object.assign(this, { logIdentity, events, origins: new Map(origins) });
+    this.#verdicts = new Map(verdicts);
+  }
+
   /** Another writer's event. */
   append(event) {
     this.#add({ ...event });

@@ -153,7 +153,7 @@ scenario('a restored log behind the same gateway is told from another log', asyn
 });
 
 scenario('what the first release stored is sent once, to its log', async (a, b, open) => {
-  Object.assign(a, { ...releasedLog(), origins: new Map(releasedLog().origins) });
+  a.load(releasedLog());
   const directory = released();
   const stranger = await open(b, fileStore(directory));
   await write(stranger, 'b1');

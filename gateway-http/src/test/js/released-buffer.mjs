@@ -1,0 +1,85 @@
+// Writes a buffer with a released library, and resumes it with the current one. Runs in Node.js and in browsers.
+// Both functions take { openVarve, store, url, decide }: `decide` has the gateway at `url` decide all intents.
+
+// A buffer stores its gateway's address, but the port differs in each run. Requests to this address are redirected.
+const GATEWAY = 'http://gateway.invalid';
+
+async function until(what, holds) {
+  const deadline = Date.now() + 60_000;
+  while (!holds()) {
+    if (Date.now() > deadline) throw new Error(`timed out waiting for ${what}`);
+    await new Promise((resolve) => { setTimeout(resolve, 5); });
+  }
+}
+
+async function open({ openVarve, store, url }, network) {
+  const send = async (address, init) => {
+    if (!network.up) throw new TypeError('no network');
+    const response = await fetch(String(address).replace(GATEWAY, url), init);
+    if (!network.failsAfterPush || !String(address).includes('/v1/push')) return response;
+    network.up = false;
+    throw new TypeError('the response was lost');
+  };
+  const varve = await openVarve({ gateway: GATEWAY, store: store(), fetch: send });
+  const source = varve.source('s');
+  await source.ready;
+  return { varve, source };
+}
+
+/** What an application sees, without anything that depends on the clock. */
+function stateOf({ varve, source }) {
+  return JSON.parse(JSON.stringify({
+    clientId: varve.clientId,
+    bufferId: varve.bufferId,
+    pending: varve.status.pending,
+    intents: varve.intents().map(({ id, type, data, state, reason, positions }) => ({ id, type, data, state, reason, positions })),
+    keys: Object.fromEntries([...source.state].map(([key, { type, data, pending, intent }]) => [key, { type, data, pending, intent }])),
+  }));
+}
+
+async function offlineState(environment) {
+  const client = await open(environment, { up: false });
+  const state = stateOf(client);
+  await client.varve.close();
+  return state;
+}
+
+async function settle({ varve, source }, decide) {
+  await varve.drained();
+  await decide();
+  await Promise.all(varve.intents().map(({ id }) => varve.verdict(id)));
+  await until('the events of the log', () => source.caughtUp && [...source.state.values()].every(({ pending }) => !pending));
+}
+
+/** Leaves events and intents in every stage of delivery. Resolves with the state that the buffer then shows offline. */
+export async function writeBuffer(environment) {
+  const network = { up: true, failsAfterPush: false };
+  const client = await open(environment, network);
+  const append = (key) => client.source.append({ type: 'Noted', key, data: key });
+  const intend = (key, more) => client.varve.intend({ type: 'Wished', source: 's', key, data: key, ...more });
+  await append('sent-event');
+  await intend('accepted');
+  await intend('no');
+  await settle(client, environment.decide);
+  await intend('undecided');
+  await client.varve.drained();
+  network.failsAfterPush = true;
+  const { id } = await intend('unacknowledged');
+  await until('the lost response', () => !network.up);
+  await append('unsent-event');
+  await intend('unsent', { buildsOn: id });
+  await client.varve.close();
+  return offlineState(environment);
+}
+
+/** Resolves with the buffer's state offline, and after everything was sent and decided. */
+export async function resumeBuffer(environment) {
+  const offline = await offlineState(environment);
+  const client = await open(environment, { up: true });
+  try {
+    await settle(client, environment.decide);
+    return { offline, online: stateOf(client) };
+  } finally {
+    await client.varve.close();
+  }
+}

@@ -1,0 +1,43 @@
+// node store-released.mjs COMMIT: stores a file store and an IndexedDB database, written by that release's varve-local.js,
+// in released/COMMIT. Needs Chromium, and a JDK for `jar`.
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { FakeGateway } from './fake-gateway.mjs';
+import { writeBuffer } from './released-buffer.mjs';
+import { fileEnvironment, pageFiles } from './released-fixtures.mjs';
+import { runPage } from './run-page.mjs';
+
+const LIBRARY = 'io/varve/gateway/static/varve-local.js';
+const here = fileURLToPath(new URL('.', import.meta.url));
+
+function libraryOf(release) {
+  const jar = readdirSync(join(release, 'lib')).find((name) => name.startsWith('varve-gateway-http-'));
+  const cwd = mkdtempSync(join(tmpdir(), 'varve-library-'));
+  try {
+    execFileSync('jar', ['xf', join(release, 'lib', jar), LIBRARY], { cwd });
+    return readFileSync(join(cwd, LIBRARY));
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+assert.equal(process.argv.length, 3, 'usage: node store-released.mjs COMMIT');
+const release = execFileSync(join(here, '../../../../deploy/released/build'), [process.argv[2]], { encoding: 'utf8' }).trim();
+const source = libraryOf(release);
+const directory = join(here, 'released', basename(release));
+const save = (name, value) => writeFileSync(join(directory, name), `${JSON.stringify(value)}\n`);
+mkdirSync(directory);
+
+const library = await import(`data:text/javascript;base64,${source.toString('base64')}`);
+const gateway = await new FakeGateway().start();
+const state = await writeBuffer(fileEnvironment(library, join(directory, 'file-store'), gateway));
+await gateway.stop();
+save('file-store.json', { state, log: gateway.dump() });
+
+const page = await runPage({ files: pageFiles(() => source, null) });
+assert.equal(page.lines.at(-1), 'END');
+save('indexed-db.json', { ...JSON.parse(page.lines[0]), log: page.gateway.dump() });
