@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Nodes are replaced one by one by those of a newer release, and back, while clients write: nothing
  * is lost, and all nodes decide alike. It starts from each released binary, or from those that
  * {@code varve.faults.releases} names, and from this version made to know no more than the first
- * release. Only long runs go back. No call of the old or the new Java client fails or takes 5 s.
+ * release. Only long runs go back. No call of the old or the new Java client fails or takes 5 s. If
+ * the release supports tenants, a {@link TenantWorkload} runs at every stage of the upgrade.
  */
 @Tag("faults")
 class RollingUpgradeTest {
@@ -52,7 +53,8 @@ class RollingUpgradeTest {
       Timestamp.newBuilder().setSeconds(1_000_000_000).build();
 
   /** The format level at which each release founds a cluster. */
-  private static final Map<String, Integer> LEVELS = Map.of("", 1, "db38e40", 1, "f9b5774", 3);
+  private static final Map<String, Integer> LEVELS =
+      Map.of("", 1, "db38e40", 1, "f9b5774", 3, "ffc1fc0", 4);
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -85,13 +87,19 @@ class RollingUpgradeTest {
         CallersProcess older = CallersProcess.of(old, cluster);
         VarveClient client = VarveClient.builder().target(cluster.target()).build();
         SteadyCallers newer = new SteadyCallers(client)) {
-      replace(cluster, load, cluster.nodes(), Release.THIS);
+      Runnable workload =
+          FormatLevel.LOGS.isIn(LEVELS.get(commit))
+              ? new TenantWorkload(cluster, client)
+              : () -> {};
+      workload.run();
+      replace(cluster, load, workload, Release.THIS);
       if (Effort.isLong()) {
-        replace(cluster, load, cluster.nodes(), old);
-        replace(cluster, load, cluster.nodes(), Release.THIS);
+        replace(cluster, load, workload, old);
+        replace(cluster, load, workload, Release.THIS);
       }
       int level = client.describe().formatLevel();
-      activate(cluster);
+      activate(cluster, level);
+      workload.run();
       load.awaitMore(50, LIMIT);
       assertThat(level).as("the format level until it is activated").isEqualTo(LEVELS.get(commit));
       if (!commit.isEmpty() && level < FormatLevel.NEWEST) {
@@ -105,9 +113,8 @@ class RollingUpgradeTest {
     Aftermath.assertNothingLost(cluster, history);
   }
 
-  private void replace(
-      ProcessCluster cluster, Load load, List<NodeProcess> nodes, Release release) {
-    for (NodeProcess node : nodes) {
+  private void replace(ProcessCluster cluster, Load load, Runnable workload, Release release) {
+    for (NodeProcess node : cluster.nodes()) {
       load.awaitMore(100, LIMIT);
       node.stop(STOP_LIMIT);
       release.install(node);
@@ -117,6 +124,7 @@ class RollingUpgradeTest {
           node + " to be ready", LIMIT, () -> AdminPort.ready(node, PROBE), cluster::summary);
       cluster.awaitReady();
       offerTimes(cluster);
+      workload.run();
       System.out.printf("%s runs %s; %s%n", node, release, cluster.summary());
     }
   }
@@ -144,14 +152,18 @@ class RollingUpgradeTest {
     }
   }
 
-  private static void activate(ProcessCluster cluster) {
+  private static void activate(ProcessCluster cluster, int level) {
     try (VarveClient client = DeviceLoad.client(cluster)) {
       assertThat(client.describe().activationWaitsFor()).isEmpty();
-      assertThatThrownBy(() -> client.logs().create("too-early"))
-          .hasMessageContaining("format level 4");
-      assertThat(client.admin().activate()).isEqualTo(4);
+      if (!FormatLevel.LOGS.isIn(level)) {
+        assertThatThrownBy(() -> client.logs().create("too-early"))
+            .hasMessageContaining("format level " + FormatLevel.LOGS.number());
+      }
+      assertThat(client.admin().activate()).isEqualTo(FormatLevel.NEWEST);
       Eventually.holds(
-          "the description to show it", LIMIT, () -> client.describe().formatLevel() == 4);
+          "the description to show it",
+          LIMIT,
+          () -> client.describe().formatLevel() == FormatLevel.NEWEST);
       client.logs().create("after-the-upgrade");
       assertThat(
               client
@@ -169,8 +181,9 @@ class RollingUpgradeTest {
     node.start();
     Eventually.holds(
         "the old release to give up", LIMIT, () -> !node.alive(), () -> node.logTail(40));
-    assertThat(node.logSinceStart())
-        .anyMatch(line -> line.contains("the store has format 4; this version of Varve reads "));
+    String refusal =
+        "the store has format " + FormatLevel.NEWEST + "; this version of Varve reads ";
+    assertThat(node.logSinceStart()).anyMatch(line -> line.contains(refusal));
     Release.THIS.install(node);
     node.start();
     cluster.awaitReady();
