@@ -8,6 +8,7 @@ import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
 import io.varve.cli.ReservedPorts;
 import io.varve.cli.demo.DemoPorts;
+import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Markdown;
@@ -20,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
@@ -67,17 +69,18 @@ class ReleasedDataTest {
     assertThat(cli.run("export").out()).isEqualTo(exported);
     assertThat(cli.run("latest", "order-1", "--json").out())
         .isEqualTo(Files.readString(set.resolve("latest-order-1.jsonl")));
-    JsonNode verified = cli.run("verify", "--json").onlyJson();
-    assertThat(verified.get("outcome").asText()).isEqualTo("equal");
-    assertThat(verified.get("nodes"))
-        .extracting(node -> node.get("chainHash"))
-        .containsOnly(read(set.resolve("verify.json")).get("nodes").get(0).get("chainHash"));
+    assertSameChain(cli, set);
+    Optional<ReleasedTenant> tenant = ReleasedTenant.of(set, ports.clientAddresses());
+    if (tenant.isPresent()) {
+      assertSameChain(tenant.get().cli(), tenant.get().expected());
+      tenant.get().assertIntact();
+    }
 
     // It goes on: what was imported is remembered, and new events follow.
     String imported =
         exported
             .lines()
-            .takeWhile(line -> line.contains("\"bufferId\":\"released\""))
+            .filter(line -> line.contains("\"bufferId\":\"released\""))
             .collect(Collectors.joining("\n"));
     assertThat(imported).isNotEmpty();
     assertThat(
@@ -98,6 +101,19 @@ class ReleasedDataTest {
     if (described.get("formatLevel").asInt() < described.get("newestFormatLevel").asInt()) {
       finishUpgrade(cli, ports, described.get("formatLevel").asInt());
     }
+    if (tenant.isPresent()) {
+      tenant.get().assertInForce();
+      unpack(set.resolve("buffer.tar.xz"));
+      ReleasedBuffer.assertResumes(directory.resolve("buffer"), ports.clientAddresses());
+    }
+  }
+
+  private static void assertSameChain(Cli cli, Path expected) throws IOException {
+    JsonNode verified = cli.run("verify", "--json").onlyJson();
+    assertThat(verified.get("outcome").asText()).isEqualTo("equal");
+    assertThat(verified.get("nodes"))
+        .extracting(node -> node.get("chainHash"))
+        .containsOnly(read(expected.resolve("verify.json")).get("nodes").get(0).get("chainHash"));
   }
 
   static Stream<Path> setsWithBackups() throws IOException {
@@ -123,6 +139,13 @@ class ReleasedDataTest {
       assertThat(events).isGreaterThan(9_000);
       assertThat(cli.run("export", "--target", restored.address(0)).lines().subList(0, events))
           .isEqualTo(unpacked(set.resolve("export.jsonl.xz")).lines().limit(events).toList());
+
+      Optional<ReleasedTenant> tenant = ReleasedTenant.of(set, restored.addresses());
+      if (tenant.isPresent()) {
+        restored.startAll();
+        tenant.get().assertIntact();
+        tenant.get().assertInForce();
+      }
     }
   }
 
@@ -130,8 +153,8 @@ class ReleasedDataTest {
     String page = Files.readString(PAGE);
     nodes.get(2).stop();
     nodes.get(2).result().join();
-    String line = "format level %d; level 4 waits for node-3";
-    assertThat(page).contains("    " + line.formatted(3) + "\n");
+    String line = "format level %d; level " + FormatLevel.NEWEST + " waits for node-3";
+    assertThat(page).contains("    " + line.formatted(FormatLevel.NEWEST - 1) + "\n");
     String waits = line.formatted(level);
     Eventually.holds(
         () -> "the description to say " + waits,
@@ -145,11 +168,12 @@ class ReleasedDataTest {
 
     nodes.set(2, start(ports, 2));
     awaitReady(nodes.get(2));
-    assertThat(cli.run(activate).out()).isEqualTo("format level 4 is active\n");
+    String newest = "format level " + FormatLevel.NEWEST;
+    assertThat(cli.run(activate).out()).isEqualTo(newest + " is active\n");
     // Any node may answer, and a follower applies the activation after the leader.
     Eventually.holds(
-        () -> "the description to say format level 4",
-        () -> cli.run("cluster", "describe").lines().contains("format level 4"));
+        () -> "the description to say " + newest,
+        () -> cli.run("cluster", "describe").lines().contains(newest));
   }
 
   private Cli.Running start(DemoPorts ports, int node) throws IOException {
