@@ -1,6 +1,7 @@
 package io.varve.statemachine;
 
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Walks events of a {@link LogReader} over the state at its opening. Not thread-safe, but may move
@@ -10,6 +11,13 @@ public interface EventCursor extends AutoCloseable {
 
   /** The next event, or empty when there is none up to {@link #head()}. Empty stays empty. */
   Optional<StoredEvent> next();
+
+  /** Visits the events that are left. */
+  default void forEachRemaining(Consumer<StoredEvent> action) {
+    for (Optional<StoredEvent> next = next(); next.isPresent(); next = next()) {
+      action.accept(next.get());
+    }
+  }
 
   /**
    * Looks for the next event for some milliseconds at most. For those who have other things to do:

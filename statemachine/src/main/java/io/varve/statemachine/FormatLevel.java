@@ -9,7 +9,8 @@ public enum FormatLevel {
   FIRST(1, "what the first release writes"),
   RECORDED_TIMES(2, "recorded times of another log"),
   BLOCKS(3, "rows of lists that hold many positions"),
-  LOGS(4, "further logs, erasures, rules and groups");
+  LOGS(4, "further logs, erasures, rules and groups"),
+  EXPIRED_ERASURES(5, "erasures that cover expired events");
 
   /** The number of the highest that this program knows. */
   public static final int NEWEST = values().length;

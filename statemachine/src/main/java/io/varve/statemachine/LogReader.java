@@ -102,6 +102,9 @@ public interface LogReader {
    */
   long lastSequence(String clientId, String bufferId);
 
+  /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
+  long lostEvents(String clientId, String bufferId);
+
   /** Whether a reaction to that event, or to a later one of its source, has landed. */
   boolean hasReacted(Reaction reaction);
 

@@ -10,11 +10,22 @@ import java.util.stream.Stream;
 
 /** Writes and reads the data of {@link OwnType#NOTICE}. Every node must write the same bytes. */
 public final class Notice {
+  private static final String UP_TO_VERSION = ",\"upToVersion\":";
+
   private Notice() {}
 
-  /** The notice of some erased events of one source. */
+  /**
+   * The notice of some erased events of one source.
+   *
+   * @param upToVersion up to which version it also covers expired events; 0 = it does not
+   */
   public static NewEvent of(
-      String source, List<Long> versions, List<Long> positions, String reason, String by) {
+      String source,
+      List<Long> versions,
+      List<Long> positions,
+      long upToVersion,
+      String reason,
+      String by) {
     String json =
         "{\"versions\":"
             + list(versions)
@@ -24,6 +35,7 @@ public final class Notice {
             + text(reason)
             + ",\"by\":"
             + text(by)
+            + (upToVersion > 0 ? UP_TO_VERSION + upToVersion : "")
             + "}";
     return NewEvent.newBuilder()
         .setSource(source)
@@ -50,6 +62,12 @@ public final class Notice {
     } catch (NumberFormatException e) {
       return List.of();
     }
+  }
+
+  /** Whether an event is a notice that covers its source up to exactly this version. */
+  public static boolean covers(StoredEvent event, long version) {
+    return event.type().equals(OwnType.NOTICE.type())
+        && event.data().toStringUtf8().endsWith(UP_TO_VERSION + version + "}");
   }
 
   private static String list(List<Long> numbers) {

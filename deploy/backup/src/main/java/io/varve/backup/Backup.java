@@ -1,10 +1,12 @@
 package io.varve.backup;
 
+import io.varve.sources.LogNames;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
  * @param storeFormat the format of the store
  * @param unconfirmedFrom from this position on, events may not have been acknowledged; 0 = all were
  *     committed
+ * @param unconfirmedLogs the same for the other logs that have such events, by name
  * @param bytes the size of the store's files
  */
 public record Backup(
@@ -44,6 +47,7 @@ public record Backup(
     Optional<Instant> recorded,
     int storeFormat,
     long unconfirmedFrom,
+    Map<String, Long> unconfirmedLogs,
     long bytes) {
 
   private static final DateTimeFormatter TIME =
@@ -52,6 +56,15 @@ public record Backup(
   /** The name of a new one: when it was taken, and its head. */
   static String name(Instant taken, long head) {
     return TIME.format(taken) + "-" + head;
+  }
+
+  /**
+   * From which position on a log's events may not have been acknowledged; 0 = all were committed.
+   */
+  public long unconfirmedFromIn(String logName) {
+    return LogNames.isDefault(logName)
+        ? unconfirmedFrom
+        : unconfirmedLogs.getOrDefault(logName, 0L);
   }
 
   /** When it was begun, by each clock that told. One of them may be wrong. */

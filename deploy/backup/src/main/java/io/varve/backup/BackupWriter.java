@@ -4,6 +4,7 @@ import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
@@ -57,10 +59,7 @@ public final class BackupWriter {
     StoreCopy copy = store.description();
     List<BackupFile> files = new ArrayList<>();
     // First, so that no backup is newer than what stands beside it.
-    UUID log = Ids.of(copy.getLogIdentity());
-    List<RecordedEvent> events = store.keptBeside();
-    Lineage.note(target, log, events);
-    new Revocations(target).note(log, events);
+    writeKeptBeside(store, Ids.of(copy.getLogIdentity()));
     try (Mark mark = Mark.writing(target);
         PieceWriter pieces = new PieceWriter(target)) {
       Map<BackupFile, BackupFile> known = known(copy, before);
@@ -79,6 +78,21 @@ public final class BackupWriter {
       target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
       return new Written(backup, pieces.written());
     }
+  }
+
+  private void writeKeptBeside(CopiedStore store, UUID log) throws IOException {
+    List<RecordedEvent> restores = new ArrayList<>();
+    RevocationFiles.Writer revocations = new RevocationFiles(target, log).writer();
+    store.readKeptBeside(
+        event -> {
+          if (event.getSource().equals(OwnSource.RESTORES.source())) {
+            restores.add(event);
+          } else {
+            revocations.add(event);
+          }
+        });
+    Lineage.note(target, log, restores);
+    revocations.finish();
   }
 
   private static BackupFile described(StoreFile file, List<String> pieces) {
@@ -160,6 +174,7 @@ public final class BackupWriter {
         copy.hasRecorded() ? Optional.of(instant(copy.getRecorded())) : Optional.empty(),
         copy.getStoreFormat(),
         copy.getUnconfirmedFrom(),
+        new TreeMap<>(copy.getUnconfirmedLogsMap()),
         copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum());
   }
 

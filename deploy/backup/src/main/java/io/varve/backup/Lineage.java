@@ -4,7 +4,9 @@ import io.varve.node.restore.RestoreLog;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.OwnSource;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -53,8 +55,16 @@ public final class Lineage {
     }
   }
 
+  /** Follows the links: a restore to a time can cut a log's records of earlier restores. */
   private Set<UUID> ancestorsOf(UUID log) {
-    return ancestors.getOrDefault(log, Set.of());
+    Set<UUID> found = new HashSet<>();
+    Deque<UUID> next = new ArrayDeque<>(List.of(log));
+    while (!next.isEmpty()) {
+      ancestors.getOrDefault(next.remove(), Set.of()).stream()
+          .filter(found::add)
+          .forEach(next::add);
+    }
+    return found;
   }
 
   /** Whether a log was restored from another, in any number of steps. */

@@ -11,7 +11,9 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
@@ -48,6 +50,9 @@ record Manifest(Backup backup, List<BackupFile> files) {
     if (backup.unconfirmedFrom() > 0) {
       manifest.put("unconfirmedFrom", backup.unconfirmedFrom());
     }
+    backup
+        .unconfirmedLogs()
+        .forEach((log, from) -> manifest.withObjectProperty("unconfirmedLogs").put(log, from));
     ArrayNode listed = manifest.putArray("files");
     for (BackupFile file : files) {
       ObjectNode written =
@@ -98,6 +103,11 @@ record Manifest(Backup backup, List<BackupFile> files) {
     for (JsonNode file : field(manifest, "files")) {
       files.add(file(file));
     }
+    Map<String, Long> unconfirmedLogs = new TreeMap<>();
+    JsonNode unconfirmed = manifest.path("unconfirmedLogs");
+    unconfirmed
+        .fieldNames()
+        .forEachRemaining(log -> unconfirmedLogs.put(log, number(unconfirmed, log)));
     Backup backup =
         new Backup(
             name,
@@ -114,6 +124,7 @@ record Manifest(Backup backup, List<BackupFile> files) {
             time(manifest, "recorded"),
             (int) number(manifest, "storeFormat"),
             manifest.has("unconfirmedFrom") ? number(manifest, "unconfirmedFrom") : 0,
+            unconfirmedLogs,
             files.stream().mapToLong(BackupFile::bytes).sum());
     return new Manifest(backup, files);
   }

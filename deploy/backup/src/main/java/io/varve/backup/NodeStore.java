@@ -20,8 +20,6 @@ import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The store of a running node. The node deletes its copy when this is closed. */
 public final class NodeStore implements CopiedStore {
@@ -34,7 +32,7 @@ public final class NodeStore implements CopiedStore {
       BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call, Channel node, boolean local) {
     this.call = call;
     this.node = node;
-    BeginCopy begin = BeginCopy.newBuilder().setLocal(local).setSalvagedFilter(KEPT_BESIDE).build();
+    BeginCopy begin = BEGIN.toBuilder().setLocal(local).build();
     send(CopyStoreRequest.newBuilder().setBegin(begin).build());
     this.description = receive().getCopy();
   }
@@ -92,11 +90,11 @@ public final class NodeStore implements CopiedStore {
   }
 
   @Override
-  public List<RecordedEvent> keptBeside() {
+  public void readKeptBeside(EventSink sink) throws IOException {
     if (description.getSalvaged()) {
-      return CopiedStore.super.keptBeside();
+      CopiedStore.super.readKeptBeside(sink);
+      return;
     }
-    List<RecordedEvent> events = new ArrayList<>();
     var read =
         LogServiceGrpc.newBlockingV2Stub(node)
             .read(
@@ -106,14 +104,17 @@ public final class NodeStore implements CopiedStore {
                     .build());
     try {
       for (ReadResponse page = read.read(); page != null; page = read.read()) {
-        events.addAll(page.getEventsList());
+        for (RecordedEvent event : page.getEventsList()) {
+          sink.accept(event);
+        }
       }
     } catch (StatusException e) {
       throw NodeCalls.exception(e);
     } catch (InterruptedException e) {
       throw interrupted(e);
+    } finally {
+      read.cancel("the read is over", null);
     }
-    return events;
   }
 
   @Override

@@ -20,7 +20,7 @@ public final class StoppedNodeStore implements CopiedStore {
    * @throws IOException if this is no node's directory, or the node runs
    */
   public StoppedNodeStore(Path dataDirectory, Optional<Path> scratch) throws IOException {
-    this.copy = Copy.ofStoppedNode(dataDirectory, scratch, KEPT_BESIDE);
+    this.copy = Copy.ofStoppedNode(dataDirectory, scratch, BEGIN);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.varve.node.backup;
 
 import io.varve.node.config.DataLayout;
 import io.varve.node.raft.Salvage;
-import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -27,7 +27,7 @@ public record Copy(Path directory, StoreCopy description) implements AutoCloseab
    * @param wanted which of its events to return with the description
    * @throws IOException if this is no node's directory, or the node runs
    */
-  public static Copy ofStoppedNode(Path dataDirectory, Optional<Path> scratch, Filter wanted)
+  public static Copy ofStoppedNode(Path dataDirectory, Optional<Path> scratch, BeginCopy wanted)
       throws IOException {
     Salvage salvage = new Salvage(dataDirectory);
     Path files =

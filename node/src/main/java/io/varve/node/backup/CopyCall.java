@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,8 +109,10 @@ public final class CopyCall {
 
   private void send(Copy copy, String name) throws IOException, InterruptedException {
     StoreFile file =
-        copy.description().getFilesList().stream()
-            .filter(known -> known.getName().equals(name))
+        Stream.concat(
+                copy.description().getFilesList().stream(),
+                Stream.of(copy.description().getSalvagedFile()))
+            .filter(known -> !name.isEmpty() && known.getName().equals(name))
             .findFirst()
             .orElseThrow(
                 () ->

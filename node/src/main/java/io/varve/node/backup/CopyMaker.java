@@ -2,10 +2,12 @@ package io.varve.node.backup;
 
 import io.varve.node.raft.Salvage;
 import io.varve.node.wire.Timestamps;
-import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.scrub.WholeFile;
@@ -13,7 +15,10 @@ import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreState;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -25,32 +30,56 @@ import java.util.concurrent.TimeUnit;
 
 /** Finishes and describes copies of one node's store. Thread-safe. */
 final class CopyMaker {
+  private static final String SALVAGED_FILE = "salvaged-events";
+
   /** Tables that were written before checksums were kept, and had to be read for theirs. */
   private volatile Map<StoreFile, WholeFile> read = Map.of();
 
   /**
    * Applies the rest of the node's Raft log to a copy.
    *
-   * @param wanted which events to put into the description; an empty one = none
+   * @param asked which events to return with the description, and how
    * @return the part of the description that tells of it
    */
-  static StoreCopy.Builder salvage(Salvage salvage, Path files, Filter wanted) throws IOException {
+  static StoreCopy.Builder salvage(Salvage salvage, Path files, BeginCopy asked)
+      throws IOException {
     StoreCopy.Builder copy = StoreCopy.newBuilder().setSalvaged(true);
-    Salvage.Result result =
-        salvage.complete(
-            files,
-            reader -> {
-              if (wanted.getAnyOfCount() > 0) {
-                try (EventCursor events = reader.filter(wanted, 1, Direction.FORWARD)) {
-                  for (Optional<StoredEvent> next = events.next();
-                      next.isPresent();
-                      next = events.next()) {
-                    copy.addSalvagedEvents(next.get().toMessage());
-                  }
-                }
-              }
-            });
-    return copy.setUnconfirmedFrom(result.unconfirmedFrom()).setLacks(result.lacks());
+    // Beside the copy, whose directory is replaced.
+    Path draft = files.resolveSibling(files.getFileName() + "." + SALVAGED_FILE);
+    try {
+      Salvage.Result result =
+          salvage.complete(files, reader -> collect(reader, asked, copy, draft));
+      if (asked.getSalvagedAsFile()) {
+        copy.getSalvagedFileBuilder().setName(SALVAGED_FILE).setBytes(Files.size(draft));
+        Files.move(draft, files.resolve(SALVAGED_FILE));
+      }
+      return copy.setUnconfirmedFrom(result.unconfirmedFrom().getOrDefault(LogNames.DEFAULT, 0L))
+          .putAllUnconfirmedLogs(result.unconfirmedFrom())
+          .removeUnconfirmedLogs(LogNames.DEFAULT)
+          .setLacks(result.lacks());
+    } finally {
+      Files.deleteIfExists(draft);
+    }
+  }
+
+  private static void collect(
+      LogReader reader, BeginCopy asked, StoreCopy.Builder copy, Path file) {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+      if (asked.getSalvagedFilter().getAnyOfCount() == 0) {
+        return;
+      }
+      try (EventCursor events = reader.filter(asked.getSalvagedFilter(), 1, Direction.FORWARD)) {
+        for (Optional<StoredEvent> next = events.next(); next.isPresent(); next = events.next()) {
+          if (asked.getSalvagedAsFile()) {
+            next.get().toMessage().writeDelimitedTo(out);
+          } else {
+            copy.addSalvagedEvents(next.get().toMessage());
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Adds what the files themselves say to what is known of a copy. */
@@ -75,6 +104,9 @@ final class CopyMaker {
     }
     Map<StoreFile, WholeFile> nowRead = new HashMap<>();
     for (Path path : FileTrees.children(files)) {
+      if (path.endsWith(SALVAGED_FILE)) {
+        continue;
+      }
       StoreFile file =
           StoreFile.newBuilder()
               .setName(path.getFileName().toString())

@@ -108,7 +108,7 @@ public final class StoreCopies implements AutoCloseable {
       StoreCopy.Builder known =
           confirmed
               ? StoreCopy.newBuilder()
-              : CopyMaker.salvage(new Salvage(dataDirectory), files, asked.getSalvagedFilter());
+              : CopyMaker.salvage(new Salvage(dataDirectory), files, asked);
       return maker.describe(
           files,
           known.setNodeId(nodeId).setClusterId(cluster.clusterId()),

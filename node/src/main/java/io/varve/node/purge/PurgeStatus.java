@@ -8,9 +8,14 @@ import io.varve.node.removal.Leading;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
+import io.varve.sources.OwnSource;
+import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,6 +52,7 @@ public final class PurgeStatus {
             .setNewest(
                 Timestamps.ofMicros(cluster.reader().event(newest).orThrow().recordedMicros()))
             .addAllRemovedMembers(cluster.members().removed())
+            .setMayMatchExpired(mayMatchExpired())
             .setBackedUp(BackupLog.lastHead(cluster.reader()) >= newest);
     Map<String, ProbeResponse> answers = cluster.lastAnswers();
     for (MemberConfig member : cluster.members().refresh().all()) {
@@ -68,5 +74,18 @@ public final class PurgeStatus {
       }
     }
     return status.build();
+  }
+
+  private boolean mayMatchExpired() {
+    FilterItem.Builder tagged =
+        FilterItem.newBuilder()
+            .setSource(OwnSource.ERASURES.source())
+            .addTags(ErasureRecord.MAY_MATCH_EXPIRED);
+    try (EventCursor records =
+        cluster
+            .reader()
+            .filter(Filter.newBuilder().addAnyOf(tagged).build(), 1, LogReader.Direction.FORWARD)) {
+      return records.next().isPresent();
+    }
   }
 }

@@ -29,7 +29,7 @@ final class Targets {
 
   void add(ErasureRecord record) {
     // Expired events leave deleted rows anywhere.
-    everything |= record.dropped() || !record.sources().isEmpty();
+    everything |= record.dropped() || record.coversExpired();
     int log = logs.find(record.log()).map(LogEntry::number).orElse(0);
     for (long position : record.events().keySet()) {
       spans

@@ -5,6 +5,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.varve.node.config.DataLayout;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.SyncedMark;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
@@ -15,6 +17,9 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
@@ -31,17 +36,19 @@ public final class Salvage {
   private final DataLayout layout;
   private final NodeIdentity identity;
 
-  /** The first position that came from an entry not known as committed; 0 = none did. */
-  private long unconfirmedFrom;
+  /**
+   * The head of each log before the first entry that is not known as committed; empty until then.
+   */
+  private Map<String, Long> confirmedHeads = Map.of();
 
   /**
    * What is known of a salvaged store.
    *
-   * @param unconfirmedFrom from this position on, events may not have been acknowledged; 0 = all
-   *     were committed
+   * @param unconfirmedFrom by log, from which position on events may not have been acknowledged;
+   *     lacks the logs whose events were all committed
    * @param lacks why it lacks entries that the node once had; empty = it lacks none
    */
-  public record Result(long unconfirmedFrom, String lacks) {}
+  public record Result(Map<String, Long> unconfirmedFrom, String lacks) {}
 
   /**
    * Looks at a node's data directory.
@@ -133,7 +140,7 @@ public final class Salvage {
         .forEachEntry(core.appliedIndex() + 1, entry -> apply(entry, core, committed));
     long had = Math.max(synced, committed);
     return new Result(
-        unconfirmedFrom,
+        unconfirmedFrom(core),
         core.appliedIndex() >= had
             ? ""
             : "the Raft log of %s once reached index %d, and can be read up to index %d only"
@@ -145,15 +152,37 @@ public final class Salvage {
       core.advance(entry.getTerm(), entry.getIndex());
       return;
     }
-    long before = core.reader().head();
+    if (confirmedHeads.isEmpty() && entry.getIndex() > committed) {
+      confirmedHeads = heads(core);
+    }
     var unused =
         core.apply(
             entry.getTerm(),
             entry.getIndex(),
             UnsafeByteOperations.unsafeWrap(
                 entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
-    if (unconfirmedFrom == 0 && entry.getIndex() > committed && core.reader().head() > before) {
-      unconfirmedFrom = before + 1;
+  }
+
+  private Map<String, Long> unconfirmedFrom(StoreCore core) {
+    Map<String, Long> from = new TreeMap<>();
+    if (!confirmedHeads.isEmpty()) {
+      heads(core)
+          .forEach(
+              (log, head) -> {
+                long confirmed = confirmedHeads.getOrDefault(log, 0L);
+                if (head > confirmed) {
+                  from.put(log, confirmed + 1);
+                }
+              });
     }
+    return from;
+  }
+
+  private static Map<String, Long> heads(StoreCore core) {
+    Map<String, Long> heads = new HashMap<>(Map.of(LogNames.DEFAULT, core.reader().head()));
+    for (LogEntry log : core.logs().list("", "", Integer.MAX_VALUE)) {
+      heads.put(log.name(), core.logs().reader(log).head());
+    }
+    return heads;
   }
 }

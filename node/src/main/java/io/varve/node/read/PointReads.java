@@ -113,6 +113,7 @@ final class PointReads {
     return GetOriginResponse.newBuilder()
         .setLogIdentity(logIdentity.get())
         .setLastSequence(reader.lastSequence(request.getClientId(), request.getBufferId()))
+        .setLostEvents(reader.lostEvents(request.getClientId(), request.getBufferId()))
         // Read again: a number that landed since the first look has no older head.
         .setHead(Math.max(head, reader.head()))
         .build();

@@ -5,19 +5,20 @@ import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.ErrorCode;
-import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.Erasures;
 import io.varve.statemachine.store.Erasing;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Erases, on the leader. Thread-safe; blocks its caller. */
 public final class Erasure {
@@ -73,33 +74,48 @@ public final class Erasure {
     }
     leader.requireLevel();
     Erasures.Plan plan = Erasures.plan(log, request.getPositionsList());
-    String name = LogNames.isDefault(request.getLog()) ? LogNames.DEFAULT : request.getLog();
-    Map<String, Long> expired = new TreeMap<>();
-    for (String source :
-        log.gone().expired() == 0 ? List.<String>of() : request.getWholeSourcesList()) {
-      long newest = log.newestExpired(source);
-      if (newest > 0) {
-        expired.put(ErasureRecord.digest(name, source), newest);
-      }
-    }
-    if (!request.getDryRun() && !(plan.recordedMicros().isEmpty() && expired.isEmpty())) {
-      NewEvent record =
-          new ErasureRecord(
-                  name, false, plan.recordedMicros(), expired, log.recordedMicros(), plan.origins())
-              .event();
-      leader.replicate(
-          Command.newBuilder()
-              .setErase(
-                  plan.command()
-                      .setLog(name)
-                      .setReason(request.getReason())
-                      .setBy(request.getBy())
-                      .setStamped(Stamps.at(leader.now()).setRecord(record))));
+    boolean coversExpired = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
+    if (!request.getDryRun()) {
+      replicate(request, log, plan, coversExpired);
     }
     return EraseResponse.newBuilder()
         .setErased(plan.command().getPositionsCount())
         .setUnprovable(plan.command().getUnprovableCount())
+        .setCoversExpired(coversExpired)
         .build();
+  }
+
+  private void replicate(
+      EraseRequest request, LogReader log, Erasures.Plan plan, boolean coversExpired) {
+    String name = LogNames.isDefault(request.getLog()) ? LogNames.DEFAULT : request.getLog();
+    Erase.Builder erase =
+        plan.command().setLog(name).setReason(request.getReason()).setBy(request.getBy());
+    Map<String, Long> expired = new TreeMap<>();
+    for (String source : new TreeSet<>(request.getWholeSourcesList())) {
+      long version = Erasures.uncoveredExpiredVersion(log, source);
+      if (version > 0) {
+        expired.put(
+            ErasureRecord.digest(name, source), log.position(source, version).orElseThrow());
+        if (coversExpired) {
+          erase.addWholeSourcesBuilder().setSource(source).setUpToVersion(version);
+        }
+      }
+    }
+    ErasureRecord record =
+        new ErasureRecord(
+            name,
+            false,
+            plan.recordedMicros(),
+            expired,
+            log.recordedMicros(),
+            plan.origins(),
+            coversExpired && request.getMayMatchExpired() ? request.getReason() : "");
+    if (!record.events().isEmpty() || record.coversExpired()) {
+      leader.replicate(
+          Command.newBuilder()
+              .setErase(erase.setStamped(Stamps.at(leader.now()).setRecord(record.event()))),
+          coversExpired ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS);
+    }
   }
 
   private static void requireErasable(LogReader log, long position, String field) {

@@ -26,8 +26,10 @@ import java.util.TreeMap;
  * @param sources by the {@linkplain #digest digest} of a source, up to which position its events
  *     are meant, which had expired
  * @param recordedUpTo no event that was recorded later is meant by {@code sources}
- * @param origins the buffers that sent erased events, each with the highest of their numbers as its
- *     first
+ * @param origins the buffers that sent erased events, each with the highest erased number as its
+ *     first, and all erased numbers as its voids
+ * @param repeatReason the reason of an erasure that may have matched expired events which it could
+ *     not identify; else empty
  */
 public record ErasureRecord(
     String log,
@@ -35,14 +37,22 @@ public record ErasureRecord(
     SortedMap<Long, Long> events,
     Map<String, Long> sources,
     long recordedUpTo,
-    List<Origin> origins) {
+    List<Origin> origins,
+    String repeatReason) {
+
+  /** The tag of a drop that a restore did not repeat. */
+  public static final String SPARED = "spared";
+
+  /** The tag of the records that have a {@link #repeatReason}. */
+  public static final String MAY_MATCH_EXPIRED = "may-match-expired";
+
   private static final String ERASED = "EventsErased";
   private static final String DROPPED = "LogDropped";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
-    return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of()).event();
+    return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "").event();
   }
 
   /** The event that asks all nodes to purge their files. */
@@ -66,15 +76,7 @@ public record ErasureRecord(
           .properties()
           .forEach(one -> sources.put(one.getKey(), one.getValue().asLong()));
       List<Origin> origins = new ArrayList<>();
-      json.path("origins")
-          .forEach(
-              one ->
-                  origins.add(
-                      Origin.newBuilder()
-                          .setClientId(one.path(0).asText())
-                          .setBufferId(one.path(1).asText())
-                          .setFirstSequence(one.path(2).asLong())
-                          .build()));
+      json.path("origins").forEach(one -> origins.add(origin(one)));
       return Optional.of(
           new ErasureRecord(
               json.required("log").asText(),
@@ -82,10 +84,27 @@ public record ErasureRecord(
               events,
               sources,
               json.path("recordedUpTo").asLong(),
-              origins));
+              origins,
+              json.path("repeatReason").asText()));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  /** Records of 0.3 have only the highest number. */
+  private static Origin origin(JsonNode json) {
+    Origin.Builder origin =
+        Origin.newBuilder()
+            .setClientId(json.path(0).asText())
+            .setBufferId(json.path(1).asText())
+            .setFirstSequence(json.path(2).asLong());
+    json.path(3).forEach(number -> origin.addVoids(number.asLong()));
+    return (json.has(3) ? origin : origin.addVoids(origin.getFirstSequence())).build();
+  }
+
+  /** Whether it also means expired events, whose deleted rows may be in any table. */
+  public boolean coversExpired() {
+    return !sources.isEmpty() || !repeatReason.isEmpty();
   }
 
   static String digest(String log, String source) {
@@ -106,8 +125,14 @@ public record ErasureRecord(
                 .addArray()
                 .add(one.getClientId())
                 .add(one.getBufferId())
-                .add(one.getFirstSequence()));
-    return NewEvent.newBuilder()
+                .add(one.getFirstSequence())
+                .addPOJO(one.getVoidsList()));
+    NewEvent.Builder event = NewEvent.newBuilder();
+    if (!repeatReason.isEmpty()) {
+      json.put("repeatReason", repeatReason);
+      event.addTags(MAY_MATCH_EXPIRED);
+    }
+    return event
         .setSource(OwnSource.ERASURES.source())
         .setType(dropped ? DROPPED : ERASED)
         .setData(ByteString.copyFromUtf8(json.toString()))

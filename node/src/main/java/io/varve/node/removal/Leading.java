@@ -110,7 +110,12 @@ public final class Leading {
    * here.
    */
   public List<Outcome> replicate(Command.Builder command) {
-    return await(raft.replicate(command.setFormat(FormatLevel.LOGS.number()).build()));
+    return replicate(command, FormatLevel.LOGS);
+  }
+
+  /** The same for a command of another level, which must be active. */
+  List<Outcome> replicate(Command.Builder command, FormatLevel level) {
+    return await(raft.replicate(command.setFormat(level.number()).build()));
   }
 
   /**

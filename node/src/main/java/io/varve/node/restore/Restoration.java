@@ -10,7 +10,7 @@ import io.varve.node.groups.RestoredGroups;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterLog;
 import io.varve.node.raft.RaftStorageFiles;
-import io.varve.node.removal.Repetition;
+import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.RestoreLog.Restored;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
@@ -38,13 +38,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.LongFunction;
-import java.util.stream.Collectors;
+import java.util.function.Consumer;
 
 /**
  * Founds a new cluster on a copy of another one's store: everything is there, under a new log
@@ -83,40 +83,51 @@ public final class Restoration {
     void into(Path directory) throws IOException;
   }
 
+  /** The revocations, erasures and drops that are stored beside the backups. */
+  @FunctionalInterface
+  public interface LaterRecords {
+    /** Reads those that the default log lacks if it is restored up to a position. */
+    void read(long position, Consumer<RecordedEvent> action) throws IOException;
+  }
+
   /**
    * What was restored.
    *
    * @param clusterId the new cluster's id
    * @param logIdentity the log's new identity
-   * @param taken what was taken over
+   * @param logs what was taken over of each log, by name
    * @param appendIdsAfter the append ids of events at or below this position are not known any more
    * @param head the newest position now: the restore itself stands in the log
    * @param revokedAgain how many revocations from after the restored state were repeated
    * @param members ids of the nodes that belong to the cluster
    * @param erasedAgain how many events were erased that the restored state had
    * @param droppedAgain the logs that were dropped that it had
-   * @param lackingKeys sources of which a key's value of that time may have expired, behind their
-   *     log's name and a blank
+   * @param toRepeat the erasures that only the operator can repeat
    */
   public record Result(
       UUID clusterId,
       UUID logIdentity,
-      TakenOver taken,
+      Map<String, TakenOver> logs,
       long appendIdsAfter,
       long head,
       int revokedAgain,
       List<String> members,
       long erasedAgain,
       List<String> droppedAgain,
-      List<String> lackingKeys) {}
+      List<ErasureReplay.ToRepeat> toRepeat) {
+
+    /** What was taken over of the default log. */
+    public TakenOver taken() {
+      return logs.get(LogNames.DEFAULT);
+    }
+  }
 
   /**
    * Restores into this node's empty data directory. After a refusal nothing of it stays. After a
    * kill, or a failure to read or write, what was copied stays for the next run.
    *
    * @param config the node's, which must not run
-   * @param revocations given the newest position that is restored, the revocations, erasures and
-   *     drops that the restored state lacks; they are repeated in it
+   * @param revocations what is repeated in the restored state
    * @param spared the logs whose drops are not repeated
    * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
    *     for
@@ -125,7 +136,7 @@ public final class Restoration {
       ClusterConfig config,
       Copy copy,
       RestorePoint until,
-      LongFunction<List<RecordedEvent>> revocations,
+      LaterRecords revocations,
       Set<String> spared) {
     if (!config.founds()) {
       throw new RestoreException(
@@ -180,8 +191,7 @@ public final class Restoration {
     FileTrees.delete(config.identityFile().resolveSibling("identity.new"));
   }
 
-  private Result run(Copy copy, RestorePoint until, LongFunction<List<RecordedEvent>> revocations)
-      throws IOException {
+  private Result run(Copy copy, RestorePoint until, LaterRecords revocations) throws IOException {
     Path store = config.storeDirectory().resolve("1");
     Files.createDirectories(config.dataDirectory());
     Files.write(config.restoringFile(), new byte[0]);
@@ -192,17 +202,19 @@ public final class Restoration {
     Map<String, TakenOver> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
     TakenOver taken = logs.get(LogNames.DEFAULT);
-    Map<Boolean, List<NewEvent>> later =
-        revocations.apply(taken.position()).stream()
-            .map(Restoration::repeated)
-            .collect(
-                Collectors.partitioningBy(
-                    event -> event.getSource().equals(OwnSource.ERASURES.source())));
-    Repetition repetition;
+    List<NewEvent> revoked = new ArrayList<>();
+    revocations.read(
+        taken.position(),
+        event -> {
+          if (!event.getSource().equals(OwnSource.ERASURES.source())) {
+            revoked.add(repeated(event));
+          }
+        });
+    ErasureReplay replay;
     long head;
     try (StoreCore core = StoreCore.open(store, config.tuning().store())) {
-      note(core, logs, later.get(false));
-      repetition = letGoAgain(core, logs, later.get(true));
+      note(core, logs, revoked);
+      replay = replayErasures(core, logs, revocations);
       head = core.reader().head();
       beginRaftLog(core);
     }
@@ -215,35 +227,33 @@ public final class Restoration {
     return new Result(
         clusterId,
         logIdentity,
-        taken,
+        logs,
         restored(taken).appendIdsAfter(),
         head,
-        later.get(false).size(),
+        revoked.size(),
         config.memberIds(),
-        repetition.erased(),
-        repetition.dropped(),
-        logs.entrySet().stream()
-            .flatMap(
-                log ->
-                    log.getValue().lackingKeys().stream()
-                        .map(source -> log.getKey() + " " + source))
-            .toList());
+        replay.erased(),
+        replay.dropped(),
+        replay.toRepeat());
   }
 
-  private Repetition letGoAgain(
-      StoreCore core, Map<String, TakenOver> logs, List<NewEvent> records) {
+  private ErasureReplay replayErasures(
+      StoreCore core, Map<String, TakenOver> logs, LaterRecords records) throws IOException {
     for (String name : spared) {
       if (LogNames.isDefault(name) || !logs.containsKey(name)) {
         throw new RestoreException(
             "it has no log named " + name + " to spare; an earlier backup may");
       }
     }
-    Repetition repetition = new Repetition(core);
-    RestoredGroups.cutBack(
-        core, Maps.transformValues(logs, TakenOver::position), repetition::apply);
-    logs.forEach((name, log) -> repetition.notice(name, log.unnoticed()));
-    records.forEach(record -> repetition.repeat(record, spared::contains));
-    RestoredGroups.forgetDropped(core, repetition::apply);
+    ErasureReplay replay = new ErasureReplay(core);
+    RestoredGroups.cutBack(core, Maps.transformValues(logs, TakenOver::position), replay::apply);
+    logs.forEach(
+        (name, log) -> replay.replaceCutNotices(name, log.firstUnnoticed(), log.position()));
+    records.read(
+        logs.get(LogNames.DEFAULT).position(),
+        record -> replay.repeat(repeated(record), spared::contains));
+    replay.finish();
+    RestoredGroups.forgetDropped(core, replay::apply);
     // Also without those: the backup's node may not have purged its files yet.
     if (core.reader().version(OwnSource.ERASURES.source()) > 0) {
       try (Rewriting files = core.rewriting()) {
@@ -251,7 +261,7 @@ public final class Restoration {
         files.manifest();
       }
     }
-    return repetition;
+    return replay;
   }
 
   private void beginRaftLog(StoreCore core) throws IOException {

@@ -343,6 +343,7 @@ class FieldLimitsTest {
             "*.tell_missing",
             "*.tell_erasures",
             "GetErasureStatusRequest.force",
+            "EraseRequest.may_match_expired",
             "SetRuleRequest.remove",
             "Rule.newest_per_key")) {
       RULES.put(flag, free());

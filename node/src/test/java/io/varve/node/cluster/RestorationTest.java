@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,7 +63,7 @@ class RestorationTest extends WithOwnCluster {
             cluster.config("n2"),
             copyOf(backup),
             RestorePoint.at(15),
-            position -> List.of(),
+            (position, action) -> {},
             Set.of());
 
     assertThat(result.head()).isEqualTo(16);
@@ -106,7 +105,11 @@ class RestorationTest extends WithOwnCluster {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 3, TestCluster.STEADY);
     Restoration.run(
-        cluster.config("n1"), copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
+        cluster.config("n1"),
+        copyOf(backup),
+        RestorePoint.NEWEST,
+        (position, action) -> {},
+        Set.of());
     Eventually.holds("it to lead", cluster.start("n1")::leads);
     cluster.stop("n1");
 
@@ -127,7 +130,7 @@ class RestorationTest extends WithOwnCluster {
     assertThatThrownBy(
             () ->
                 Restoration.run(
-                    config, copyOf(backup), RestorePoint.at(4), position -> List.of(), Set.of()))
+                    config, copyOf(backup), RestorePoint.at(4), (position, action) -> {}, Set.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage("position 4 is not in this backup, which ends at 3");
     assertThat(FileTrees.children(config.dataDirectory())).isEmpty();
@@ -136,7 +139,11 @@ class RestorationTest extends WithOwnCluster {
     assertThatThrownBy(
             () ->
                 Restoration.run(
-                    config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of()))
+                    config,
+                    copyOf(backup),
+                    RestorePoint.NEWEST,
+                    (position, action) -> {},
+                    Set.of()))
         .isInstanceOf(RestoreException.class)
         .hasMessage(config.dataDirectory() + " is not empty: it has notes");
     assertThat(FileTrees.children(config.dataDirectory())).hasSize(1);
@@ -147,7 +154,8 @@ class RestorationTest extends WithOwnCluster {
     Path backup = backup(3);
     cluster = TestCluster.raftOnly(directory.resolve("new"), 1, TestCluster.STEADY);
     ClusterConfig config = cluster.config("n1");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
+    Restoration.run(
+        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of());
     // As if it had been killed just before it said whose this is.
     Files.createFile(config.restoringFile());
     Files.delete(config.identityFile());
@@ -156,7 +164,8 @@ class RestorationTest extends WithOwnCluster {
         .hasMessage(
             config.dataDirectory()
                 + " has a restore that was not finished: run it again, or empty the directory");
-    Restoration.run(config, copyOf(backup), RestorePoint.NEWEST, position -> List.of(), Set.of());
+    Restoration.run(
+        config, copyOf(backup), RestorePoint.NEWEST, (position, action) -> {}, Set.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);
@@ -175,12 +184,13 @@ class RestorationTest extends WithOwnCluster {
         };
     assertThatThrownBy(
             () ->
-                Restoration.run(config, cut, RestorePoint.NEWEST, position -> List.of(), Set.of()))
+                Restoration.run(
+                    config, cut, RestorePoint.NEWEST, (position, action) -> {}, Set.of()))
         .hasRootCauseMessage("the store is away");
     assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("was not finished");
 
     Restoration.run(
-        config, fetchesNothing -> {}, RestorePoint.NEWEST, position -> List.of(), Set.of());
+        config, fetchesNothing -> {}, RestorePoint.NEWEST, (position, action) -> {}, Set.of());
 
     cluster.start().awaitReady();
     assertThat(cluster.append("s", 10).versions().get(0).version()).isEqualTo(4);

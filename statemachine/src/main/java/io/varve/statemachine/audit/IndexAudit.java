@@ -1,5 +1,6 @@
 package io.varve.statemachine.audit;
 
+import io.varve.sources.OwnSource;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
@@ -73,7 +74,9 @@ final class IndexAudit {
 
   /** Each key names an event that has its label. */
   Lists postings() {
-    Lists lists = new Lists("labels", gone.newest() > 0);
+    // A restore by 0.3 could cut all that was gone, and leave its label numbers unused.
+    boolean restored = numbering.of(OwnSource.RESTORES.source()) != 0;
+    Lists lists = new Lists("labels", gone.newest() > 0 || restored);
     contents.forEachPosting(row -> audit(row, lists));
     return lists;
   }

@@ -1,11 +1,13 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.EmptyStoreException;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoreException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NoSuchElementException;
 
 /**
  * Checks a store against itself: recomputes the chain hash from the event records and compares
@@ -36,6 +38,7 @@ public final class StoreAudit {
    *     #MOST_PROBLEMS}
    * @param problemCount how many problems there are, listed or not
    * @param gone the stubs and holes that were found in the default log
+   * @param logs how many logs were checked
    */
   public record Report(
       long head,
@@ -46,7 +49,8 @@ public final class StoreAudit {
       ByteString logIdentity,
       List<String> problems,
       long problemCount,
-      Gone gone) {
+      Gone gone,
+      long logs) {
     public Report {
       problems = List.copyOf(problems);
     }
@@ -79,12 +83,17 @@ public final class StoreAudit {
    * @throws StoreException if there is no store, or it cannot be opened at all
    */
   public static Report run(Path directory, long chainPosition) {
-    return run(directory, chainPosition, (position, head) -> {});
+    return run(directory, LogNames.DEFAULT, chainPosition, (position, head) -> {});
   }
 
-  /** The same, telling how far it has come. */
-  public static Report run(Path directory, long chainPosition, Listener listener) {
-    return StoreAuditor.run(directory, chainPosition, listener);
+  /**
+   * The same with progress. The report has the problems of all logs, and the figures of the named
+   * one.
+   *
+   * @throws NoSuchElementException if there is no such log
+   */
+  public static Report run(Path directory, String log, long chainPosition, Listener listener) {
+    return StoreAuditor.run(directory, log, chainPosition, listener);
   }
 
   /** Hears of each event record that was checked. The indexes are checked after the last. */

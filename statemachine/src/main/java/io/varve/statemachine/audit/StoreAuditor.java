@@ -1,6 +1,7 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
@@ -11,8 +12,11 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The work of a {@link StoreAudit}. One pass over the event records recomputes the chain and looks
@@ -35,24 +39,39 @@ public final class StoreAuditor {
 
   /** See {@link StoreAudit#run(Path, long)}. */
   public static StoreAudit.Report run(
-      Path directory, long chainPosition, StoreAudit.Listener listener) {
+      Path directory, String reported, long chainPosition, StoreAudit.Listener listener) {
     Problems problems = new Problems();
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {
       StoreAuditor auditor = new StoreAuditor(contents, problems);
-      for (LogEntry log : auditor.reading("meta", List.<LogEntry>of(), contents::otherLogs)) {
-        problems.within("log " + log.name() + ": ");
-        try (StoreContents other = contents.of(log)) {
-          StoreAudit.Report unused =
-              new StoreAuditor(other, problems).run(0, (position, head) -> {});
-        }
+      List<LogEntry> others = auditor.reading("meta", List.<LogEntry>of(), contents::otherLogs);
+      Optional<LogEntry> last =
+          others.stream().filter(log -> log.name().equals(reported)).findAny();
+      if (last.isEmpty() && !LogNames.isDefault(reported)) {
+        throw new NoSuchElementException("the store has no log named " + reported);
       }
-      problems.within("");
+      long logs = 1 + others.stream().filter(log -> !LogNames.isOwn(log.name())).count();
       auditor.reading("meta", contents::findStrayRows);
-      return auditor.run(chainPosition, listener);
+      // The reported log comes last, so that its report has the problems of all.
+      Stream.concat(others.stream().map(Optional::of), Stream.of(Optional.<LogEntry>empty()))
+          .filter(log -> !log.equals(last))
+          .forEach(log -> auditor.within(log, one -> one.run(0, (position, head) -> {}, logs)));
+      return auditor.within(last, one -> one.run(chainPosition, listener, logs));
     }
   }
 
-  private StoreAudit.Report run(long chainPosition, StoreAudit.Listener listener) {
+  /** Audits a further log, or the default one if none is given. */
+  private StoreAudit.Report within(
+      Optional<LogEntry> log, Function<StoreAuditor, StoreAudit.Report> audit) {
+    problems.within(log.map(one -> "log " + one.name() + ": ").orElse(""));
+    if (log.isEmpty()) {
+      return audit.apply(this);
+    }
+    try (StoreContents other = contents.of(log.get())) {
+      return audit.apply(new StoreAuditor(other, problems));
+    }
+  }
+
+  private StoreAudit.Report run(long chainPosition, StoreAudit.Listener listener, long logs) {
     Numbering numbering = new Numbering(contents);
     StoreState state = reading("meta", StoreState.empty(), contents::state);
     Optional<LogSettings> settings = reading("meta", Optional.empty(), contents::settings);
@@ -81,7 +100,8 @@ public final class StoreAuditor {
         settings.map(LogSettings::logIdentity).orElse(ByteString.EMPTY),
         problems.listed(),
         problems.count(),
-        records.gone());
+        records.gone(),
+        logs);
   }
 
   private void audit(StoreState state, Optional<LogSettings> settings, RecordAudit records) {

@@ -123,6 +123,11 @@ final class CoreReader implements LogReader {
   }
 
   @Override
+  public long lostEvents(String clientId, String bufferId) {
+    return log.lostEvents(clientId, bufferId);
+  }
+
+  @Override
   public long lastSequence(String clientId, String bufferId) {
     long last = log.lastSequence(clientId, bufferId);
     awaitPublished();

@@ -29,6 +29,7 @@ import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.Erasing;
 import io.varve.statemachine.store.Expiring;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.RestoredLog;
 import io.varve.statemachine.store.Rewriting;
 import io.varve.statemachine.store.StagedLog;
 import io.varve.statemachine.store.StagedStore;
@@ -211,7 +212,9 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private Applied erase(Erase erase) {
-    requireActive(FormatLevel.LOGS.number());
+    requireActive(
+        (erase.getWholeSourcesCount() > 0 ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS)
+            .number());
     staged.seedSalts(erase.getStamped().getSaltSeed());
     Runnable record = () -> record(erase.getStamped());
     named(erase.getLog()).ifPresentOrElse(of -> Erasing.apply(of, erase, encoded, record), record);
@@ -318,6 +321,14 @@ public final class StoreCore implements AutoCloseable {
   /** What the tables of events take, of all logs. From any thread. */
   public long eventBytes() {
     return store.eventBytes();
+  }
+
+  /**
+   * Direct access to a log of a backup's copy, which no Raft group writes to. The log must exist.
+   */
+  public RestoredLog restored(String name) {
+    return new RestoredLog(
+        store, LogNames.isDefault(name) ? 0 : logs.find(name).orElseThrow().number());
   }
 
   /** What rewrites the store's files beside apply. The caller closes it. */

@@ -3,6 +3,8 @@ package io.varve.statemachine.expiry;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.Notice;
+import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.Erasing;
 import java.util.ArrayList;
@@ -10,9 +12,11 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Makes the command that erases positions. */
 public final class Erasures {
@@ -22,7 +26,8 @@ public final class Erasures {
    * A command, still to be stamped, and what it would erase.
    *
    * @param recordedMicros by position, when each of those events was recorded
-   * @param origins the buffers that sent them, each with the highest of their numbers as its first
+   * @param origins the buffers that sent them, each with the highest erased number as its first,
+   *     and all erased numbers as its voids
    */
   public record Plan(
       Erase.Builder command, SortedMap<Long, Long> recordedMicros, List<Origin> origins) {}
@@ -31,20 +36,20 @@ public final class Erasures {
   public static Plan plan(LogReader log, Collection<Long> positions) {
     SortedMap<Long, Long> recorded = new TreeMap<>();
     Erase.Builder erase = Erase.newBuilder();
-    Map<List<String>, Origin> origins = new LinkedHashMap<>();
+    Map<List<String>, Origin.Builder> origins = new LinkedHashMap<>();
     List<Long> old = new ArrayList<>();
     for (long position : new TreeSet<>(positions)) {
       if (log.event(position) instanceof StoredEvent event && Erasing.canErase(event)) {
         recorded.put(position, event.recordedMicros());
         erase.addPositions(position);
         if (event.clientSequence() != StoredEvent.NO_ORIGIN) {
-          origins.put(
-              List.of(event.clientId(), event.bufferId()),
-              Origin.newBuilder()
-                  .setClientId(event.clientId())
-                  .setBufferId(event.bufferId())
-                  .setFirstSequence(event.clientSequence())
-                  .build());
+          origins
+              .computeIfAbsent(
+                  List.of(event.clientId(), event.bufferId()), any -> Origin.newBuilder())
+              .setClientId(event.clientId())
+              .setBufferId(event.bufferId())
+              .setFirstSequence(event.clientSequence())
+              .addVoids(event.clientSequence());
         }
         if (event.hasFirstFormat()) {
           old.add(position);
@@ -57,6 +62,34 @@ public final class Erasures {
           log.stretches(
               old.stream().filter(position -> position % 2 == parity).toList(), Long.MAX_VALUE));
     }
-    return new Plan(erase, recorded, List.copyOf(origins.values()));
+    return new Plan(erase, recorded, origins.values().stream().map(Origin.Builder::build).toList());
+  }
+
+  /**
+   * The newest expired version of a source; 0 if there is none, or its last event is a notice that
+   * covers it.
+   */
+  public static long uncoveredExpiredVersion(LogReader log, String source) {
+    if (log.newestExpired(source) == 0) {
+      return 0;
+    }
+    ListedSource newest = log.newest(source);
+    for (long last = newest.version(); last > 0; last -= Erasing.MOST) {
+      long first = Math.max(1, last - Erasing.MOST + 1);
+      Set<Long> kept =
+          log.kept(source, first, Erasing.MOST).stream()
+              .map(ListedSource::version)
+              .collect(Collectors.toSet());
+      for (long version = last; version >= first; version--) {
+        if (!kept.contains(version)) {
+          return version < newest.version()
+                  && log.event(newest.lastPosition()) instanceof StoredEvent event
+                  && Notice.covers(event, version)
+              ? 0
+              : version;
+        }
+      }
+    }
+    return 0;
   }
 }

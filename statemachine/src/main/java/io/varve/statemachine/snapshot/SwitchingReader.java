@@ -110,6 +110,11 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public long lostEvents(String clientId, String bufferId) {
+    return read(reader -> reader.lostEvents(clientId, bufferId));
+  }
+
+  @Override
   public long lastSequence(String clientId, String bufferId) {
     return read(reader -> reader.lastSequence(clientId, bufferId));
   }

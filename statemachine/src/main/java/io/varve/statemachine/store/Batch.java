@@ -14,6 +14,7 @@ import org.rocksdb.WriteBatch;
  * out.
  */
 final class Batch {
+  private static final int LARGE_BYTES = 4 << 20;
 
   private static final int HEADER_BYTES = 12;
   private static final int COUNT_OFFSET = 8;
@@ -86,5 +87,18 @@ final class Batch {
   WriteBatch toWriteBatch() {
     out.setIntLittleEndian(COUNT_OFFSET, count);
     return new WriteBatch(out.toByteArray());
+  }
+
+  /** Writes this batch and empties it. */
+  void flush(LogStore store) {
+    store.write(this);
+    clear();
+  }
+
+  /** Bounds the memory of offline work, which need not be atomic. */
+  void flushIfLarge(LogStore store) {
+    if (out().size() > LARGE_BYTES) {
+      flush(store);
+    }
   }
 }

@@ -2,14 +2,21 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. The row of
- * an event that has expired is deleted.
+ * an event that has expired is deleted. A void for an event that a restore lost has one more byte.
  */
 final class ByOriginColumn extends Column {
 
   static final String NAME = "by_origin";
+
+  private static final byte[] LOST = {0, 0, 0, 0, 0, 0, 0, 0, 1};
+
+  /** Bounds the work of a read, since a client can push any number of voids. */
+  private static final int MAX_SCANNED_VOIDS = 100_000;
 
   /** What the numbers of this log's lists begin after. */
   private final long lists;
@@ -33,6 +40,32 @@ final class ByOriginColumn extends Column {
   long position(long origin, long number) {
     byte[] value = get(key(origin, number));
     return value == null ? StagedOrigin.EXPIRED : new ByteReader(value).readLong();
+  }
+
+  void putLost(Batch batch, long origin, long number) {
+    put(batch, 2 * Long.BYTES).write(key(origin, number));
+    batch.value(LOST.length).write(LOST);
+  }
+
+  boolean isLost(long origin, long number) {
+    return isLost(get(key(origin, number)));
+  }
+
+  static boolean isLost(byte @Nullable [] value) {
+    return Arrays.equals(value, LOST);
+  }
+
+  /** Counts the lost numbers among the voids with which an origin ends. */
+  long countLost(OriginsColumn.Value origin) {
+    long lost = 0;
+    for (long number = origin.last(); number > origin.last() - MAX_SCANNED_VOIDS; number--) {
+      byte[] value = get(key(origin.number(), number));
+      if (value == null || Keys.first(value) != 0) {
+        break;
+      }
+      lost += isLost(value) ? 1 : 0;
+    }
+    return lost;
   }
 
   /** Whether a number has landed. */

@@ -269,6 +269,16 @@ public final class CommittedLog {
                 .orElse(0L));
   }
 
+  /** See {@link LogReader#lostEvents}. */
+  public long lostEvents(String clientId, String bufferId) {
+    return reading(
+        () ->
+            log.origins()
+                .find(new OriginName(clientId, bufferId))
+                .map(log.byOrigin()::countLost)
+                .orElse(0L));
+  }
+
   /** The chain hash at a position, 0 to the head; empty before the end of a hole. */
   public Optional<ByteString> chainHash(long position) {
     return reading(

@@ -2,6 +2,7 @@ package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.replicated.v1.ErasedSource;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.OwnSource;
@@ -105,6 +106,11 @@ public final class Erasing {
   }
 
   private void replace(Erase erase, EncodedEvents encoded) {
+    Map<String, Long> upToVersions = new HashMap<>();
+    for (ErasedSource whole : erase.getWholeSourcesList()) {
+      upToVersions.put(whole.getSource(), whole.getUpToVersion());
+      bySource.putIfAbsent(whole.getSource(), List.of());
+    }
     bySource.forEach(
         (source, doomed) -> {
           NewEvent notice =
@@ -112,6 +118,7 @@ public final class Erasing {
                   source,
                   doomed.stream().map(one -> one.kept().version()).toList(),
                   doomed.stream().map(one -> one.kept().position()).toList(),
+                  upToVersions.getOrDefault(source, 0L),
                   erase.getReason(),
                   erase.getBy());
           long position = staged.appendOwn(notice, encoded, erase.getStamped().getRecordedMicros());

@@ -128,10 +128,25 @@ final class GoneColumn extends Column {
 
   void raiseMark(Batch batch, int kind, String name, long position, ReadOptions options) {
     if (position > mark(kind, name, options)) {
-      byte[] key = markKey(kind, name);
-      put(batch, key.length).write(key);
-      batch.value(Long.BYTES).writeLong(position);
+      putMark(batch, markKey(kind, name), position);
     }
+  }
+
+  /** Caps all marks at a position. A mark above the head would report new events as missing. */
+  void lowerMarks(Batch batch, long position, LogStore store) {
+    try (Rows rows = rows(store.wholeReads())) {
+      for (rows.seek(new byte[] {MARK}); rows.isValid() && rows.key()[0] == MARK; rows.next()) {
+        if (Keys.first(rows.value()) > position) {
+          putMark(batch, rows.key(), position);
+          batch.flushIfLarge(store);
+        }
+      }
+    }
+  }
+
+  private void putMark(Batch batch, byte[] key, long position) {
+    put(batch, key.length).write(key);
+    batch.value(Long.BYTES).writeLong(position);
   }
 
   /** The newest expired position that a filter may have matched; 0 = none. */

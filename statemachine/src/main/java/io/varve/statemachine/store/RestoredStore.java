@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Makes the copy of a store the beginning of a new log. */
 public final class RestoredStore {
@@ -26,7 +27,11 @@ public final class RestoredStore {
    * @param recordedMicros when its event was recorded, in microseconds since 1970
    * @param chainHash the chain hash there, 32 bytes
    * @param idsForgottenUpTo the copy may have lacked the append ids of events up to this position
-   * @param unnoticed erased positions whose notices were left out, rising: they need new ones
+   * @param kept how many events were taken over, stubs included and expired ones not
+   * @param cut how many were left out, counted alike
+   * @param maySplitAppend see {@link RestoreCut#maySplitAppend}
+   * @param firstUnnoticed from this position on, stubs may have lost their notices and need new
+   *     ones
    * @param lackingKeys sources of which a key's value of that time may have expired
    */
   public record TakenOver(
@@ -36,7 +41,10 @@ public final class RestoredStore {
       long recordedMicros,
       ByteString chainHash,
       long idsForgottenUpTo,
-      List<Long> unnoticed,
+      long kept,
+      long cut,
+      boolean maySplitAppend,
+      long firstUnnoticed,
       List<String> lackingKeys) {}
 
   /**
@@ -65,9 +73,10 @@ public final class RestoredStore {
                 + (others.size() + 1)
                 + " logs, and a position is one log's: name a time");
       }
-      if (others.isEmpty() && position(first, until) < 1 && first.state().head() > 0) {
-        throw new RestoreException("no event of this backup is that old");
-      }
+      requireAnyEvent(
+          Stream.concat(Stream.of(first), others.stream().map(log -> store.log(log.number())))
+              .toList(),
+          until);
       new ListTails(store, options).writeNow();
       Map<String, TakenOver> taken = new LinkedHashMap<>();
       taken.put(
@@ -99,8 +108,12 @@ public final class RestoredStore {
   private static TakenOver begin(LogColumns log, RestorePoint until, LogSettings settings) {
     ByteString formerIdentity = log.settings().orElseThrow().logIdentity();
     long head = log.state().head();
-    long position = position(log, until);
+    long retained = head - log.totals().expired();
+    RestoreCut cut = new RestoreCut(log);
+    long position = cut.position(until);
+    boolean maySplitAppend = cut.maySplitAppend(position);
     Rewind.Remarks remarks = Rewind.to(log, position);
+    long kept = position - log.totals().expired();
     StoreState state = log.state();
     Batch batch = new Batch();
     log.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
@@ -113,7 +126,10 @@ public final class RestoredStore {
         state.recordedMicros(),
         state.chainHash(),
         log.idsForgottenUpTo(head, settings.dedupWindow()),
-        remarks.unnoticed(),
+        kept,
+        retained - kept,
+        maySplitAppend,
+        remarks.firstUnnoticed(),
         remarks.lackingKeys());
   }
 
@@ -147,43 +163,10 @@ public final class RestoredStore {
     }
   }
 
-  private static long position(LogColumns log, RestorePoint until) {
-    long head = log.state().head();
-    if (until.position() != Long.MAX_VALUE && until.position() > head) {
-      throw new RestoreException(
-          "position " + until.position() + " is not in this backup, which ends at " + head);
+  private static void requireAnyEvent(List<LogColumns> logs, RestorePoint until) {
+    if (logs.stream().anyMatch(log -> log.state().head() > 0)
+        && logs.stream().allMatch(log -> new RestoreCut(log).position(until) == 0)) {
+      throw new RestoreException("no event of this backup is that old");
     }
-    long position = Math.min(until.position(), head);
-    if (until.recordedMicros() != Long.MAX_VALUE) {
-      position = new CommittedLog(log).positionAt(until.recordedMicros(), position);
-    }
-    Optional<AppendRow> cut = cutAppend(log, position);
-    if (cut.isPresent() && position == until.position() && log.hole(position).isEmpty()) {
-      throw new RestoreException(
-          "position "
-              + position
-              + " is in the middle of an append: take "
-              + (cut.get().firstPosition() - 1)
-              + " or "
-              + cut.get().lastPosition());
-    }
-    return wholeAtOrBefore(log, position);
-  }
-
-  /** The newest position that ends neither within a hole nor within an append. */
-  private static long wholeAtOrBefore(LogColumns log, long position) {
-    Optional<Long> begins =
-        log.hole(position)
-            .filter(hole -> position < hole.last())
-            .map(Hole::first)
-            .or(() -> cutAppend(log, position).map(AppendRow::firstPosition));
-    return begins.map(first -> wholeAtOrBefore(log, first - 1)).orElse(position);
-  }
-
-  /** The append that goes on after a position: all of its events land, or none. */
-  private static Optional<AppendRow> cutAppend(LogColumns log, long position) {
-    return log.appends().lastRowUpTo(position, log.store().scanReads()).stream()
-        .filter(row -> position < row.lastPosition())
-        .findFirst();
   }
 }

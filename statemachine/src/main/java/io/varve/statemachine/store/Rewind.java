@@ -4,9 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.Notice;
-import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,14 +23,13 @@ import java.util.function.LongUnaryOperator;
  */
 final class Rewind {
 
-  private static final int BATCH_BYTES = 4 << 20;
   private static final byte[] AFTER_ALL = Keys.of(Long.MAX_VALUE);
 
   private final LogColumns log;
   private final long position;
   private final VersionReads versions;
   private final Batch batch = new Batch();
-  private final List<Long> unnoticed = new ArrayList<>();
+  private long firstUnnoticed;
   private final Set<String> lackingKeys = new TreeSet<>();
 
   /**
@@ -48,15 +45,17 @@ final class Rewind {
     this.versions = versions;
     this.log = log;
     this.position = position;
+    this.firstUnnoticed = position + 1;
   }
 
   /**
    * What going back could not make as it was.
    *
-   * @param unnoticed erased positions whose notices were cut off, rising
+   * @param firstUnnoticed the first stub whose notice was cut off; above the position if there is
+   *     none
    * @param lackingKeys sources of which a key's value of that time may have expired
    */
-  record Remarks(List<Long> unnoticed, List<String> lackingKeys) {}
+  record Remarks(long firstUnnoticed, List<String> lackingKeys) {}
 
   /**
    * Takes back a store whose lists are written up to its head.
@@ -69,8 +68,7 @@ final class Rewind {
       if (position < log.state().head()) {
         rewind.run();
       }
-      return new Remarks(
-          rewind.unnoticed.stream().sorted().toList(), List.copyOf(rewind.lackingKeys));
+      return new Remarks(rewind.firstUnnoticed, List.copyOf(rewind.lackingKeys));
     }
   }
 
@@ -83,7 +81,7 @@ final class Rewind {
             : log.hole(position)
                 .map(Hole::recordedMicros)
                 .orElseGet(() -> log.events().get(position).recordedMicros());
-    // Both are numbered in the order in which they begin in the log.
+    // Sources are numbered in the order in which they begin in the log.
     long nextSource =
         firstNew(
             before.nextSource(),
@@ -92,15 +90,7 @@ final class Rewind {
                     .gap(source, 1)
                     .map(Gap::firstPosition)
                     .orElseGet(() -> versions.find(source, 1)));
-    long nextLabel;
-    try (LabelReads lists = new LabelReads(log)) {
-      // Not so the labels, once some have lost their first events.
-      nextLabel =
-          log.totals().equals(Gone.NOTHING)
-              ? firstNew(before.nextLabel(), label -> lists.ceiling(label, 1))
-              : before.nextLabel();
-      deleteNames(log.names(), label -> lists.floor(label, position) == 0);
-    }
+    long nextLabel = deleteLabels();
     gone();
     origins();
     latest(nextSource);
@@ -110,10 +100,16 @@ final class Rewind {
       log.meta().putListedUpTo(batch, position);
     }
     deleteNames(log.sources(), source -> source >= nextSource);
-    deleteNames(log.appendIds(), first -> first > position);
+    // An append that is cut loses its id, although its first positions stay as a hole.
+    long wholeUpTo =
+        new RestoreCut(log)
+            .appendAcross(position)
+            .map(cut -> cut.firstPosition() - 1)
+            .orElse(position);
+    deleteNames(log.appendIds(), first -> first > wholeUpTo);
     log.landings().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
-    log.appends().put(batch, log.appends().lastRowUpTo(position, log.store().scanReads()), true);
-    log.appends().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
+    log.appends().put(batch, log.appends().lastRowUpTo(wholeUpTo, log.store().scanReads()), true);
+    log.appends().deleteRange(batch, Keys.of(wholeUpTo + 1), AFTER_ALL);
     log.events().deleteRange(batch, Keys.of(position + 1), AFTER_ALL);
     log.meta().deleteChainHashes(batch, position);
     StoreState after =
@@ -126,10 +122,25 @@ final class Rewind {
             nextLabel,
             chainHash);
     log.meta().putState(batch, after);
-    write();
+    batch.flush(log.store());
     if (log.number() != 0) {
       appendIds();
     }
+  }
+
+  /** Deletes the labels that no event has any more, and returns the next free number. */
+  private long deleteLabels() {
+    long[] highest = {0};
+    try (LabelReads lists = new LabelReads(log)) {
+      deleteNames(
+          log.names(),
+          label -> {
+            boolean unused = lists.floor(label, position) == 0;
+            highest[0] = unused ? highest[0] : Math.max(highest[0], label);
+            return unused;
+          });
+    }
+    return highest[0] + 1;
   }
 
   /** An id that was used again above the position names its earlier append once more. */
@@ -140,9 +151,9 @@ final class Rewind {
             log.store().scanReads(),
             append -> {
               log.appendIds().put(batch, append);
-              writeIfLarge();
+              batch.flushIfLarge(log.store());
             });
-    write();
+    batch.flush(log.store());
   }
 
   /**
@@ -179,28 +190,37 @@ final class Rewind {
           hole = holes.after(hole.get().last())) {
         expired -= hole.get().last() - hole.get().first() + 1;
         log.gone().delete(batch, hole.get());
-        writeIfLarge();
+        batch.flushIfLarge(log.store());
       }
+      long newestExpired = holes.atOrBefore(position).map(Hole::last).orElse(0L);
       log.gone()
           .put(
               batch,
               new Gone(
                   expired,
-                  holes.atOrBefore(position).map(Hole::last).orElse(0L),
-                  gone.erased(),
+                  newestExpired,
+                  gone.erased() - cutNotices(),
                   Math.min(position, gone.newestErased()),
                   Math.min(position, gone.newestUnprovable())));
+      log.gone().lowerMarks(batch, newestExpired, log.store());
     }
+  }
+
+  /** Finds the first stub that loses its notice. Returns how many stubs are cut with theirs. */
+  private long cutNotices() {
+    long cutStubs = 0;
     long notices = log.names().number(new Label(LabelKind.EVENT_TYPE, OwnType.NOTICE.type()));
     try (LabelReads list = new LabelReads(log)) {
       for (long at = list.ceiling(notices, position + 1);
           at != 0;
           at = list.ceiling(notices, at + 1)) {
-        Notice.positions(log.events().get(at)).stream()
-            .filter(erased -> erased <= position && log.event(erased) instanceof StoredEvent)
-            .forEach(unnoticed::add);
+        for (long erased : Notice.positions(log.events().get(at))) {
+          firstUnnoticed = Math.min(firstUnnoticed, erased);
+          cutStubs += erased > position ? 1 : 0;
+        }
       }
     }
+    return cutStubs;
   }
 
   // ---- which number of an origin is the last
@@ -260,7 +280,7 @@ final class Rewind {
             batch,
             log.byOrigin().key(origin, last + 1),
             log.byOrigin().key(origin, kept.last() + 1));
-    writeIfLarge();
+    batch.flushIfLarge(log.store());
   }
 
   private long lastThatStays(long origin, long newest) {
@@ -330,7 +350,7 @@ final class Rewind {
       }
       keys.clear();
     }
-    writeIfLarge();
+    batch.flushIfLarge(log.store());
   }
 
   // ---- lists, and the names they are found by
@@ -341,7 +361,7 @@ final class Rewind {
         log.store().wholeReads(),
         (key, row) -> {
           lists.cut(batch, key, row, position);
-          writeIfLarge();
+          batch.flushIfLarge(log.store());
         });
   }
 
@@ -352,19 +372,8 @@ final class Rewind {
         (name, value) -> {
           if (goes.test(Keys.first(value))) {
             names.delete(batch, name);
-            writeIfLarge();
+            batch.flushIfLarge(log.store());
           }
         });
-  }
-
-  private void writeIfLarge() {
-    if (batch.out().size() > BATCH_BYTES) {
-      write();
-    }
-  }
-
-  private void write() {
-    log.store().write(batch);
-    batch.clear();
   }
 }

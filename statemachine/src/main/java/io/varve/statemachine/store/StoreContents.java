@@ -219,7 +219,7 @@ public final class StoreContents implements AutoCloseable {
             new SequenceRow(
                 ByOriginColumn.origin(exactly(2 * Long.BYTES, key)),
                 Keys.second(key),
-                number(value)),
+                ByOriginColumn.isLost(value) ? 0 : number(value)),
         action);
   }
 

@@ -253,21 +253,37 @@ class LettingGoTest {
         assertThat(e).hasMessageContaining("that old");
         return;
       }
+      List<Long> unnoticed =
+          LongStream.rangeClosed(taken.position() + 1, taken.head())
+              .mapToObj(world.expected::event)
+              .filter(StoredEvent.class::isInstance)
+              .flatMap(event -> Notice.positions(event.orThrow()).stream())
+              .filter(
+                  at -> at <= taken.position() && world.expected.event(at) instanceof StoredEvent)
+              .toList();
+      assertThat(unnoticed).allMatch(at -> at >= taken.firstUnnoticed());
+      for (long position = 1; position <= taken.head(); position++) {
+        if (world.expected.event(position) instanceof StoredEvent event) {
+          assertThat(position <= taken.position())
+              .as("position %d is kept", position)
+              .isEqualTo(event.recordedMicros() <= until);
+        }
+      }
       assertThat(taken.chainHash()).isEqualTo(world.model.chainHash(taken.position()));
       assertThat(StoreAudit.run(copy).problems())
-          .hasSameSizeAs(taken.unnoticed())
+          .hasSameSizeAs(unnoticed)
           .allMatch(one -> one.contains("no notice names it"));
       try (StoreCore core = StoreCore.open(copy, CoreReplica.SMALL)) {
         for (long position = 1; position <= taken.position(); position++) {
           assertThat(core.reader().event(position)).isEqualTo(world.expected.event(position));
         }
-        if (!taken.unnoticed().isEmpty()) {
+        if (!unnoticed.isEmpty()) {
           core.apply(
               1,
               0,
               Command.newBuilder()
                   .setFormat(4)
-                  .setErase(Erase.newBuilder().addAllPositions(taken.unnoticed()).setAgain(true))
+                  .setErase(Erase.newBuilder().addAllPositions(unnoticed).setAgain(true))
                   .build()
                   .toByteString());
         }

@@ -156,6 +156,11 @@ final class ModelReader implements LogReader {
   }
 
   @Override
+  public long lostEvents(String clientId, String bufferId) {
+    return 0;
+  }
+
+  @Override
   public long lastSequence(String clientId, String bufferId) {
     return model.lastSequence(clientId, bufferId);
   }

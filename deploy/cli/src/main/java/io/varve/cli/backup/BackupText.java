@@ -3,9 +3,12 @@ package io.varve.cli.backup;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.backup.Backup;
 import io.varve.client.json.Json;
+import io.varve.sources.LogNames;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** How commands tell what a backup is. */
 final class BackupText {
@@ -27,14 +30,31 @@ final class BackupText {
     if (backup.unconfirmedFrom() > 0) {
       out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
     }
+    if (!backup.unconfirmedLogs().isEmpty()) {
+      out.writeObjectFieldStart("unconfirmedLogs");
+      for (Map.Entry<String, Long> log : backup.unconfirmedLogs().entrySet()) {
+        out.writeNumberField(log.getKey(), log.getValue());
+      }
+      out.writeEndObject();
+    }
   }
 
   /** A line on the events that may not have been acknowledged, after a line break; or nothing. */
   static String unconfirmed(Backup backup) {
-    return backup.unconfirmedFrom() == 0
+    return Stream.concat(Stream.of(LogNames.DEFAULT), backup.unconfirmedLogs().keySet().stream())
+        .map(log -> unconfirmed(backup, log))
+        .collect(Collectors.joining());
+  }
+
+  /** The same for one log. */
+  static String unconfirmed(Backup backup, String log) {
+    long from = backup.unconfirmedFromIn(log);
+    return from == 0
         ? ""
-        : "\nEvents from position "
-            + backup.unconfirmedFrom()
+        : "\nEvents"
+            + (LogNames.isDefault(log) ? "" : " of " + log)
+            + " from position "
+            + from
             + " on may not have been acknowledged.";
   }
 

@@ -11,17 +11,14 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
-import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,7 +51,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
       names = "--scratch",
       paramLabel = "DIR",
       description = "Where to put its files meanwhile. Default: the system's temporary directory.")
-  private @Nullable Path scratch;
+  private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
   private final GlobalOptions globals;
   private final Console console;
@@ -89,7 +86,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
       StoreAudit.Report audited = audit(backups, backup, output);
       long count = problems.size() + audited.problemCount();
       problems.addAll(audited.problems());
-      report(backup, problems, count, output);
+      report(backup, audited, problems, count, output);
       output.flush();
       return (count == 0 ? ExitCode.DONE : ExitCode.REFUSED).code();
     } catch (IOException e) {
@@ -99,26 +96,15 @@ public final class BackupVerifyCommand implements Callable<Integer> {
 
   private StoreAudit.Report audit(Backups backups, Backup backup, Output output)
       throws IOException {
-    Path directory =
-        scratch == null
-            ? Files.createTempDirectory("varve-verify-")
-            : Files.createTempDirectory(scratch, "varve-verify-");
-    try {
-      Progress progress = new Progress(output, "MiB").alsoInLogs();
-      try {
-        backups.materialise(backup, directory, progress.ofBytes(backup.bytes()));
-      } finally {
-        progress.clear();
-      }
-      return AuditProgress.run(directory, Long.MAX_VALUE, output);
+    try (ScratchDirectory copy = ScratchDirectory.fetch(backups, backup, scratch, output)) {
+      return AuditProgress.run(copy.store(), LogNames.DEFAULT, Long.MAX_VALUE, output);
     } catch (StoreException e) {
       throw CommandException.refused("backup " + backup.name() + " is broken: " + e.getMessage());
-    } finally {
-      FileTrees.delete(directory);
     }
   }
 
-  private static void report(Backup backup, List<String> problems, long count, Output output) {
+  private static void report(
+      Backup backup, StoreAudit.Report audited, List<String> problems, long count, Output output) {
     output.result(
         out -> {
           out.writeStringField("outcome", count == 0 ? "sound" : "damaged");
@@ -137,6 +123,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
                 + backup.head()
                 + " events, and its chain hash is "
                 + backup.chainHash()
+                + AuditProgress.otherLogs(audited, LogNames.DEFAULT)
             : count + " problems:\n  " + String.join("\n  ", problems));
   }
 }

@@ -1,8 +1,10 @@
 package io.varve.cli.backup;
 
+import com.google.protobuf.ByteString;
 import io.varve.backup.Backup;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.Backups;
+import io.varve.backup.Lineage;
 import io.varve.backup.Revocations;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
@@ -10,31 +12,32 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.transfer.LogCopy;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
-import io.varve.node.disk.NodeIdentity;
-import io.varve.node.removal.Repetition;
+import io.varve.node.removal.ErasureRecord;
+import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
+import io.varve.node.restore.RestoreLog;
 import io.varve.proto.v1.NewEvent;
-import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.statemachine.store.RestoreCut;
+import io.varve.statemachine.store.RestoreException;
+import io.varve.statemachine.store.RestorePoint;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -102,21 +105,11 @@ public final class LogRestoreCommand extends ClientCommand {
     try (BackupTarget target = at.open(output.console())) {
       Backups backups = new Backups(target);
       Backup backup = chosen.findSole(backups, output);
-      Path directory = Files.createTempDirectory(work, "varve-restore-");
-      try {
-        Progress progress = new Progress(output, "MiB");
-        backups.materialise(backup, directory, progress.ofBytes(backup.bytes()));
-        progress.clear();
-        try (StoreCore store = StoreCore.open(directory, StoreOptions.defaults())) {
-          LogReader unused = reader(store, backup);
-          letGoAgain(
-              store,
-              new Revocations(target).lackedBy(backup.logIdentity()).apply(store.reader().head()),
-              client);
-          copy(reader(store, backup), client, output);
-        }
-      } finally {
-        FileTrees.delete(directory);
+      try (ScratchDirectory scratch = ScratchDirectory.fetch(backups, backup, work, output);
+          StoreCore store = StoreCore.open(scratch.store(), StoreOptions.defaults())) {
+        restore(store, backup, target, client, output);
+      } catch (RestoreException | StoreException e) {
+        throw CommandException.refused("cannot restore " + backup.name() + ": " + e.getMessage());
       }
       return ExitCode.DONE;
     } catch (IOException e) {
@@ -124,34 +117,71 @@ public final class LogRestoreCommand extends ClientCommand {
     }
   }
 
+  private void restore(
+      StoreCore store, Backup backup, BackupTarget target, VarveClient client, Output output)
+      throws IOException {
+    LogReader log = reader(store, backup);
+    RestoreCut cut = store.restored(from).cut();
+    long position = cut.position(RestorePoint.at(until));
+    boolean maySplit = cut.maySplitAppend(position);
+    List<ErasureReplay.ToRepeat> toRepeat =
+        replayErasures(store, backup.logIdentity(), target, client);
+    client.logs().create(as);
+    new LogCopy(log, cut, position)
+        .into(
+            client.log(as),
+            output,
+            out -> {
+              RestoreReport.writeDoubts(out, backup, from, position, maySplit);
+              RestoreReport.writeToRepeat(out, toRepeat);
+            },
+            RestoreReport.doubts(backup, from, position, maySplit)
+                + RestoreReport.toRepeat(toRepeat));
+  }
+
   /**
-   * Repeats the later erasures that the target knows of, and those of the cluster if it is the
-   * backup's.
+   * Repeats the later erasures that the target knows of, and those of the cluster if it shares the
+   * backup's history.
+   *
+   * @return those that the operator must repeat in the new log
    */
-  private void letGoAgain(StoreCore store, List<RecordedEvent> beside, VarveClient client) {
-    String erasures = OwnSource.ERASURES.source();
-    List<NewEvent> records = new ArrayList<>();
-    beside.stream()
-        .filter(event -> event.getSource().equals(erasures))
-        .map(Restoration::repeated)
-        .forEach(records::add);
-    if (client.head().logIdentity().equals(NodeIdentity.uuid(store.reader().logIdentity()))) {
+  private List<ErasureReplay.ToRepeat> replayErasures(
+      StoreCore store, UUID backedUp, BackupTarget target, VarveClient client) throws IOException {
+    long head = store.reader().head();
+    ErasureReplay replay = new ErasureReplay(store);
+    Consumer<NewEvent> repeat =
+        record -> {
+          if (ErasureRecord.parse(record.getType(), record.getData())
+              .filter(one -> one.log().equals(from))
+              .isPresent()) {
+            replay.repeat(
+                record, log -> spare || record.getTagsList().contains(ErasureRecord.SPARED));
+          }
+        };
+    new Revocations(target)
+        .lackedBy(backedUp)
+        .read(head, record -> repeat.accept(Restoration.repeated(record)));
+    Lineage lineage = Lineage.read(target);
+    UUID running = client.head().logIdentity();
+    if (identities(client).stream().anyMatch(identity -> lineage.related(identity, backedUp))) {
       try (EventStream later =
           client.read(
               ReadOptions.builder()
-                  .source(erasures)
-                  .fromPosition(store.reader().head() + 1)
+                  .source(OwnSource.ERASURES.source())
+                  .fromPosition(running.equals(backedUp) ? head + 1 : 1)
                   .build())) {
-        later.forEach(event -> records.add(Convert.event(event.toNewEvent())));
+        later.forEach(event -> repeat.accept(Convert.event(event.toNewEvent())));
       }
     }
-    Repetition repetition = new Repetition(store);
-    records.forEach(record -> repetition.repeat(record, log -> spare || !log.equals(from)));
-    if (!repetition.dropped().isEmpty()) {
+    if (!replay.dropped().isEmpty()) {
       throw CommandException.invalid(
           "the log " + from + " was dropped after that backup; --spare restores it all the same",
           "--from");
     }
+    replay.finish();
+    return replay.toRepeat().stream()
+        .map(one -> new ErasureReplay.ToRepeat(as, one.reason()))
+        .toList();
   }
 
   private LogReader reader(StoreCore store, Backup backup) {
@@ -176,19 +206,16 @@ public final class LogRestoreCommand extends ClientCommand {
                             "--from")));
   }
 
-  private void copy(LogReader old, VarveClient client, Output output) {
-    client.logs().create(as);
-    try (EventCursor cursor = old.log(1, LogReader.Direction.FORWARD)) {
-      LogCopy.run(
-          () ->
-              cursor
-                  .next()
-                  .filter(event -> event.position() <= until)
-                  .map(event -> Convert.event(event.toMessage())),
-          Math.min(until, old.head()),
-          "restore-" + HexFormat.of().formatHex(old.logIdentity().toByteArray()),
-          client.log(as),
-          output);
+  /** The identity of the cluster's default log, and those that it was restored from. */
+  private static List<UUID> identities(VarveClient client) {
+    List<UUID> identities = new ArrayList<>(List.of(client.head().logIdentity()));
+    try (EventStream restores =
+        client.read(ReadOptions.builder().source(OwnSource.RESTORES.source()).build())) {
+      restores.forEach(
+          event ->
+              RestoreLog.restored(event.type(), ByteString.copyFrom(event.data().toByteArray()))
+                  .ifPresent(restore -> identities.add(restore.logIdentity())));
     }
+    return identities;
   }
 }

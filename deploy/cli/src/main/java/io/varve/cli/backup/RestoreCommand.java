@@ -13,32 +13,25 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.Progress;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.servers.NodeConfigOptions;
-import io.varve.cli.text.Sizes;
 import io.varve.client.json.Json;
-import io.varve.client.text.Printable;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.restore.Restoration;
-import io.varve.proto.v1.RecordedEvent;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
-import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.RestoreException;
 import io.varve.statemachine.store.RestorePoint;
-import io.varve.statemachine.store.RestoredStore;
+import io.varve.statemachine.store.StoreContents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,7 +103,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Progress progress = new Progress(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup.logIdentity());
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
-      report(backup, result, config, progress.seconds(), output);
+      RestoreReport.print(backup, result, config, progress.seconds(), output);
       output.flush();
       return ExitCode.DONE.code();
     } catch (IOException e) {
@@ -144,15 +137,39 @@ public final class RestoreCommand implements Callable<Integer> {
       return;
     }
     Instant taken = backup.takenAtTheEarliest();
-    if (backup.recorded().filter(newest -> newest.isAfter(taken.plus(CLOCKS_DIFFER))).isPresent()) {
-      throw CommandException.invalid(
-          "backup %s was taken at %s, and its newest event is recorded at %s: a clock was wrong, so recorded times do not say what was written when. Use --until-position"
-              .formatted(backup.name(), Json.time(taken), Json.time(backup.recorded().get())),
-          "--until-time");
-    }
+    backup
+        .recorded()
+        .ifPresent(
+            newest -> requireClock(backup, newest, "its newest event", "Use --until-position"));
     if (until.recordedMicros() > micros(taken)) {
       throw CommandException.invalid(
           "backup " + backup.name() + " was taken before that, at " + Json.time(taken),
+          "--until-time");
+    }
+  }
+
+  private static void requireClocksOfOtherLogs(Backup backup, Path store) {
+    try (StoreContents contents = StoreContents.open(store, row -> {})) {
+      for (LogEntry log : contents.otherLogs()) {
+        try (StoreContents other = contents.of(log)) {
+          if (!LogNames.isOwn(log.name())) {
+            requireClock(
+                backup,
+                RestoreReport.instant(other.state().recordedMicros()),
+                "the newest event of " + log.name(),
+                "Restore a whole backup");
+          }
+        }
+      }
+    }
+  }
+
+  private static void requireClock(Backup backup, Instant newest, String event, String advice) {
+    Instant taken = backup.takenAtTheEarliest();
+    if (newest.isAfter(taken.plus(CLOCKS_DIFFER))) {
+      throw CommandException.invalid(
+          "backup %s was taken at %s, and %s is recorded at %s: a clock was wrong, so recorded times do not say what was written when. %s"
+              .formatted(backup.name(), Json.time(taken), event, Json.time(newest), advice),
           "--until-time");
     }
   }
@@ -162,19 +179,22 @@ public final class RestoreCommand implements Callable<Integer> {
       Backup backup,
       ClusterConfig config,
       RestorePoint until,
-      LongFunction<List<RecordedEvent>> revocations,
+      Restoration.LaterRecords revocations,
       Progress progress)
       throws IOException {
     try {
       return Restoration.run(
           config,
           directory -> {
-            requireRoom(backup, directory);
+            ScratchDirectory.requireSpace(backup, directory);
             try {
               backups.resume(backup, directory, progress.ofBytes(backup.bytes()));
             } catch (BrokenBackupException e) {
               // No second run would get further, so nothing is kept for one.
               throw CommandException.refused(String.valueOf(e.getMessage()));
+            }
+            if (time != null) {
+              requireClocksOfOtherLogs(backup, directory);
             }
           },
           until,
@@ -191,100 +211,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private static void requireRoom(Backup backup, Path directory) throws IOException {
-    long free =
-        Files.getFileStore(directory).getUsableSpace()
-            + FileTrees.children(directory).stream()
-                .mapToLong(file -> file.toFile().length())
-                .sum();
-    if (free < backup.bytes()) {
-      throw new RestoreException(
-          "it has %s, and %s are free in %s"
-              .formatted(Sizes.text(backup.bytes()), Sizes.text(free), directory));
-    }
-  }
-
-  private static void report(
-      Backup backup,
-      Restoration.Result result,
-      ClusterConfig config,
-      double seconds,
-      Output output) {
-    RestoredStore.TakenOver taken = result.taken();
-    boolean doubtful = backup.unconfirmedFrom() > 0 && backup.unconfirmedFrom() <= taken.position();
-    List<String> others =
-        result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
-    output.result(
-        out -> {
-          out.writeStringField("outcome", "restored");
-          out.writeStringField("backup", backup.name());
-          out.writeStringField("formerLogIdentity", backup.logIdentity().toString());
-          out.writeStringField("logIdentity", result.logIdentity().toString());
-          out.writeStringField("clusterId", result.clusterId().toString());
-          out.writeNumberField("position", taken.position());
-          out.writeStringField(
-              "chainHash", HexFormat.of().formatHex(taken.chainHash().toByteArray()));
-          if (taken.position() > 0) {
-            out.writeStringField("recorded", Json.time(instant(taken.recordedMicros())));
-          }
-          out.writeNumberField("leftOut", taken.head() - taken.position());
-          if (doubtful) {
-            out.writeNumberField("unconfirmedFrom", backup.unconfirmedFrom());
-          }
-          out.writeNumberField("revokedAgain", result.revokedAgain());
-          out.writeNumberField("erasedAgain", result.erasedAgain());
-          Json.writeTexts(out, "droppedAgain", result.droppedAgain());
-          Json.writeTexts(out, "lackingKeys", result.lackingKeys());
-          out.writeNumberField("head", result.head());
-          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
-        },
-        String.format(
-            Locale.ROOT,
-            "%s is restored up to position %d%s, in %.1f s%s%nThe log's identity is now %s.%s%nStart %s"
-                + " now%s.",
-            backup.name(),
-            taken.position(),
-            taken.head() > taken.position()
-                ? ", without the " + (taken.head() - taken.position()) + " events after it"
-                : "",
-            seconds,
-            doubtful ? BackupText.unconfirmed(backup) : "",
-            result.logIdentity(),
-            repeated(result),
-            config.nodeId(),
-            others.isEmpty()
-                ? ""
-                : ", then " + String.join(", ", others) + " with empty data directories"));
-  }
-
   private static long micros(Instant time) {
     return ChronoUnit.MICROS.between(Instant.EPOCH, time);
-  }
-
-  private static Instant instant(long micros) {
-    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
-  }
-
-  /** What the restored state lacks, though the backup had it. */
-  private static String repeated(Restoration.Result result) {
-    StringBuilder text = new StringBuilder();
-    if (result.revokedAgain() > 0) {
-      text.append(" Later revocations that still hold: ").append(result.revokedAgain()).append('.');
-    }
-    if (result.erasedAgain() > 0) {
-      text.append("\nEvents that were erased later, and are erased again: ")
-          .append(result.erasedAgain())
-          .append('.');
-    }
-    if (!result.droppedAgain().isEmpty()) {
-      text.append("\nLogs that were dropped later, and are dropped again (--spare keeps one): ")
-          .append(String.join(", ", result.droppedAgain()))
-          .append('.');
-    }
-    if (!result.lackingKeys().isEmpty()) {
-      text.append("\nKeys of these sources may lack their value of that time, as it has expired:");
-      result.lackingKeys().forEach(source -> text.append("\n  ").append(Printable.line(source)));
-    }
-    return text.toString();
   }
 }

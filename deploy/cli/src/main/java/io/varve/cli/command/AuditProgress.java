@@ -14,11 +14,12 @@ public final class AuditProgress {
   private AuditProgress() {}
 
   /** See {@link StoreAudit#run(Path, long)}. */
-  public static StoreAudit.Report run(Path store, long chainPosition, Output output) {
+  public static StoreAudit.Report run(Path store, String log, long chainPosition, Output output) {
     Progress progress = new Progress(output).alsoInLogs();
     try {
       return StoreAudit.run(
           store,
+          log,
           chainPosition,
           (position, head) -> {
             if (position == head && progress.seconds() > LONG_SECONDS) {
@@ -31,5 +32,16 @@ public final class AuditProgress {
     } finally {
       progress.clear();
     }
+  }
+
+  /** A line that says which log a report's figures are of, if the store has several. */
+  public static String otherLogs(StoreAudit.Report report, String log) {
+    return report.logs() == 1
+        ? ""
+        : "\nThese figures are of the log "
+            + log
+            + "; all "
+            + report.logs()
+            + " logs were checked.";
   }
 }

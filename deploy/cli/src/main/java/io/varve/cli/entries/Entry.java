@@ -32,6 +32,11 @@ public record Entry(long number, String place, int characters, Content content) 
     default Optional<Instant> recorded() {
       return Optional.empty();
     }
+
+    /** Adjacent entries with the same number here land atomically; 0 = it may land alone. */
+    default long append() {
+      return 0;
+    }
   }
 
   static Entry nothing(long number, String place) {

@@ -10,6 +10,7 @@ import io.varve.cli.entries.Entry;
 import io.varve.client.ErrorCode;
 import io.varve.client.OriginProgress;
 import io.varve.client.VarveClient;
+import io.varve.client.json.Json;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class ImportRun {
   private final FileProblems problems;
   private final boolean voidInvalid;
   private final boolean keepRecorded;
+  private boolean isCopy;
+  private Json.Writing moreFields = out -> {};
+  private String moreText = "";
 
   ImportRun(
       VarveClient client,
@@ -40,6 +44,14 @@ final class ImportRun {
     this.problems = problems;
     this.voidInvalid = voidInvalid;
     this.keepRecorded = keepRecorded;
+  }
+
+  /** Makes this the copy of a log, which has no file to correct and adds to the result. */
+  ImportRun asCopy(Json.Writing fields, String text) {
+    isCopy = true;
+    moreFields = fields;
+    moreText = text;
+    return this;
   }
 
   /**
@@ -116,13 +128,16 @@ final class ImportRun {
   }
 
   /** How far it went, and what to do. */
-  private static String goingOn(OriginImport importing, CommandException refused, String buffer) {
+  private String goingOn(OriginImport importing, CommandException refused, String buffer) {
     String landed =
         importing.landed() == 0
             ? "nothing has landed"
             : "everything before "
                 + (importing.stoppedAt().isEmpty() ? "that" : importing.stoppedAt())
                 + " has landed";
+    if (isCopy) {
+      return landed + "; the new log is incomplete until the same command succeeds";
+    }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
       return "another file, or this one read otherwise, has landed as "
           + buffer
@@ -153,8 +168,9 @@ final class ImportRun {
           }
           out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
           out.writeNumberField("eventsPerSecond", progress.rate(importing.events()));
+          moreFields.to(out);
         },
-        text(importing, progress, count, noun));
+        text(importing, progress, count, noun) + moreText);
   }
 
   private static String text(OriginImport importing, Progress progress, long count, String noun) {

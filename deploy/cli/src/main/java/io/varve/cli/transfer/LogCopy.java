@@ -6,69 +6,123 @@ import io.varve.cli.command.Output;
 import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.Entry;
 import io.varve.client.Event;
+import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
+import io.varve.client.internal.transport.Convert;
+import io.varve.client.json.Json;
 import io.varve.sources.OwnSource;
 import io.varve.sources.OwnType;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.AppendRow;
+import io.varve.statemachine.store.RestoreCut;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.Supplier;
 
-/** Imports the events of another log, with their recorded times, into an empty one. */
-public final class LogCopy implements Entries {
-  private final Supplier<Optional<Event>> events;
-  private long count;
-  private long position;
+/**
+ * Imports the application's events of a stored log, with their recorded times, into an empty log.
+ */
+public final class LogCopy {
+  private final LogReader log;
+  private final RestoreCut appends;
+  private final long last;
 
-  private LogCopy(Supplier<Optional<Event>> events) {
-    this.events = events;
+  /** The origin under which an interrupted copy continues. */
+  private final String buffer;
+
+  /** A copy of the events up to the position {@code last}. */
+  public LogCopy(LogReader log, RestoreCut appends, long last) {
+    this.log = log;
+    this.appends = appends;
+    this.last = last;
+    this.buffer = "restore-" + HexFormat.of().formatHex(log.logIdentity().toByteArray());
   }
 
-  /**
-   * Copies what has not landed yet.
-   *
-   * @param last the position of the last event
-   * @param name under which a copy that was cut goes on
-   */
-  public static void run(
-      Supplier<Optional<Event>> events, long last, String name, VarveClient into, Output output) {
-    if (into.head().position() > 0
-        && into.originProgress(OriginImport.CLIENT, name).lastSequence() == 0) {
+  /** Copies what has not landed yet, and prints the result with further fields or text. */
+  public void into(VarveClient copy, Output output, Json.Writing fields, String text) {
+    long landed = copy.originProgress(OriginImport.CLIENT, buffer).lastSequence();
+    if (landed == 0 && copy.head().position() > 0) {
       throw CommandException.invalid("that log has events of its own; name a new one", "--as");
     }
-    LogCopy copy = new LogCopy(events);
-    new ImportRun(into, output, new FileProblems(name, ""), false, true)
-        .append(copy, name, () -> (double) copy.position / last);
+    if (countEqual(copy) < landed) {
+      throw CommandException.invalid(
+          "that log holds an earlier copy that differs from this one: events were erased or have"
+              + " expired since, or it went further. Drop it, and name a new one",
+          "--as");
+    }
+    try (Events events = new Events()) {
+      new ImportRun(copy, output, new FileProblems(buffer, ""), false, true)
+          .asCopy(fields, text)
+          .append(events, buffer, () -> (double) events.position / last);
+    }
   }
 
-  @Override
-  public Optional<Entry> next() {
-    return events.get().map(this::entry);
-  }
-
-  private Entry entry(Event event) {
-    position = event.position();
-    return new Entry(
-        ++count,
-        "position " + position,
-        event.data().size(),
-        new Entry.Content() {
-          @Override
-          public Optional<NewEvent> event() {
-            return OwnSource.isReserved(event.source()) || OwnType.isOwn(event.type())
-                ? Optional.empty()
-                : Optional.of(event.toNewEvent());
+  /** How many of the events that were copied before are what would be copied now. */
+  private long countEqual(VarveClient copy) {
+    long equal = 0;
+    try (Events expected = new Events();
+        EventStream found = copy.read(ReadOptions.builder().tellMissing().build())) {
+      for (Event event : found) {
+        if (event.bufferId().equals(buffer)) {
+          if (!expected
+              .next()
+              .flatMap(entry -> entry.content().event())
+              .equals(Optional.of(event.toNewEvent()))) {
+            break;
           }
-
-          @Override
-          public Optional<Instant> recorded() {
-            return Optional.of(event.recorded());
-          }
-        });
+          equal++;
+        }
+      }
+    }
+    return equal;
   }
 
-  @Override
-  public String noun() {
-    return "records";
+  private record Copied(Optional<NewEvent> event, Optional<Instant> recorded, long append)
+      implements Entry.Content {}
+
+  private final class Events implements Entries, AutoCloseable {
+    private final EventCursor cursor = log.log(1, LogReader.Direction.FORWARD);
+    private Optional<AppendRow> append = Optional.empty();
+    private long count;
+    private long position;
+
+    @Override
+    public Optional<Entry> next() {
+      Optional<StoredEvent> next;
+      do {
+        next = cursor.next().filter(event -> event.position() <= last);
+      } while (next.filter(
+              event -> OwnSource.isReserved(event.source()) || OwnType.isOwn(event.type()))
+          .isPresent());
+      return next.map(event -> entry(Convert.event(event.toMessage())));
+    }
+
+    private Entry entry(Event event) {
+      position = event.position();
+      append =
+          append.filter(row -> position <= row.lastPosition()).or(() -> appends.appendAt(position));
+      return new Entry(
+          ++count,
+          "position " + position,
+          event.data().size(),
+          new Copied(
+              Optional.of(event.toNewEvent()),
+              Optional.of(event.recorded()),
+              append.map(AppendRow::firstPosition).orElse(0L)));
+    }
+
+    @Override
+    public String noun() {
+      return "records";
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
   }
 }

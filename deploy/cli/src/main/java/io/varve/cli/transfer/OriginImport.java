@@ -1,5 +1,6 @@
 package io.varve.cli.transfer;
 
+import com.google.common.collect.Iterables;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.entries.Entry;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Some entries go together, and several such runs are under way at once. Bounded: at most
  * {@value #RUNS} runs of {@value #MAX_LINES} entries or {@value #MAX_CHARACTERS} characters (or one
- * longer entry). To be used by one thread.
+ * longer entry or append). To be used by one thread.
  */
 final class OriginImport {
 
@@ -61,7 +62,6 @@ final class OriginImport {
   private final Deque<Run> underWay = new ArrayDeque<>();
   private final List<Numbered> collected = new ArrayList<>();
   private int characters;
-
   private String stoppedAt = "";
   private long landed;
   private long events;
@@ -75,10 +75,11 @@ final class OriginImport {
       String place,
       Optional<NewEvent> event,
       Optional<Instant> recorded,
-      int characters) {
+      int characters,
+      long append) {
 
     static Numbered nothing(long number, String place) {
-      return new Numbered(number, place, Optional.empty(), Optional.empty(), 0);
+      return new Numbered(number, place, Optional.empty(), Optional.empty(), 0, 0);
     }
 
     Numbered voided() {
@@ -160,13 +161,12 @@ final class OriginImport {
    */
   void add(Entry entry) {
     Numbered numbered = parse(entry);
-    if (!collected.isEmpty()
-        && (collected.size() == MAX_LINES
-            || characters + numbered.characters() > MAX_CHARACTERS
-            || !numbered.recorded().equals(collected.get(0).recorded()))) {
-      send();
-    }
     collected.add(numbered);
+    if (collected.size() > MAX_LINES
+        || characters + numbered.characters() > MAX_CHARACTERS
+        || !numbered.recorded().equals(collected.get(0).recorded())) {
+      sendFirst(startOfAppend(collected, collected.size() - 1));
+    }
     characters += numbered.characters();
   }
 
@@ -176,7 +176,7 @@ final class OriginImport {
    * @throws CommandException if something was refused
    */
   void finish() {
-    send();
+    sendFirst(collected.size());
     while (!underWay.isEmpty()) {
       settle();
     }
@@ -208,7 +208,8 @@ final class OriginImport {
           entry.place(),
           checked.event(),
           checked.recorded(),
-          checked.event().isPresent() ? entry.characters() : 0);
+          checked.event().isPresent() ? entry.characters() : 0,
+          entry.content().append());
     } catch (EntryException e) {
       // What stands before it lands.
       finish();
@@ -217,13 +218,13 @@ final class OriginImport {
     }
   }
 
-  private void send() {
-    if (collected.isEmpty()) {
+  private void sendFirst(int count) {
+    if (count == 0) {
       return;
     }
-    Run run = new Run(collected);
-    collected.clear();
-    characters = 0;
+    Run run = new Run(collected.subList(0, count));
+    collected.subList(0, count).clear();
+    characters -= run.lines.stream().mapToInt(Numbered::characters).sum();
     while (underWay.size() >= RUNS) {
       settle();
     }
@@ -280,6 +281,12 @@ final class OriginImport {
   private void recover(Run run, VarveException error) {
     underWay.forEach(OriginImport::await);
     Optional<Numbered> culprit = culprit(run, error);
+    // What comes before a refused entry lands. If none is named, the run as a whole is over a
+    // limit.
+    int split =
+        startOfAppend(
+            run.lines,
+            culprit.map(line -> (int) (line.number() - run.first())).orElse(run.lines.size() / 2));
     if (error instanceof SequenceGapException && run.overtaken < MAX_OVERTAKEN) {
       // Everything before it has landed by now.
       run.overtaken++;
@@ -291,24 +298,11 @@ final class OriginImport {
               run.lines.stream()
                   .map(line -> line.number() == number ? line.voided() : line)
                   .toList()));
-    } else if (error.code() == ErrorCode.INVALID_ARGUMENT
-        && culprit.isPresent()
-        && culprit.get().number() > run.first()) {
-      // What stands before it lands.
-      int before = (int) (culprit.get().number() - run.first());
+    } else if (error.code() == ErrorCode.INVALID_ARGUMENT && split > 0) {
       replace(
           run,
-          new Run(run.lines.subList(0, before)),
-          new Run(run.lines.subList(before, run.lines.size())));
-    } else if (error.code() == ErrorCode.INVALID_ARGUMENT
-        && culprit.isEmpty()
-        && run.lines.size() > 1) {
-      // Together they are over a limit of this log's.
-      int half = run.lines.size() / 2;
-      replace(
-          run,
-          new Run(run.lines.subList(0, half)),
-          new Run(run.lines.subList(half, run.lines.size())));
+          new Run(run.lines.subList(0, split)),
+          new Run(run.lines.subList(split, run.lines.size())));
     } else {
       throw refused(run, culprit, error);
     }
@@ -319,6 +313,12 @@ final class OriginImport {
         await(again);
       }
     }
+  }
+
+  /** The index of the first entry that must land together with the one at an index. */
+  private static int startOfAppend(List<Numbered> entries, int index) {
+    long append = entries.get(index).append();
+    return append == 0 ? index : Iterables.indexOf(entries, entry -> entry.append() == append);
   }
 
   private void replace(Run run, Run... by) {

@@ -7,6 +7,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.EmptyStoreException;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoreException;
@@ -14,6 +15,7 @@ import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.snapshot.LiveStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -48,6 +50,12 @@ public final class InspectCommand implements Callable<Integer> {
               + " Default: the head.")
   private long position = Long.MAX_VALUE;
 
+  @Option(
+      names = "--log",
+      paramLabel = "NAME",
+      description = "Print the head and chain hash of this log. All logs are checked either way.")
+  private String log = LogNames.DEFAULT;
+
   private final GlobalOptions globals;
   private final Console console;
 
@@ -80,7 +88,9 @@ public final class InspectCommand implements Callable<Integer> {
           }
           fields.writeEndArray();
         },
-        people(report) + GoneText.lines(gone.erased(), gone.expired(), gone.unbrokenFrom()));
+        people(report)
+            + GoneText.lines(gone.erased(), gone.expired(), gone.unbrokenFrom())
+            + AuditProgress.otherLogs(report, log));
     output.flush();
     return (report.clean() ? ExitCode.DONE : ExitCode.REFUSED).code();
   }
@@ -94,7 +104,9 @@ public final class InspectCommand implements Callable<Integer> {
                     CommandException.invalid(
                         directory + " is no node's data directory: it has no store", "DIR"));
     try {
-      return AuditProgress.run(store, position, output);
+      return AuditProgress.run(store, log, position, output);
+    } catch (NoSuchElementException e) {
+      throw CommandException.invalid(String.valueOf(e.getMessage()), "--log");
     } catch (EmptyStoreException e) {
       throw CommandException.refused(
           "the store is empty: the node was killed before its first flush, and everything it had is in"

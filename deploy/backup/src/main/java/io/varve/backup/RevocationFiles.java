@@ -1,0 +1,166 @@
+package io.varve.backup;
+
+import io.varve.proto.v1.RecordedEvent;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One log's revoking events in a target, as length-delimited {@code RecordedEvent}s.
+ *
+ * <p>A short list is one file, {@code revocations/LOG-SHA256}. A long one is cut into chunks,
+ * {@code revocations/LOG-SHA256.AFTER.LAST}, named by the positions that they cover. Versions
+ * before 0.4 take a chunk for a damaged file, so they never restore with part of the list.
+ */
+final class RevocationFiles {
+  private static final String FOLDER = "revocations";
+  private static final int CHUNK_BYTES = 4 << 20;
+  private static final Pattern NAME =
+      Pattern.compile(FOLDER + "/(.+)-(\\p{XDigit}{64})(?:\\.(\\d{1,18})\\.(\\d{1,18}))?");
+
+  /** A stored file. Both positions are 0 if it is not a chunk. */
+  private record Part(BackupTarget.Item item, String sha256, long after, long last) {}
+
+  private final BackupTarget target;
+  private final UUID log;
+
+  /**
+   * The files when this was created, in log order; of two with the same start, the longer first.
+   */
+  private final List<Part> parts = new ArrayList<>();
+
+  RevocationFiles(BackupTarget target, UUID log) throws IOException {
+    this.target = target;
+    this.log = log;
+    for (BackupTarget.Item item : target.list(FOLDER)) {
+      Matcher name = NAME.matcher(item.name());
+      if (name.matches() && name.group(1).equals(log.toString())) {
+        parts.add(
+            name.group(3) == null
+                ? new Part(item, name.group(2), 0, 0)
+                : new Part(
+                    item,
+                    name.group(2),
+                    Long.parseLong(name.group(3)),
+                    Long.parseLong(name.group(4))));
+      }
+    }
+    parts.sort(Comparator.comparingLong(Part::after).thenComparingLong(part -> -part.item.bytes()));
+  }
+
+  /** The logs that have revocations in a target. */
+  static List<UUID> logs(BackupTarget target) throws IOException {
+    return target.list(FOLDER).stream()
+        .map(item -> NAME.matcher(item.name()))
+        .filter(Matcher::matches)
+        .map(name -> name.group(1))
+        .filter(Ids::isOne)
+        .distinct()
+        .map(UUID::fromString)
+        .toList();
+  }
+
+  /**
+   * Reads the events in order, one file at a time. An interrupted backup leaves files that overlap.
+   *
+   * @throws BrokenBackupException if a file is damaged or missing
+   */
+  void read(Consumer<RecordedEvent> action) throws IOException {
+    long position = 0;
+    for (Part part : parts) {
+      if (part.after > position) {
+        throw broken(
+            "the file before "
+                + part.item.name()
+                + " is missing. Make a new backup, or delete the later files");
+      }
+      byte[] content = target.read(part.item.name());
+      if (!part.sha256.equals(Pieces.sha256(content))) {
+        throw broken(part.item.name() + " is damaged. Delete it");
+      }
+      for (InputStream in = new ByteArrayInputStream(content); in.available() > 0; ) {
+        RecordedEvent event = RecordedEvent.parseDelimitedFrom(in);
+        if (event.getPosition() > position) {
+          position = event.getPosition();
+          action.accept(event);
+        }
+      }
+    }
+  }
+
+  private static BrokenBackupException broken(String what) {
+    return new BrokenBackupException(
+        what + ", restore, and repeat the revocations that are newer than the restored state");
+  }
+
+  Writer writer() {
+    return new Writer();
+  }
+
+  /** Takes the whole list in order, and writes the chunks that the target lacks. */
+  final class Writer {
+    private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+    private final Set<String> names = new HashSet<>();
+    private long after;
+    private long last;
+    private long bytes;
+
+    void add(RecordedEvent event) throws IOException {
+      if (chunk.size() >= CHUNK_BYTES) {
+        write(true);
+      }
+      event.writeDelimitedTo(chunk);
+      last = event.getPosition();
+    }
+
+    /**
+     * Writes the rest, and deletes the files that the list contains. Those of a newer backup stay.
+     */
+    void finish() throws IOException {
+      if (chunk.size() > 0) {
+        write(after > 0);
+        target.delete(
+            parts.stream()
+                .filter(part -> part.last > 0 ? part.last <= last : part.item.bytes() <= bytes)
+                .map(part -> part.item.name())
+                .filter(name -> !names.contains(name))
+                .toList());
+      }
+    }
+
+    private void write(boolean isChunk) throws IOException {
+      byte[] content = chunk.toByteArray();
+      String name =
+          FOLDER
+              + "/"
+              + log
+              + "-"
+              + Pieces.sha256(content)
+              + (isChunk ? "." + after + "." + last : "");
+      if (!isChunk
+          || parts.stream()
+              .map(Part::item)
+              .noneMatch(
+                  item ->
+                      item.name().equals(name)
+                          && item.bytes() == content.length
+                          && !item.archived())) {
+        target.write(name, content);
+      }
+      names.add(name);
+      bytes += content.length;
+      after = last;
+      chunk.reset();
+    }
+  }
+}

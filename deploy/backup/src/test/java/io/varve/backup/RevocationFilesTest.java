@@ -1,0 +1,100 @@
+package io.varve.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.RecordedEvent;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RevocationFilesTest {
+  private static final UUID LOG = new UUID(1, 1);
+  private static final ByteString MEGABYTE = ByteString.copyFrom(new byte[1 << 20]);
+
+  private final BackupTarget target;
+
+  RevocationFilesTest(@TempDir Path directory) {
+    target = new DirectoryTarget(directory);
+  }
+
+  @Test
+  void shortListHasTheReleasedName() throws IOException {
+    write(2).finish();
+    write(3).finish();
+
+    assertThat(names())
+        .containsExactly("revocations/" + LOG + "-" + Pieces.sha256(target.read(names().get(0))));
+    assertReads(3);
+  }
+
+  @Test
+  void longListIsChunkedAndFullChunksAreWrittenOnce() throws IOException {
+    write(3).finish();
+    write(9).finish();
+    List<BackupTarget.Item> before = target.list("revocations");
+    write(14).finish();
+
+    assertThat(target.list("revocations"))
+        .hasSize(4)
+        .allMatch(file -> file.bytes() < 5 << 20)
+        .filteredOn(before::contains)
+        .hasSize(2);
+    assertReads(14);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 6, 9})
+  void backupOfALaggingNodeLosesNothing(int events) throws IOException {
+    write(10).finish();
+    write(events).finish();
+
+    assertReads(10);
+  }
+
+  @Test
+  void interruptedBackupLeavesAReadableList() throws IOException {
+    write(6).finish();
+    write(10);
+
+    assertReads(8);
+  }
+
+  @Test
+  void missingChunkIsReportedAndWrittenAgain() throws IOException {
+    write(10).finish();
+    target.delete(names().stream().filter(name -> name.endsWith(".4.8")).toList());
+
+    assertThatThrownBy(() -> assertReads(10))
+        .isInstanceOf(BrokenBackupException.class)
+        .hasMessageContaining(".8.10 is missing");
+    write(10).finish();
+    assertReads(10);
+  }
+
+  private RevocationFiles.Writer write(int events) throws IOException {
+    RevocationFiles.Writer writer = new RevocationFiles(target, LOG).writer();
+    for (int position = 1; position <= events; position++) {
+      writer.add(RecordedEvent.newBuilder().setPosition(position).setData(MEGABYTE).build());
+    }
+    return writer;
+  }
+
+  private void assertReads(int events) throws IOException {
+    List<Long> positions = new ArrayList<>();
+    new RevocationFiles(target, LOG).read(event -> positions.add(event.getPosition()));
+    assertThat(positions).isEqualTo(LongStream.rangeClosed(1, events).boxed().toList());
+  }
+
+  private List<String> names() throws IOException {
+    return target.list("revocations").stream().map(BackupTarget.Item::name).toList();
+  }
+}

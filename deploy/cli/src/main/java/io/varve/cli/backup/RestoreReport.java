@@ -1,0 +1,205 @@
+package io.varve.cli.backup;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.varve.backup.Backup;
+import io.varve.cli.command.Output;
+import io.varve.cli.text.Counts;
+import io.varve.client.json.Json;
+import io.varve.client.text.Printable;
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.removal.ErasureReplay;
+import io.varve.node.restore.Restoration;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.store.RestoredStore.TakenOver;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What the restore commands print. */
+final class RestoreReport {
+  private RestoreReport() {}
+
+  static void print(
+      Backup backup,
+      Restoration.Result result,
+      ClusterConfig config,
+      double seconds,
+      Output output) {
+    TakenOver taken = result.taken();
+    List<String> others =
+        result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
+    output.result(
+        out -> {
+          out.writeStringField("outcome", "restored");
+          out.writeStringField("backup", backup.name());
+          out.writeStringField("formerLogIdentity", backup.logIdentity().toString());
+          out.writeStringField("logIdentity", result.logIdentity().toString());
+          out.writeStringField("clusterId", result.clusterId().toString());
+          out.writeNumberField("position", taken.position());
+          out.writeStringField(
+              "chainHash", HexFormat.of().formatHex(taken.chainHash().toByteArray()));
+          if (taken.position() > 0) {
+            out.writeStringField("recorded", Json.time(instant(taken.recordedMicros())));
+          }
+          out.writeNumberField("leftOut", taken.head() - taken.position());
+          writeUnconfirmed(out, backup, LogNames.DEFAULT, taken.position());
+          out.writeNumberField("revokedAgain", result.revokedAgain());
+          out.writeNumberField("erasedAgain", result.erasedAgain());
+          Json.writeTexts(out, "droppedAgain", result.droppedAgain());
+          Json.writeTexts(out, "lackingKeys", lackingKeys(result));
+          writeToRepeat(out, result.toRepeat());
+          writeLogs(out, backup, result);
+          out.writeNumberField("head", result.head());
+          out.writeNumberField("seconds", Math.round(seconds * 1e3) / 1e3);
+        },
+        String.format(
+            Locale.ROOT,
+            "%s is restored up to position %d%s, in %.1f s%s%nThe log's identity is now %s.%s%nStart %s"
+                + " now%s.",
+            backup.name(),
+            taken.position(),
+            taken.head() > taken.position()
+                ? ", without the " + (taken.head() - taken.position()) + " events after it"
+                : "",
+            seconds,
+            logLines(backup, result),
+            result.logIdentity(),
+            repeated(result),
+            config.nodeId(),
+            others.isEmpty()
+                ? ""
+                : ", then " + String.join(", ", others) + " with empty data directories"));
+  }
+
+  static Instant instant(long micros) {
+    return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+  }
+
+  /** What the restored state lacks, though the backup had it. */
+  private static String repeated(Restoration.Result result) {
+    StringBuilder text = new StringBuilder();
+    if (result.revokedAgain() > 0) {
+      text.append(" Later revocations that still hold: ").append(result.revokedAgain()).append('.');
+    }
+    if (result.erasedAgain() > 0) {
+      text.append("\nEvents that were erased later, and are erased again: ")
+          .append(result.erasedAgain())
+          .append('.');
+    }
+    if (!result.droppedAgain().isEmpty()) {
+      text.append("\nLogs that were dropped later, and are dropped again (--spare keeps one): ")
+          .append(String.join(", ", result.droppedAgain()))
+          .append('.');
+    }
+    if (!lackingKeys(result).isEmpty()) {
+      text.append("\nKeys of these sources may lack their value of that time, as it has expired:");
+      lackingKeys(result).forEach(source -> text.append("\n  ").append(Printable.line(source)));
+    }
+    return text + toRepeat(result.toRepeat());
+  }
+
+  private static List<String> lackingKeys(Restoration.Result result) {
+    return result.logs().entrySet().stream()
+        .flatMap(
+            log -> log.getValue().lackingKeys().stream().map(source -> log.getKey() + " " + source))
+        .toList();
+  }
+
+  /** The logs that the restored cluster has. */
+  private static Map<String, TakenOver> logs(Restoration.Result result) {
+    Map<String, TakenOver> logs = new LinkedHashMap<>(result.logs());
+    result.droppedAgain().forEach(logs::remove);
+    return logs;
+  }
+
+  private static void writeLogs(JsonGenerator out, Backup backup, Restoration.Result result)
+      throws IOException {
+    out.writeArrayFieldStart("logs");
+    for (Map.Entry<String, TakenOver> log : logs(result).entrySet()) {
+      TakenOver taken = log.getValue();
+      out.writeStartObject();
+      out.writeStringField("log", log.getKey());
+      out.writeNumberField("position", taken.position());
+      out.writeNumberField("kept", taken.kept());
+      out.writeNumberField("cut", taken.cut());
+      out.writeStringField("chainHash", HexFormat.of().formatHex(taken.chainHash().toByteArray()));
+      writeDoubts(out, backup, log.getKey(), taken.position(), taken.maySplitAppend());
+      out.writeEndObject();
+    }
+    out.writeEndArray();
+  }
+
+  private static String logLines(Backup backup, Restoration.Result result) {
+    StringBuilder text = new StringBuilder();
+    logs(result)
+        .forEach(
+            (name, log) ->
+                text.append(
+                        "\n  "
+                            + name
+                            + ": up to position "
+                            + log.position()
+                            + ", "
+                            + Counts.of(log.kept(), "event")
+                            + " kept, "
+                            + log.cut()
+                            + " cut")
+                    .append(doubts(backup, name, log.position(), log.maySplitAppend())));
+    return text.toString();
+  }
+
+  /** Writes what is uncertain about the end of a restored log. */
+  static void writeDoubts(
+      JsonGenerator out, Backup backup, String log, long position, boolean maySplitAppend)
+      throws IOException {
+    writeUnconfirmed(out, backup, log, position);
+    if (maySplitAppend) {
+      out.writeBooleanField("maySplitAppend", true);
+    }
+  }
+
+  static String doubts(Backup backup, String log, long position, boolean maySplitAppend) {
+    return (hasUnconfirmed(backup, log, position) ? BackupText.unconfirmed(backup, log) : "")
+        + (maySplitAppend
+            ? "\nThe cut may split an append: the events around it have one time, and no remembered id."
+            : "");
+  }
+
+  private static void writeUnconfirmed(JsonGenerator out, Backup backup, String log, long position)
+      throws IOException {
+    if (hasUnconfirmed(backup, log, position)) {
+      out.writeNumberField("unconfirmedFrom", backup.unconfirmedFromIn(log));
+    }
+  }
+
+  private static boolean hasUnconfirmed(Backup backup, String log, long position) {
+    return backup.unconfirmedFromIn(log) > 0 && backup.unconfirmedFromIn(log) <= position;
+  }
+
+  static void writeToRepeat(JsonGenerator out, List<ErasureReplay.ToRepeat> erasures)
+      throws IOException {
+    out.writeArrayFieldStart("erasuresToRepeat");
+    for (ErasureReplay.ToRepeat erasure : erasures) {
+      out.writeStartObject();
+      out.writeStringField("log", erasure.log());
+      out.writeStringField("reason", erasure.reason());
+      out.writeEndObject();
+    }
+    out.writeEndArray();
+  }
+
+  static String toRepeat(List<ErasureReplay.ToRepeat> erasures) {
+    return erasures.isEmpty()
+        ? ""
+        : "\nRepeat these erasures. They may have matched expired events that this backup still has:"
+            + erasures.stream()
+                .map(one -> "\n  " + one.log() + ": " + Printable.line(one.reason()))
+                .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,270 @@
+package io.varve.node.removal;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.varve.node.membership.RosterLog;
+import io.varve.proto.replicated.v1.Activation;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Erase;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Origin;
+import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.SourcePage;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.Stub;
+import io.varve.statemachine.core.StoreCore;
+import io.varve.statemachine.expiry.Erasures;
+import io.varve.statemachine.store.Erasing;
+import io.varve.statemachine.store.RestoredLog;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Repeats erasures and drops in a store that was taken from a backup, before anybody reads it. Not
+ * thread-safe.
+ */
+public final class ErasureReplay {
+  private static final String REASON = "repeated after a restore";
+  private static final int PAGE = 1_000;
+
+  /**
+   * Records name sources by digests, so finding them takes a scan of all names. One scan serves so
+   * many.
+   */
+  private static final int SOURCES_PER_SCAN = 50_000;
+
+  /** An erasure that may have matched expired events, which the operator must repeat. */
+  public record ToRepeat(String log, String reason) {}
+
+  private final StoreCore core;
+  private final List<String> dropped = new ArrayList<>();
+  private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
+
+  /** By log and source digest, up to which position a source is still to be erased. */
+  private final Table<String, String, Long> wholeSources = HashBasedTable.create();
+
+  /** The logs in which events were erased, each with its head before the first notice. */
+  private final Map<String, Long> erasedLogs = new HashMap<>();
+
+  private long erased;
+
+  /** In a store that no Raft group writes to; each step takes the next index of its term. */
+  public ErasureReplay(StoreCore core) {
+    this.core = core;
+  }
+
+  /** How many events were erased. */
+  public long erased() {
+    return erased;
+  }
+
+  /** The logs that were dropped. */
+  public List<String> dropped() {
+    return List.copyOf(dropped);
+  }
+
+  public List<ToRepeat> toRepeat() {
+    return toRepeat.stream().filter(erasure -> !dropped.contains(erasure.log())).toList();
+  }
+
+  /** Gives new notices to the stubs between two positions whose notices came after the second. */
+  public void replaceCutNotices(String name, long first, long cut) {
+    LogReader log = find(name).orElseThrow();
+    for (long from = first; from <= cut; ) {
+      Erase.Builder erase = Erase.newBuilder().setAgain(true);
+      try (EventCursor events = log.log(from, Direction.FORWARD)) {
+        while (from <= cut && erase.getPositionsCount() < Erasing.MOST) {
+          StoredEvent event = events.next().orElseThrow();
+          if (event.isErased() && Stub.of(event).notice() > cut) {
+            erase.addPositions(event.position());
+          }
+          from = event.position() + 1;
+        }
+      }
+      if (erase.getPositionsCount() > 0) {
+        apply(name, erase);
+      }
+    }
+  }
+
+  /**
+   * Does what an event records, and appends it; nothing if it is no {@link ErasureRecord}. Call
+   * {@link #finish} after the last one.
+   *
+   * @param spared the logs that stay, though they were dropped
+   */
+  public void repeat(NewEvent event, Predicate<String> spared) {
+    Optional<ErasureRecord> parsed = ErasureRecord.parse(event.getType(), event.getData());
+    if (parsed.isEmpty()) {
+      return;
+    }
+    activate(FormatLevel.LOGS);
+    ErasureRecord record = parsed.get();
+    Optional<LogReader> log = find(record.log());
+    if (!record.dropped()) {
+      log.ifPresent(reader -> erase(record, reader));
+      append(event);
+    } else if (spared.test(record.log())) {
+      // So that a restore of a later backup takes the drop for done.
+      append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
+    } else {
+      // One that the backup lacks is made, so that its name stays taken.
+      apply(Stamps.create(List.of(record.log()), Instant.now()));
+      apply(Stamps.drop(record.log(), event, Instant.now()));
+      log.ifPresent(any -> dropped.add(record.log()));
+    }
+  }
+
+  private void erase(ErasureRecord record, LogReader log) {
+    erase(
+        record.log(),
+        log,
+        record.events().keySet().stream()
+            .filter(
+                position ->
+                    log.event(position) instanceof StoredEvent event
+                        && Long.valueOf(event.recordedMicros())
+                            .equals(record.events().get(position)))
+            .toList());
+    if (!record.repeatReason().isEmpty()) {
+      toRepeat.add(new ToRepeat(record.log(), record.repeatReason()));
+    }
+    long byTime = log.positionAt(record.recordedUpTo());
+    record
+        .sources()
+        .forEach(
+            (digest, upTo) ->
+                wholeSources.row(record.log()).merge(digest, Math.min(upTo, byTime), Math::max));
+    if (wholeSources.size() >= SOURCES_PER_SCAN) {
+      eraseWholeSources();
+    }
+  }
+
+  /**
+   * Completes the erasures. Nothing may be appended to the erased logs until the store is reopened.
+   */
+  public void finish() {
+    eraseWholeSources();
+    erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
+    // Of all records: a restore to a time may have cut the voids of an earlier restore.
+    try (EventCursor records =
+        core.reader().source(OwnSource.ERASURES.source(), 1, Direction.FORWARD)) {
+      records.forEachRemaining(
+          event ->
+              ErasureRecord.parse(event.type(), event.data()).ifPresent(this::voidErasedNumbers));
+    }
+  }
+
+  private void repairKeys(String name, LogReader log, long noticesAfter) {
+    RestoredLog restored = core.restored(name);
+    try (EventCursor events = log.log(noticesAfter + 1, Direction.FORWARD)) {
+      events.forEachRemaining(
+          event -> {
+            if (event.type().equals(OwnType.NOTICE.type())
+                && event.version() == log.version(event.source())) {
+              restored.repairKeys(event.source());
+            }
+          });
+    }
+  }
+
+  private void voidErasedNumbers(ErasureRecord record) {
+    for (Origin origin : record.origins()) {
+      if (find(record.log()).isPresent() && core.restored(record.log()).voidErasedNumbers(origin)) {
+        activate(FormatLevel.EXPIRED_ERASURES);
+      }
+    }
+  }
+
+  private void eraseWholeSources() {
+    wholeSources
+        .rowMap()
+        .forEach(
+            (name, digests) -> find(name).ifPresent(log -> eraseWholeSources(name, log, digests)));
+    wholeSources.clear();
+  }
+
+  private void eraseWholeSources(String name, LogReader log, Map<String, Long> digests) {
+    String after = "";
+    SourcePage page;
+    do {
+      page = log.sources("", after, PAGE);
+      for (ListedSource source : page.sources()) {
+        after = source.source();
+        Long upTo = digests.get(ErasureRecord.digest(name, after));
+        if (upTo != null) {
+          eraseSource(name, log, after, upTo);
+        }
+      }
+    } while (page.more());
+  }
+
+  private void eraseSource(String name, LogReader log, String source, long upToPosition) {
+    for (long version = 1; ; ) {
+      List<ListedSource> some =
+          log.kept(source, version, Erasing.MOST).stream()
+              .filter(event -> event.lastPosition() <= upToPosition)
+              .toList();
+      if (some.isEmpty()) {
+        return;
+      }
+      erase(name, log, some.stream().map(ListedSource::lastPosition).toList());
+      version = some.get(some.size() - 1).version() + 1;
+    }
+  }
+
+  private void erase(String name, LogReader log, List<Long> positions) {
+    Erase.Builder erase = Erasures.plan(log, positions).command();
+    if (erase.getPositionsCount() > 0) {
+      erasedLogs.putIfAbsent(name, log.head());
+      erased += erase.getPositionsCount();
+      apply(name, erase);
+    }
+  }
+
+  private Optional<LogReader> find(String name) {
+    return Leading.find(name, core.reader(), core.logs());
+  }
+
+  private void activate(FormatLevel level) {
+    if (!level.isIn(core.reader().formatLevel())) {
+      apply(Command.newBuilder().setActivation(Activation.getDefaultInstance()), level);
+    }
+  }
+
+  private void append(NewEvent event) {
+    apply(RosterLog.command(Append.newBuilder().addEvents(event), Instant.now()).toBuilder());
+  }
+
+  private void apply(String log, Erase.Builder erase) {
+    apply(
+        Command.newBuilder()
+            .setErase(erase.setLog(log).setReason(REASON).setStamped(Stamps.at(Instant.now()))));
+  }
+
+  /** Applies a command of format level 4. */
+  public void apply(Command.Builder command) {
+    apply(command, FormatLevel.LOGS);
+  }
+
+  private void apply(Command.Builder command, FormatLevel level) {
+    core.apply(
+        core.appliedTerm(),
+        core.appliedIndex() + 1,
+        command.setFormat(level.number()).build().toByteString());
+  }
+}
