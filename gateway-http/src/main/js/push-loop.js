@@ -91,6 +91,9 @@ class PushLoop {
         const what = `the log is ${origin.logIdentity} now, it was ${known}: everything is read again`;
         this.#host.report(new VarveError('LOG_IDENTITY_CHANGED', what + this.#moved(rotated)));
         this.#reportLost(rotated.lost);
+        if (origin.lostEvents > 0) {
+          this.#host.report(new VarveError('EVENTS_LOST', `the restored log lacks ${origin.lostEvents} of the events up to number ${origin.landedThrough}`));
+        }
       }
     } else if (this.#host.logIdentity !== known) {
       this.#host.publish({ t: 'identity', logIdentity: known });

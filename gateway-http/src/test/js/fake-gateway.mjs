@@ -198,7 +198,7 @@ export class FakeGateway {
         return this.#push(body, caller, response);
       case 'GET /v1/origin': {
         const numbers = this.origins.get(`${caller} ${seen.parameters.bufferId}`) ?? [];
-        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head });
+        return this.#answer(response, { clientId: caller, bufferId: seen.parameters.bufferId, landedThrough: numbers.length, head: this.head, lostEvents: this.lostEvents });
       }
       case 'GET /v1/events':
         return this.#page(seen.parameters, response);

@@ -385,6 +385,20 @@ scenario('a restored log is read again, and gets what it lost and is still held'
   assert.equal(codes.includes('EVENTS_LOST'), !(source.state.has('k3') && source.state.has('k4')));
 });
 
+scenario('events that a restore lost before an erased one are reported', async (gateway, open) => {
+  const errors = [];
+  const varve = await open({ onError: (error) => errors.push(error) });
+  const source = varve.source('s');
+  await source.append(cell('k1', 1));
+  await varve.drained();
+  varve.simulateOffline(true);
+  gateway.restore(1);
+  gateway.lostEvents = 1;
+  varve.simulateOffline(false);
+  await source.append(cell('k2', 2));
+  await eventually('the loss', () => errors.some((error) => error.code === 'EVENTS_LOST' && error.message.includes('lacks 1 of')));
+});
+
 scenario('what waits is not taken for sent while it moves to the buffer of another log', async (gateway, open) => {
   // From files it takes a while to read again, unlike from memory.
   const directory = mkdtempSync(join(tmpdir(), 'varve-moved-'));

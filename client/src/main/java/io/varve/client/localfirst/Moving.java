@@ -41,8 +41,9 @@ final class Moving {
    * it goes on under a new buffer id.
    *
    * @param through per buffer id, up to which number the new log has it (a restored one may)
+   * @param lostInRestore how many of those numbers the restored log has lost
    */
-  BufferMove changeLog(UUID log, Map<String, Long> through) {
+  BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
     List<String> held = new ArrayList<>();
     long firstHeld = identity.lastNumber() + 1;
     for (Landed landed : store.landed().values()) {
@@ -59,7 +60,7 @@ final class Moving {
     store.landed().keySet().forEach(store::clearLanded);
     store.logIdentity(log);
     sources.rereadFromStart();
-    return move("LOG_IDENTITY_MISMATCH", held, Math.max(0, firstHeld - 1 - known));
+    return move("LOG_IDENTITY_MISMATCH", held, lostInRestore + Math.max(0, firstHeld - 1 - known));
   }
 
   /**

@@ -146,6 +146,7 @@ final class Sync {
   private void goOver(Optional<UUID> before) throws GatewayException, InterruptedException {
     Map<String, Long> through = new HashMap<>();
     Optional<UUID> now = Optional.empty();
+    long lost = 0;
     for (String bufferId : read(ledger -> ledger.moving().heldBuffers())) {
       Answers.Fields origin = origin(bufferId);
       UUID identity = origin.logIdentity();
@@ -154,8 +155,10 @@ final class Sync {
       }
       now = Optional.of(identity);
       through.put(bufferId, origin.number("landedThrough"));
+      lost += origin.byName().containsKey("lostEvents") ? origin.number("lostEvents") : 0;
     }
     UUID identity = now.orElseThrow();
+    long lostInRestore = lost;
     if (before.equals(now)) {
       throw GatewayException.of(
           409, "LOG_IDENTITY_MISMATCH", "the gateways disagree about the log's identity");
@@ -163,7 +166,7 @@ final class Sync {
     on(
         true,
         ledger -> {
-          moved.accept(ledger.moving().changeLog(identity, through));
+          moved.accept(ledger.moving().changeLog(identity, through, lostInRestore));
           return true;
         });
   }

@@ -34,6 +34,9 @@ final class OriginEndpoint implements Endpoint {
                                     out.writeStringField("bufferId", bufferId);
                                     out.writeNumberField("landedThrough", progress.lastSequence());
                                     out.writeNumberField("head", progress.head());
+                                    if (progress.lostEvents() > 0) {
+                                      out.writeNumberField("lostEvents", progress.lostEvents());
+                                    }
                                   }));
                         }));
   }

@@ -309,7 +309,8 @@ public final class PointCalls {
                 .build(),
         response -> {
           log.learn(response.getLogIdentity(), response.getHead());
-          return new OriginProgress(response.getLastSequence(), response.getHead());
+          return new OriginProgress(
+              response.getLastSequence(), response.getHead(), response.getLostEvents());
         },
         !consistency.answersLocally(),
         deadline);

@@ -9,6 +9,7 @@ import io.varve.cli.CliNodes;
 import io.varve.client.AppendId;
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
+import io.varve.client.Erasures;
 import io.varve.client.EventStream;
 import io.varve.client.LogIdentityMismatchException;
 import io.varve.client.NewEvent;
@@ -193,6 +194,27 @@ class RestoreAfterLossTest {
     assertEverythingGoesOn(
         (int) kept, IntStream.concat(IntStream.rangeClosed(1, 10), IntStream.rangeClosed(16, 20)));
     assertThat(lost).containsExactly(5L);
+  }
+
+  @Test
+  void erasedEventDoesNotHideTheLossOfOthers() throws Exception {
+    client
+        .erasures()
+        .erase(
+            new Erasures.Selection.Positions(List.of(client.source(DEVICE).lastPosition())),
+            "asked");
+    String later = done(cli.run("backup", target(), "--json")).get("backup").asText();
+    done(cli.run("backup", "delete", target(), "--backup", later, "--json"));
+    lose(3);
+    restore();
+    List<Long> lost = new CopyOnWriteArrayList<>();
+    device.onMove(move -> lost.add(move.lost()));
+
+    device.simulateOffline(false);
+    device.landed().get(60, TimeUnit.SECONDS);
+
+    Eventually.holds(() -> !lost.isEmpty());
+    assertThat(lost).containsExactly(4L);
   }
 
   private JsonNode restore() throws Exception {
