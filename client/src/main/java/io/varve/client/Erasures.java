@@ -15,7 +15,7 @@ public interface Erasures {
    * over.
    */
   sealed interface Selection {
-    /** All of one source; after a restore also those that had expired. */
+    /** All of one source, including those that have expired. */
     record Source(String name) implements Selection {}
 
     /** The same for each source whose name begins with this, which is not empty. */
@@ -32,15 +32,36 @@ public interface Erasures {
     }
   }
 
+  /** What an erasure does about expired events that its selection matches, or may match. */
+  enum Expired {
+    /** There are none. */
+    NONE,
+    /** They are purged, a notice covers them, and no restore brings them back. */
+    COVERED,
+    /**
+     * They are purged, but they have lost their labels, so no notice names them. Older backups and
+     * projections may still hold them; a restore names this erasure as one to repeat.
+     */
+    UNIDENTIFIED,
+    /** The cluster has not activated format level 5. Repeat the erasure when it has. */
+    NOT_COVERED
+  }
+
   /**
    * What was erased, or would be.
    *
    * @param unprovable how many of the events are from before format level 4: the chain hash proves
    *     nothing across them afterwards
-   * @param sources in how many sources they are
+   * @param sources in how many sources they are; an estimate above 100,000
    * @param examples the first ten of these, by name
    */
-  record Report(long events, long unprovable, long sources, List<String> examples) {
+  record Report(
+      long events, long unprovable, long sources, List<String> examples, Expired expired) {
+    /** A report without expired events. */
+    public Report(long events, long unprovable, long sources, List<String> examples) {
+      this(events, unprovable, sources, examples, Expired.NONE);
+    }
+
     public Report {
       examples = List.copyOf(examples);
     }
@@ -60,12 +81,23 @@ public interface Erasures {
    * @param newest when the newest was; empty = there was none
    * @param removedMembers former members, whose disks the cluster does not reach
    * @param backedUp whether a backup has recorded the newest, so that a restore repeats it
+   * @param mayMatchExpired whether any erasure had {@link Expired#UNIDENTIFIED} events
    */
   record Status(
       Optional<Instant> newest,
       List<Pending> pending,
       List<String> removedMembers,
-      boolean backedUp) {
+      boolean backedUp,
+      boolean mayMatchExpired) {
+    /** The status of erasures that matched no unidentified events. */
+    public Status(
+        Optional<Instant> newest,
+        List<Pending> pending,
+        List<String> removedMembers,
+        boolean backedUp) {
+      this(newest, pending, removedMembers, backedUp, false);
+    }
+
     public Status {
       pending = List.copyOf(pending);
       removedMembers = List.copyOf(removedMembers);

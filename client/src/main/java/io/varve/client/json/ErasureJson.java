@@ -3,6 +3,7 @@ package io.varve.client.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.Erasures;
 import java.io.IOException;
+import java.util.Locale;
 
 /** What erasing comes to, as the command line and the gateway say it. */
 public final class ErasureJson {
@@ -16,6 +17,10 @@ public final class ErasureJson {
     out.writeNumberField("unprovable", report.unprovable());
     out.writeNumberField("sources", report.sources());
     Json.writeTexts(out, "examples", report.examples());
+    if (report.expired() != Erasures.Expired.NONE) {
+      out.writeStringField(
+          "expired", report.expired().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    }
   }
 
   /** The same for a status. */
@@ -35,5 +40,8 @@ public final class ErasureJson {
     out.writeEndArray();
     Json.writeTexts(out, "removedMembers", status.removedMembers());
     out.writeBooleanField("backedUp", status.backedUp());
+    if (status.mayMatchExpired()) {
+      out.writeBooleanField("mayMatchExpired", true);
+    }
   }
 }

@@ -87,7 +87,7 @@ public final class EraseCommand extends EventsCommand {
   }
 
   private String text(Erasures.Report report) {
-    if (report.events() == 0) {
+    if (report.events() == 0 && report.expired() == Erasures.Expired.NONE) {
       return "there is no such event, or all are gone already";
     }
     StringBuilder text =
@@ -95,7 +95,7 @@ public final class EraseCommand extends EventsCommand {
             .append(Counts.of(report.events(), "event"))
             .append(" of ")
             .append(Counts.of(report.sources(), "source"))
-            .append(": ")
+            .append(report.sources() > 0 ? ": " : "")
             .append(
                 report.examples().stream().map(Printable::line).collect(Collectors.joining(", ")))
             .append(report.sources() > report.examples().size() ? ", …" : "");
@@ -104,10 +104,26 @@ public final class EraseCommand extends EventsCommand {
           .append(report.unprovable())
           .append(". The chain hash proves nothing across them afterwards.");
     }
-    return text.append(
+    return text.append(aboutExpired(report.expired()))
+        .append(
             yes
                 ? "\nNo read has them any more. 'varve erase status --wait' rids the disks of them now."
                 : "\nNothing was done: add --reason and --yes.")
         .toString();
+  }
+
+  private static String aboutExpired(Erasures.Expired expired) {
+    return switch (expired) {
+      case NONE -> "";
+      case COVERED ->
+          "\nThe erasure also covers expired events. Devices before version 0.4, and handlers that"
+              + " delete by position, keep their copies of those.";
+      case UNIDENTIFIED ->
+          "\nExpired events may match too. They are purged from the members, but older backups and"
+              + " projections may still hold them; a restore names this erasure as one to repeat.";
+      case NOT_COVERED ->
+          "\nExpired events may match too, and are NOT fully covered before format level 5: run"
+              + " 'varve cluster activate', then erase again.";
+    };
   }
 }

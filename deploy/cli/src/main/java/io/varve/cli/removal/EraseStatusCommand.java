@@ -98,6 +98,11 @@ public final class EraseStatusCommand extends ClientCommand {
     lines.add("Beyond the cluster's reach:");
     lines.add("  older backups and exports, until they are deleted");
     lines.add("  devices and projections, until they catch up");
+    if (status.mayMatchExpired()) {
+      lines.add(
+          "  expired events that a filter or position may have matched, in older backups and"
+              + " projections; a restore names the erasures to repeat");
+    }
     if (!status.removedMembers().isEmpty()) {
       lines.add("  the disks of former members: " + String.join(", ", status.removedMembers()));
     }

@@ -1,0 +1,99 @@
+package io.varve.client.internal;
+
+import io.varve.client.Erasures.Expired;
+import io.varve.client.Erasures.Report;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.EraseResponse;
+import java.util.List;
+import java.util.function.Function;
+
+/** Groups the events of one erasure into atomic requests, and sums up the answers. */
+final class ErasureSteps {
+  private static final int MAX_POSITIONS = 4_096;
+
+  /** Every node reads and hashes what one step erases, and applies nothing else meanwhile. */
+  private static final long MAX_BYTES = 128 << 20;
+
+  /** So many names stay well within a message. */
+  private static final int MAX_WHOLE_SOURCES = 1_000;
+
+  private final EraseRequest template;
+  private final Function<EraseRequest.Builder, EraseResponse> call;
+  private final SourceCount sources = new SourceCount();
+  private final boolean coversExpired;
+  private EraseRequest.Builder next;
+  private long nextBytes;
+  private long found;
+  private long erased;
+  private long unprovable;
+  private Expired expired = Expired.NONE;
+
+  /**
+   * Makes one dry call, so that a missing right, level or reason is reported before anything is
+   * read.
+   */
+  ErasureSteps(EraseRequest template, Function<EraseRequest.Builder, EraseResponse> call) {
+    this.template = template;
+    this.call = call;
+    this.next = template.toBuilder();
+    this.coversExpired = call.apply(template.toBuilder().setDryRun(true)).getCoversExpired();
+  }
+
+  /** Has the leader refuse a wrong position before any is erased. */
+  void check(List<Long> positions) {
+    for (int from = 0; from < positions.size(); from += MAX_POSITIONS) {
+      List<Long> some = positions.subList(from, Math.min(positions.size(), from + MAX_POSITIONS));
+      EraseResponse unused = call.apply(template.toBuilder().setDryRun(true).addAllPositions(some));
+    }
+  }
+
+  void add(long position, String source, int bytes) {
+    if (next.getPositionsCount() == MAX_POSITIONS || nextBytes + bytes > MAX_BYTES) {
+      flush();
+    }
+    next.addPositions(position);
+    nextBytes += bytes;
+    sources.add(source);
+    found++;
+  }
+
+  /** Covers the expired events of a source whose other events have all been added. */
+  void addWholeSource(String source) {
+    expired = Expired.COVERED;
+    if (next.addWholeSources(source).getWholeSourcesCount() == MAX_WHOLE_SOURCES) {
+      flush();
+    }
+  }
+
+  /** Records, once, that the selection may match expired events. */
+  void mayMatchExpired() {
+    if (expired == Expired.NONE) {
+      expired = Expired.UNIDENTIFIED;
+      next.setMayMatchExpired(true);
+    }
+  }
+
+  void flush() {
+    if (!next.build().equals(template)) {
+      EraseResponse answer = call.apply(next);
+      erased += answer.getErased();
+      unprovable += answer.getUnprovable();
+      next = template.toBuilder();
+      nextBytes = 0;
+    }
+  }
+
+  /** How many events were added so far. */
+  long found() {
+    return found;
+  }
+
+  Report report() {
+    return new Report(
+        erased,
+        unprovable,
+        sources.count(),
+        sources.first(),
+        coversExpired || expired == Expired.NONE ? expired : Expired.NOT_COVERED);
+  }
+}

@@ -1,0 +1,156 @@
+package io.varve.client.internal;
+
+import io.varve.client.Erasures.Selection;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.Paged;
+import io.varve.client.ReadOptions;
+import io.varve.client.SourceState;
+import io.varve.client.VarveClient;
+import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Reads the events of a selection into {@link ErasureSteps}, in bounded memory. The log never
+ * stores the selection, which may be personal.
+ */
+final class ErasureTargets {
+  /** A page costs one read of each source in which it has a key, so pages are large. */
+  private static final int PAGE_EVENTS = 32_768;
+
+  /** A selected event, without its payload. */
+  private record Target(long position, String source, int bytes) {}
+
+  private final VarveClient client;
+  private final ErasureSteps steps;
+  private final List<Target> page = new ArrayList<>();
+
+  /** By source and key, the newest position in the page. */
+  private final Map<String, Map<String, Long>> keys = new HashMap<>();
+
+  ErasureTargets(VarveClient client, ErasureSteps steps) {
+    this.client = client;
+    this.steps = steps;
+  }
+
+  /** Makes one pass over the selection. */
+  void scan(Selection selection) {
+    if (selection instanceof Selection.Source source) {
+      scanSource(source.name());
+    } else if (selection instanceof Selection.Prefix prefix) {
+      scanPrefix(prefix.prefix());
+    } else if (selection instanceof Selection.Matching matching) {
+      read(
+          ReadOptions.builder().filter(matching.filter()),
+          event -> select(event, matching.filter()::matches),
+          steps::mayMatchExpired);
+      finishPage(matching.filter()::matches);
+    } else {
+      scanPositions(new TreeSet<>(((Selection.Positions) selection).positions()));
+    }
+    steps.flush();
+  }
+
+  private void scanPrefix(String prefix) {
+    if (prefix.isEmpty()) {
+      throw new InvalidArgumentException(
+          "prefix is empty, and would erase the whole log", "prefix");
+    }
+    try (Paged<SourceState> all = client.listSources(prefix)) {
+      for (SourceState source : all) {
+        if (!OwnSource.hasRecords(source.source())) {
+          scanSource(source.source());
+        }
+      }
+    }
+  }
+
+  private void scanSource(String source) {
+    if (OwnSource.hasRecords(source)) {
+      throw new InvalidArgumentException(
+          "source is one of Varve's own, which cannot be erased", "source");
+    }
+    AtomicBoolean hasExpired = new AtomicBoolean();
+    read(
+        ReadOptions.builder().source(source),
+        event -> steps.add(event.position(), source, event.data().size()),
+        () -> hasExpired.set(true));
+    // Last, since its notice says that everything up to the expired events is gone.
+    if (hasExpired.get()) {
+      steps.addWholeSource(source);
+    }
+  }
+
+  private void scanPositions(SortedSet<Long> positions) {
+    Predicate<Event> selected = event -> positions.contains(event.position());
+    for (long position : positions) {
+      read(
+          ReadOptions.builder().fromPosition(position).limit(1),
+          event -> select(event, selected),
+          steps::mayMatchExpired);
+    }
+    finishPage(selected);
+  }
+
+  private void select(Event event, Predicate<Event> selected) {
+    page.add(new Target(event.position(), event.source(), event.data().size()));
+    if (!event.key().isEmpty()) {
+      keys.computeIfAbsent(event.source(), any -> new HashMap<>())
+          .put(event.key(), event.position());
+    }
+    if (page.size() == PAGE_EVENTS) {
+      finishPage(selected);
+    }
+  }
+
+  /** A key's newest event goes last: after an interruption it still leads to the older ones. */
+  private void finishPage(Predicate<Event> selected) {
+    keys.forEach((source, newest) -> addOlderOfKeys(source, newest, selected));
+    page.forEach(target -> steps.add(target.position, target.source, target.bytes));
+    keys.clear();
+    page.clear();
+  }
+
+  /** Otherwise a replay would show an older value of a key that has none. */
+  private void addOlderOfKeys(String source, Map<String, Long> newest, Predicate<Event> selected) {
+    AtomicBoolean passedNewest = new AtomicBoolean();
+    read(
+        ReadOptions.builder().source(source).backward(),
+        event -> {
+          if (event.position() > newest.getOrDefault(event.key(), 0L)) {
+            newest.remove(event.key());
+          } else if (selected.test(event)) {
+            passedNewest.set(true);
+          } else {
+            steps.add(event.position(), source, event.data().size());
+          }
+        },
+        () -> {
+          if (passedNewest.get()) {
+            steps.mayMatchExpired();
+          }
+        });
+  }
+
+  private void read(ReadOptions.Builder options, Consumer<Event> onErasable, Runnable onExpired) {
+    try (EventStream events = client.read(options.tellMissing().build())) {
+      for (Event event : events) {
+        if (event.isMissing()) {
+          onExpired.run();
+        } else if (!OwnType.isOwn(event.type()) && !OwnSource.hasRecords(event.source())) {
+          onErasable.accept(event);
+        }
+      }
+    }
+  }
+}
