@@ -11,6 +11,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.text.TextTable;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterDescription;
+import io.varve.client.LogDescription;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
@@ -65,6 +66,12 @@ public final class VerifyCommand extends EventsCommand {
               + " names it.")
   private @Nullable List<String> nodes;
 
+  @Option(
+      names = "--all-logs",
+      description =
+          "Compare every log that you may read, with one result each. Default: only that of --log.")
+  private boolean allLogs;
+
   public VerifyCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }
@@ -85,6 +92,13 @@ public final class VerifyCommand extends EventsCommand {
       this.id = id;
       this.address = address;
       this.client = client;
+    }
+
+    Node inLog(String log) {
+      Node node = new Node(id, address, client.log(log));
+      node.failure = failure;
+      node.diverged = diverged;
+      return node;
     }
 
     /** The hash at a position, 0 = at its head; empty when it cannot be asked. */
@@ -139,6 +153,9 @@ public final class VerifyCommand extends EventsCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
+    if (allLogs && logFlag().isPresent()) {
+      throw new UsageException("--log and --all-logs exclude each other");
+    }
     List<Node> asked = new ArrayList<>();
     try {
       if (nodes != null) {
@@ -152,7 +169,9 @@ public final class VerifyCommand extends EventsCommand {
         }
       }
       asked.forEach(Node::askWhetherDiverged);
-      return compare(asked, output);
+      return allLogs
+          ? compareAll(client.logs().list(""), asked, output)
+          : compare(asked, "", output);
     } finally {
       asked.forEach(Node::close);
     }
@@ -167,7 +186,20 @@ public final class VerifyCommand extends EventsCommand {
     }
   }
 
-  private static ExitCode compare(List<Node> asked, Output output) {
+  private static ExitCode compareAll(List<LogDescription> logs, List<Node> nodes, Output output) {
+    ExitCode worst = ExitCode.DONE;
+    for (LogDescription log : logs) {
+      ExitCode exit =
+          compare(nodes.stream().map(node -> node.inLog(log.name())).toList(), log.name(), output);
+      if (exit != ExitCode.DONE && worst != ExitCode.REFUSED) {
+        worst = exit;
+      }
+    }
+    return worst;
+  }
+
+  /** Compares one log; the result has its name unless that is empty. */
+  private static ExitCode compare(List<Node> asked, String log, Output output) {
     answering(asked).forEach(node -> node.head = node.ask(0));
     requireDistinct(answering(asked));
     boolean sameLog = answering(asked).stream().map(Node::log).distinct().count() <= 1;
@@ -194,6 +226,9 @@ public final class VerifyCommand extends EventsCommand {
     output.result(
         out -> {
           out.writeStringField("outcome", outcome);
+          if (!log.isEmpty()) {
+            out.writeStringField("log", log);
+          }
           out.writeNumberField("position", position);
           if (!equal) {
             out.writeNumberField("equalUpTo", firstDifference - 1);
@@ -223,7 +258,8 @@ public final class VerifyCommand extends EventsCommand {
           }
           out.writeEndArray();
         },
-        text(asked)
+        (log.isEmpty() ? "" : "log " + log + "\n")
+            + text(asked)
             + "\n"
             + (diverged.isEmpty()
                 ? verdict(
