@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -37,8 +38,9 @@ public final class ByteSearch {
    * The files that have the end of a marker; keys in a table lack what they share with the one
    * before.
    */
-  public static List<String> filesWith(Path directory, String marker) throws IOException {
-    String end = marker.substring(marker.length() - 12);
+  public static List<String> filesWith(Path directory, String... markers) throws IOException {
+    List<String> ends =
+        Stream.of(markers).map(marker -> marker.substring(marker.length() - 12)).toList();
     List<String> found = new ArrayList<>();
     Files.walkFileTree(
         directory,
@@ -47,8 +49,8 @@ public final class ByteSearch {
           public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
               throws IOException {
             try {
-              if (has(Files.readAllBytes(file), end)
-                  || (file.toString().endsWith(".sst") && rowHas(file, end))) {
+              if (has(Files.readAllBytes(file), ends)
+                  || (file.toString().endsWith(".sst") && rowHas(file, ends))) {
                 found.add(directory.relativize(file).toString());
               }
             } catch (NoSuchFileException deleted) {
@@ -68,14 +70,14 @@ public final class ByteSearch {
     return found;
   }
 
-  private static boolean rowHas(Path table, String text) throws IOException {
+  private static boolean rowHas(Path table, List<String> texts) throws IOException {
     try (Options options = new Options();
         ReadOptions reads = new ReadOptions();
         SstFileReader reader = new SstFileReader(options)) {
       reader.open(table.toString());
       try (SstFileReaderIterator rows = reader.newIterator(reads)) {
         for (rows.seekToFirst(); rows.isValid(); rows.next()) {
-          if (has(rows.key(), text) || has(rows.value(), text)) {
+          if (has(rows.key(), texts) || has(rows.value(), texts)) {
             return true;
           }
         }
@@ -86,7 +88,7 @@ public final class ByteSearch {
     }
   }
 
-  private static boolean has(byte[] bytes, String text) {
-    return new String(bytes, StandardCharsets.ISO_8859_1).contains(text);
+  private static boolean has(byte[] bytes, List<String> texts) {
+    return texts.stream().anyMatch(new String(bytes, StandardCharsets.ISO_8859_1)::contains);
   }
 }

@@ -1,0 +1,219 @@
+package io.varve.faults.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.client.AppendId;
+import io.varve.client.AppendRequest;
+import io.varve.client.Event;
+import io.varve.client.OriginProgress;
+import io.varve.client.ReadOptions;
+import io.varve.faults.whole.ExpectedLog.Written;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The operations that back up and restore. All use one target, so restores fork its history. */
+final class BackupOperations {
+  private record Saved(
+      String name, List<ExpectedLog> logs, Map<String, Instant> schemas, Set<String> destroyed) {}
+
+  private final World world;
+  private final String target;
+  private final List<Saved> backups = new ArrayList<>();
+  private final Removals recorded = new Removals();
+
+  BackupOperations(World world, Path target) {
+    this.world = world;
+    this.target = target.toString();
+  }
+
+  void backUp() {
+    String name = world.run("backup", target).done().get("backup").asText();
+    world.note("  backup", backups.size());
+    backups.add(
+        new Saved(
+            name,
+            world.logs.values().stream().map(ExpectedLog::copy).toList(),
+            Map.copyOf(world.schemas),
+            Set.copyOf(world.destroyed)));
+    world.unrecorded.moveTo(recorded);
+    world.run("backup", "verify", target, "--backup=" + name).done();
+  }
+
+  /** Loses the cluster, and restores the newest backup or an older one, whole or to a time. */
+  void restore() throws IOException {
+    boolean fresh = backups.isEmpty() || world.random.nextInt(4) > 0;
+    if (fresh) {
+      backUp();
+    }
+    boolean newest = world.random.nextBoolean();
+    Saved backup = newest ? backups.get(backups.size() - 1) : world.pick(backups);
+    List<String> command = new ArrayList<>(List.of(target));
+    if (!newest) {
+      command.add("--backup=" + backup.name);
+    }
+    List<Written> points = backup.logs.stream().flatMap(log -> log.live().stream()).toList();
+    Instant until =
+        points.isEmpty() || world.random.nextInt(3) == 0
+            ? Instant.MAX
+            : world.pick(points).recorded();
+    if (!until.equals(Instant.MAX)) {
+      command.add("--until-time=" + until);
+    }
+
+    world.note("  of backup", backups.indexOf(backup), "until", until);
+    JsonNode report = world.restore(command);
+    world.note(" ", report);
+    assertThat(report.get("backup").asText()).isEqualTo(backup.name);
+
+    Map<String, ExpectedLog> lost = Map.copyOf(world.logs);
+    resetModel(backup, until);
+    for (ExpectedLog log : world.logs.values()) {
+      repeatErasures(log, recorded, markers(log.name));
+      log.erased.forEach(event -> world.destroyed.add(event.marker()));
+    }
+    Checks.members(world);
+    Checks.files(world);
+    for (ExpectedLog log : world.logs.values()) {
+      checkCutAppends(log);
+      checkDevice(log, lost.getOrDefault(log.name, log));
+      List<Written> revived = revived(log, recorded, report);
+      if (!revived.isEmpty()) {
+        new RemovalOperations(world).erase(log, revived);
+      }
+    }
+    world.buffer = world.newName("buffer");
+  }
+
+  private void resetModel(Saved backup, Instant until) {
+    world.unrecorded.moveTo(new Removals());
+    world.destroyed.clear();
+    world.destroyed.addAll(backup.destroyed);
+    world.schemas.clear();
+    world.schemas.putAll(backup.schemas);
+    world.schemas.values().removeIf(until::isBefore);
+    world.logs.clear();
+    for (ExpectedLog saved : backup.logs) {
+      if (!recorded.dropped.contains(saved.name)) {
+        ExpectedLog log = saved.copy();
+        log.cut(event -> event.recorded().isAfter(until));
+        world.logs.put(log.name, log);
+      }
+    }
+  }
+
+  /** Erasing a whole source may also reach its earlier events in another fork of the history. */
+  private static void repeatErasures(ExpectedLog log, Removals removals, List<String> found) {
+    for (Written event : log.live()) {
+      Instant sourceErased =
+          removals.wholeSources.getOrDefault(log.name + "/" + event.event().source(), Instant.MIN);
+      if (removals.erased.contains(event)
+          || (event.recorded().isBefore(sourceErased) && !found.contains(event.marker()))) {
+        log.erased.add(event);
+      }
+    }
+  }
+
+  /**
+   * The events that came back because they had expired before their erasure, which must be named.
+   */
+  private static List<Written> revived(ExpectedLog log, Removals removals, JsonNode report) {
+    List<Written> revived =
+        log.where(event -> log.isLive(event) && removals.toRepeat.containsKey(event));
+    assertThat(report.path("erasuresToRepeat").findValuesAsText("reason"))
+        .as("erasures that the operator must repeat in %s", log.name)
+        .containsAll(revived.stream().map(removals.toRepeat::get).toList());
+    return revived;
+  }
+
+  private void checkCutAppends(ExpectedLog log) {
+    for (AppendRequest request : log.cut) {
+      if (request.identity() instanceof AppendRequest.Explicit explicit) {
+        assertThat(
+                world.client(log).getAppend(new AppendId(explicit.appendId().id(), 0)).appended())
+            .as("an append that was cut")
+            .isEmpty();
+      }
+    }
+  }
+
+  /**
+   * A device resends what follows its last number. That includes nothing erased, and hides no loss.
+   */
+  private void checkDevice(ExpectedLog log, ExpectedLog before) {
+    OriginProgress progress =
+        world.client(log).originProgress(WriteOperations.DEVICE, world.buffer);
+    long lost = 0;
+    for (Written event :
+        before.where(one -> one.sequenceIn(world.buffer) > 0 && !before.expired.contains(one))) {
+      long sequence = event.sequenceIn(world.buffer);
+      if (recorded.erased.contains(event)) {
+        assertThat(sequence)
+            .as("an erased number of the device")
+            .isLessThanOrEqualTo(progress.lastSequence());
+      } else if (!log.written.contains(event) && sequence <= progress.lastSequence()) {
+        lost++;
+      }
+    }
+    // Expired events may count too: the restore cannot tell them from others.
+    long expired = before.expired.stream().filter(one -> one.sequenceIn(world.buffer) > 0).count();
+    assertThat(progress.lostEvents())
+        .as("events that the device reports as lost")
+        .isBetween(lost, lost + expired);
+  }
+
+  /** Copies one log out of a backup, up to a position. */
+  void restoreLog() {
+    if (backups.isEmpty()) {
+      backUp();
+    }
+    Saved backup = world.pick(backups);
+    ExpectedLog log = world.pick(backup.logs).copy();
+    if (log.written.isEmpty()) {
+      return;
+    }
+    long until = world.pick(log.written).position();
+    String copy = world.newName("copy");
+    world.note(" ", log.name, "of backup", backups.indexOf(backup), "up to position", until);
+    Cli.Result result =
+        world.run(
+            "log",
+            "restore",
+            target,
+            "--backup=" + backup.name,
+            "--from=" + log.name,
+            "--as=" + copy,
+            "--until-position=" + until);
+    if (log.splitsAppend(until)) {
+      assertThat(result.err())
+          .as("the refusal to split an append")
+          .contains("in the middle of an append");
+    } else if (recorded.dropped.contains(log.name) || world.unrecorded.dropped.contains(log.name)) {
+      assertThat(result.err()).contains("was dropped");
+    } else {
+      JsonNode report = result.done();
+      List<String> copied = markers(copy);
+      log.cut(event -> event.position() > until);
+      List<Removals> known = List.of(recorded, world.unrecorded);
+      known.forEach(removals -> repeatErasures(log, removals, copied));
+      assertThat(copied)
+          .as("the copied log")
+          .isEqualTo(log.live().stream().map(Written::marker).toList());
+      known.forEach(removals -> revived(log, removals, report));
+      world.client.logs().drop(copy);
+    }
+  }
+
+  private List<String> markers(String log) {
+    return World.read(world.client.log(log), ReadOptions.builder()).stream()
+        .filter(World::isOfApplication)
+        .map(Event::id)
+        .toList();
+  }
+}

@@ -1,0 +1,100 @@
+package io.varve.faults.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.Paged;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.testing.ByteSearch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Compares the cluster with the model. */
+final class Checks {
+  private Checks() {}
+
+  /** Every way of reading a log returns exactly its live events. */
+  static void reads(VarveClient client, ExpectedLog log) {
+    List<Event> all = World.read(client, ReadOptions.builder());
+    List<Event> live = all.stream().filter(World::isOfApplication).toList();
+    assertThat(live.stream().map(event -> event.position() + " " + event.data().toUtf8()))
+        .as("live events of %s", log.name)
+        .containsExactlyElementsOf(
+            log.live().stream()
+                .map(one -> one.position() + " " + one.event().data().toUtf8())
+                .toList());
+    assertThat(all.stream().filter(Event::isErased).map(Event::position))
+        .as("stubs of %s", log.name)
+        .containsExactlyElementsOf(
+            log.where(one -> log.erased.contains(one) && !log.expired.contains(one)).stream()
+                .map(Written::position)
+                .toList());
+    Filter tagged = Filter.tags("user:0");
+    assertThat(World.read(client, ReadOptions.builder().filter(tagged)))
+        .as("tagged events of %s", log.name)
+        .filteredOn(World::isOfApplication)
+        .isEqualTo(live.stream().filter(tagged::matches).toList());
+    for (String source : World.SOURCES) {
+      source(
+          client,
+          source,
+          all.stream()
+              .filter(event -> !event.isMissing() && event.source().equals(source))
+              .toList());
+    }
+  }
+
+  private static void source(VarveClient client, String source, List<Event> inLog) {
+    assertThat(World.read(client, ReadOptions.builder().source(source)))
+        .as("events of %s", source)
+        .filteredOn(event -> !event.isMissing())
+        .isEqualTo(inLog);
+    assertThat(inLog).extracting(Event::version).isSorted().doesNotHaveDuplicates();
+    Map<String, Long> replay = new TreeMap<>();
+    inLog.stream()
+        .filter(event -> !event.key().isEmpty())
+        .forEach(event -> replay.put(event.key(), event.position()));
+    Map<String, Long> latest = new TreeMap<>();
+    try (Paged<Event> events = client.readLatest(source)) {
+      events.forEach(event -> latest.put(event.key(), event.position()));
+    }
+    assertThat(latest).as("ReadLatest of %s against a replay", source).isEqualTo(replay);
+  }
+
+  /** Every member has caught up and has the same logs. */
+  static void members(World world) {
+    for (String address : world.nodes.target().split(",", -1)) {
+      try (VarveClient member = World.connect(address).learnAddresses(false).build()) {
+        assertThat(member.logs().list("tenant-")).hasSize(world.logs.size() - 1);
+        world.logs.values().forEach(log -> reads(member.log(log.name), log));
+      }
+    }
+    Cli.Result verified = world.run("verify", "--all-logs");
+    assertThat(verified.exit()).as("%s", verified).isZero();
+    assertThat(verified.json())
+        .map(log -> log.get("log").asText())
+        .containsExactlyInAnyOrderElementsOf(world.logs.keySet());
+  }
+
+  static void files(World world) throws IOException {
+    for (Path directory : world.nodes.dataDirectories()) {
+      assertThat(ByteSearch.filesWith(directory, world.destroyed.toArray(String[]::new)))
+          .as("files of %s with erased data", directory)
+          .isEmpty();
+    }
+  }
+
+  static void stoppedStores(World world) {
+    world
+        .nodes
+        .dataDirectories()
+        .forEach(directory -> world.run("inspect", directory.toString()).done());
+  }
+}

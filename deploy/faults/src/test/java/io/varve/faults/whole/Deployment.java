@@ -1,0 +1,28 @@
+package io.varve.faults.whole;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The nodes that a history runs on. */
+interface Deployment {
+  /** The client addresses, separated by commas. */
+  String target();
+
+  List<Path> dataDirectories();
+
+  /** The configuration file of the first node. */
+  Path configFile() throws IOException;
+
+  /** Starts all nodes and waits until they are ready. */
+  void start();
+
+  void stop();
+
+  /** Deletes the data of the stopped nodes. */
+  void wipe();
+
+  /** Causes a fault and ends it. Clients may be calling meanwhile. */
+  void disturb(SplittableRandom random);
+}

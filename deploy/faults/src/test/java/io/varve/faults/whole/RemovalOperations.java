@@ -1,0 +1,152 @@
+package io.varve.faults.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.client.Erasures;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.ReadOptions;
+import io.varve.client.Rule;
+import io.varve.client.VarveClient;
+import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The operations that erase, expire, drop and purge. */
+final class RemovalOperations {
+  private final World world;
+
+  RemovalOperations(World world) {
+    this.world = world;
+  }
+
+  void eraseSource(ExpectedLog log) {
+    String source = world.pick(World.SOURCES);
+    eraseWhole(log, new Erasures.Selection.Source(source), source::equals);
+  }
+
+  void erasePrefix(ExpectedLog log) {
+    eraseWhole(
+        log, new Erasures.Selection.Prefix("person-1"), source -> source.startsWith("person-1"));
+  }
+
+  private void eraseWhole(
+      ExpectedLog log, Erasures.Selection selection, Predicate<String> sources) {
+    world.unrecorded.erased.addAll(
+        erase(log, selection, one -> sources.test(one.event().source())));
+    World.SOURCES.stream()
+        .filter(sources)
+        .forEach(
+            source -> world.unrecorded.wholeSources.put(log.name + "/" + source, Instant.now()));
+  }
+
+  void eraseTag(ExpectedLog log) {
+    String tag = "user:" + world.random.nextInt(5);
+    erase(
+        log,
+        new Erasures.Selection.Matching(Filter.tags(tag)),
+        one -> one.event().tags().contains(tag));
+  }
+
+  void erasePosition(ExpectedLog log) {
+    List<Written> events = log.where(one -> World.SOURCES.contains(one.event().source()));
+    if (!events.isEmpty()) {
+      erase(log, List.of(world.pick(events)));
+    }
+  }
+
+  void erase(ExpectedLog log, List<Written> events) {
+    erase(
+        log,
+        new Erasures.Selection.Positions(events.stream().map(Written::position).toList()),
+        events::contains);
+  }
+
+  private List<Written> erase(
+      ExpectedLog log, Erasures.Selection selection, Predicate<Written> selected) {
+    String reason = world.newName("request");
+    List<Written> events = log.erasedWith(selected);
+    world.note(" ", reason, "covers", events.stream().map(Written::position).toList());
+    Erasures erasures = world.client(log).erasures();
+    assertThat(erasures.preview(selection).events())
+        .as("the dry run")
+        .isEqualTo(events.stream().filter(log::isLive).count());
+    erasures.erase(selection, reason);
+    for (Written event : events) {
+      world.destroyed.add(event.marker());
+      if (log.isLive(event)) {
+        log.erased.add(event);
+        world.unrecorded.erased.add(event);
+      } else {
+        world.unrecorded.toRepeat.put(event, reason);
+      }
+    }
+    return events;
+  }
+
+  void trim(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    String source = world.pick(World.SOURCES);
+    List<Event> events = retained(client, source);
+    if (!events.isEmpty()) {
+      Event last = world.random.nextBoolean() ? world.pick(events) : events.get(events.size() - 1);
+      world.note(" ", source, "up to position", last.position());
+      client.rules().trim(source, last.version());
+      log.expired.addAll(
+          log.where(
+              one -> one.event().source().equals(source) && one.position() <= last.position()));
+    }
+  }
+
+  /** Sets a rule until it has done its work. */
+  void rule(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    String source = world.pick(List.of("ledger", "person-2"));
+    boolean byKey = world.random.nextBoolean();
+    Rule rule = byKey ? Rule.under(source).withNewestPerKey() : Rule.under(source).withMaxCount(1);
+    long newest = client.source(source).lastPosition();
+    List<Written> due =
+        log.where(
+            one ->
+                one.event().source().equals(source)
+                    && (byKey
+                        ? log.isLive(one) && log.isSuperseded(one)
+                        : one.position() < newest));
+    client.rules().set(rule);
+    Eventually.holds("the rule to be applied", () -> client.rules().preview(rule) == 0);
+    client.rules().remove(source);
+
+    // Nothing expires in its first minute, so only old events must have.
+    Instant old = Instant.now().minus(Duration.ofMinutes(30));
+    List<Long> retained = retained(client, source).stream().map(Event::position).toList();
+    due.stream()
+        .filter(one -> one.recorded().isBefore(old) || !retained.contains(one.position()))
+        .forEach(log.expired::add);
+    world.note(" ", rule, "leaves", retained);
+  }
+
+  void drop(ExpectedLog log) {
+    if (!log.name.equals("default")) {
+      world.client.logs().drop(log.name);
+      world.logs.remove(log.name);
+      world.unrecorded.dropped.add(log.name);
+      log.written.forEach(event -> world.destroyed.add(event.marker()));
+    }
+  }
+
+  void purge() throws IOException {
+    Erasures erasures = world.client.erasures();
+    Eventually.holds(() -> "the purge: " + erasures.status(), () -> erasures.purge().gone());
+    Checks.files(world);
+  }
+
+  private static List<Event> retained(VarveClient client, String source) {
+    return World.read(client, ReadOptions.builder().source(source)).stream()
+        .filter(event -> !event.isMissing())
+        .toList();
+  }
+}

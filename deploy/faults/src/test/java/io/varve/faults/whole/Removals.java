@@ -1,0 +1,31 @@
+package io.varve.faults.whole;
+
+import io.varve.faults.whole.ExpectedLog.Written;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Erasures and drops, as a restore must repeat them. */
+final class Removals {
+  final Set<Written> erased = new HashSet<>();
+  final Set<String> dropped = new HashSet<>();
+
+  /** Expired events that an erasure matched but could not know, with its reason. */
+  final Map<Written, String> toRepeat = new HashMap<>();
+
+  /** When each {@code log/source} was last erased as a whole. */
+  final Map<String, Instant> wholeSources = new HashMap<>();
+
+  void moveTo(Removals other) {
+    other.erased.addAll(erased);
+    other.dropped.addAll(dropped);
+    other.toRepeat.putAll(toRepeat);
+    other.wholeSources.putAll(wholeSources);
+    erased.clear();
+    dropped.clear();
+    toRepeat.clear();
+    wholeSources.clear();
+  }
+}

@@ -1,0 +1,29 @@
+package io.varve.faults.whole;
+
+import io.varve.testing.processes.Clusters;
+import io.varve.testing.processes.Machines;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** {@link RandomHistory} on three processes under kills, partitions and power cuts. */
+@Tag("faults")
+@ResourceLock(Machines.LOCK)
+class WholeSystemUnderFaultsTest {
+  @RegisterExtension private final Clusters clusters = new Clusters();
+
+  static LongStream seeds() {
+    return RandomHistory.seeds(1);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void clusterAgreesWithTheModel(long seed, @TempDir Path directory) {
+    RandomHistory.run(new ProcessNodes(clusters), directory, seed, 100);
+  }
+}

@@ -1,0 +1,119 @@
+package io.varve.faults.whole;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.varve.cli.Cli;
+import io.varve.client.Event;
+import io.varve.client.EventStream;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.sources.OwnSource;
+import io.varve.sources.OwnType;
+import io.varve.testing.Eventually;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the operations of one history share: the cluster, its model, and the random choices. */
+final class World implements AutoCloseable {
+  static final List<String> SOURCES = List.of("person-1", "person-10", "person-2", "ledger");
+
+  final Deployment nodes;
+  final SplittableRandom random;
+  final Map<String, ExpectedLog> logs = new TreeMap<>();
+
+  /** The erasures and drops that no backup has recorded yet. */
+  final Removals unrecorded = new Removals();
+
+  /** Markers that no file may have after a purge. */
+  final Set<String> destroyed = new HashSet<>();
+
+  /** When each event type got its schema, which holds for all tenants. */
+  final Map<String, Instant> schemas = new TreeMap<>();
+
+  /** The buffer of each log's device, which takes a new one after a restore. */
+  String buffer = "buffer";
+
+  VarveClient client;
+  final List<String> transcript = new ArrayList<>();
+  private int names;
+
+  World(Deployment nodes, long seed) {
+    this.nodes = nodes;
+    this.random = new SplittableRandom(seed);
+    nodes.start();
+    client = connect(nodes.target()).build();
+    logs.put("default", new ExpectedLog("default"));
+  }
+
+  static VarveClient.Builder connect(String target) {
+    return VarveClient.builder().target(target).deadline(Eventually.PATIENCE);
+  }
+
+  VarveClient client(ExpectedLog log) {
+    return client.log(log.name);
+  }
+
+  <T> T pick(Collection<T> choices) {
+    return List.copyOf(choices).get(random.nextInt(choices.size()));
+  }
+
+  String newName(String prefix) {
+    return prefix + "-" + ++names;
+  }
+
+  void note(Object... words) {
+    transcript.add(Stream.of(words).map(String::valueOf).collect(Collectors.joining(" ")));
+  }
+
+  Cli.Result run(String... arguments) {
+    return new Cli()
+        .with("VARVE_TARGET", nodes.target())
+        .run(
+            Stream.concat(Stream.of(arguments), Stream.of("--json", "--deadline=60"))
+                .toArray(String[]::new));
+  }
+
+  /**
+   * Replaces the cluster by what {@code varve restore} makes of these arguments, and returns its
+   * report.
+   */
+  JsonNode restore(List<String> arguments) throws IOException {
+    client.close();
+    nodes.stop();
+    Checks.stoppedStores(this);
+    nodes.wipe();
+    JsonNode report =
+        run(Stream.concat(
+                    Stream.of("restore", "--config=" + nodes.configFile()), arguments.stream())
+                .toArray(String[]::new))
+            .done();
+    run("inspect", nodes.dataDirectories().get(0).toString()).done();
+    nodes.start();
+    client = connect(nodes.target()).build();
+    return report;
+  }
+
+  static List<Event> read(VarveClient log, ReadOptions.Builder options) {
+    try (EventStream events = log.read(options.tellMissing().build())) {
+      return events.stream().toList();
+    }
+  }
+
+  static boolean isOfApplication(Event event) {
+    return !OwnSource.isReserved(event.source()) && !OwnType.isOwn(event.type());
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

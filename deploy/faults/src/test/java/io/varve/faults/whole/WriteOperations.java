@@ -1,0 +1,200 @@
+package io.varve.faults.whole;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.client.AppendRequest;
+import io.varve.client.AppendResult;
+import io.varve.client.Event;
+import io.varve.client.Filter;
+import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
+import io.varve.client.NewEvent;
+import io.varve.client.Origin;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
+import io.varve.client.groups.GroupConsumer;
+import io.varve.faults.whole.ExpectedLog.Written;
+import io.varve.sources.OwnSource;
+import io.varve.testing.ByteSearch;
+import io.varve.testing.Eventually;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The operations that add to logs. */
+final class WriteOperations {
+  static final String DEVICE = "device";
+  private static final String REACTIONS = "reactions";
+
+  private final World world;
+
+  WriteOperations(World world) {
+    this.world = world;
+  }
+
+  /** Creates a tenant with events that are old enough for rules. */
+  void createLog() {
+    if (world.logs.size() < 3) {
+      ExpectedLog log = new ExpectedLog(world.newName("tenant"));
+      world.client.logs().create(log.name);
+      world.logs.put(log.name, log);
+      for (int minutes = 60; minutes > 54; minutes--) {
+        land(
+            log,
+            withId(log)
+                .recorded(
+                    Instant.now().minus(Duration.ofMinutes(minutes)).truncatedTo(ChronoUnit.MILLIS))
+                .build());
+      }
+    }
+  }
+
+  void append(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    String source = world.pick(World.SOURCES);
+    long version = client.version(source);
+    AppendRequest.Builder request =
+        withId(log).scope(Filter.tags("user:0"), client.head().position());
+    if (version > 0 && world.random.nextInt(5) == 0) {
+      assertThat(client.append(request.expectVersion(source, version - 1).build()))
+          .isInstanceOf(AppendResult.Conflict.class);
+    } else {
+      land(log, request.expectVersion(source, version).build());
+    }
+  }
+
+  void push(ExpectedLog log) {
+    long next = 1L + log.where(event -> event.sequenceIn(world.buffer) > 0).size();
+    land(log, events().origin(Origin.of(DEVICE, world.buffer, next)).build());
+  }
+
+  /** Repeats an append or push, whatever has become of its events. */
+  void retry(ExpectedLog log) {
+    List<Written> repeatable =
+        log.where(
+            event ->
+                !log.cut.contains(event.request())
+                    && log.where(other -> other.request().equals(event.request())).size()
+                        == event.request().events().size());
+    if (!repeatable.isEmpty()) {
+      Written event = world.pick(repeatable);
+      world.note("  position", event.position());
+      AppendResult.Appended again = world.client(log).append(event.request()).orThrow();
+      assertThat(again.replayed() || again.doneBefore())
+          .as("the retry is recognized: %s", again)
+          .isTrue();
+    }
+  }
+
+  /** Checks the schemas so far, and adds one. */
+  void schema(ExpectedLog log) {
+    if (log.name.equals("default")) {
+      String type = world.newName("Strict");
+      world.client.schemas().ofPrefix("tenant-").add(type, "{\"type\":\"object\"}");
+      world.schemas.put(
+          type,
+          World.read(
+                  world.client,
+                  ReadOptions.builder().source(OwnSource.SCHEMAS.source()).backward().limit(1))
+              .get(0)
+              .recorded());
+      return;
+    }
+    for (String type : world.schemas.keySet()) {
+      assertThatThrownBy(
+              () -> world.client(log).append(NewEvent.builder("ledger", type).data("1").build()))
+          .hasMessageContaining("breaks the rule");
+    }
+  }
+
+  /**
+   * Runs a group until it is idle, sometimes from the start again. Each event gets one reaction.
+   */
+  void react(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    client.groups().create("group", GroupSettings.defaults().withFilter(Filter.tags("user:1")));
+    if (world.random.nextBoolean()) {
+      client.groups().rewind("group", GroupStart.first());
+    }
+    Map<String, AppendRequest> sent = new ConcurrentHashMap<>();
+    try (GroupConsumer consumer =
+        GroupConsumer.builder(client, "group")
+            .otherwise(
+                delivered -> {
+                  if (World.isOfApplication(delivered.event())) {
+                    String id = UUID.randomUUID().toString();
+                    AppendRequest request =
+                        AppendRequest.builder()
+                            .appendId(client.newAppendId())
+                            .event(
+                                NewEvent.builder(REACTIONS, "Reacted")
+                                    .id(id)
+                                    .data("" + delivered.event().position())
+                                    .build())
+                            .build();
+                    sent.put(id, request);
+                    delivered.append(client, request);
+                  }
+                })
+            .start()) {
+      Eventually.holds(
+          "the group to be idle", () -> client.groups().describe("group").waiting() == 0);
+      assertThat(consumer.done()).isNotDone();
+    }
+    List<Event> reactions = World.read(client, ReadOptions.builder().source(REACTIONS));
+    for (Event reaction : reactions) {
+      AppendRequest request = sent.get(reaction.id());
+      if (request != null) {
+        log.written.add(
+            new Written(
+                reaction.position(), reaction.recorded(), request.events().get(0), request));
+      }
+    }
+    assertThat(reactions.stream().map(event -> Long.valueOf(event.data().toUtf8())))
+        .as("positions that were reacted to")
+        .doesNotHaveDuplicates()
+        .containsAll(
+            log.live().stream()
+                .filter(
+                    one -> one.position() > log.rewoundTo && one.event().tags().contains("user:1"))
+                .map(Written::position)
+                .toList());
+  }
+
+  private void land(ExpectedLog log, AppendRequest request) {
+    AppendResult.Appended result = world.client(log).append(request).orThrow();
+    log.add(request, result);
+    world.note(
+        " ",
+        log.name,
+        "at",
+        result.firstPosition(),
+        request.events().stream()
+            .map(event -> event.source() + "/" + event.key() + event.tags())
+            .toList());
+  }
+
+  private AppendRequest.Builder withId(ExpectedLog log) {
+    return events().appendId(world.client(log).newAppendId());
+  }
+
+  private AppendRequest.Builder events() {
+    AppendRequest.Builder request = AppendRequest.builder();
+    for (int count = world.random.nextInt(1, 5); count > 0; count--) {
+      String marker = ByteSearch.marker(world.random);
+      request.event(
+          NewEvent.builder(world.pick(World.SOURCES), "Noted")
+              .id(marker)
+              .data('"' + marker + '"')
+              .key(world.pick(List.of("", "a", "b")))
+              .tag("user:" + world.random.nextInt(5))
+              .build());
+    }
+    return request;
+  }
+}
