@@ -28,8 +28,10 @@ final class LogRoll {
       LogSegment open = (LogSegment) method(cache, "getOpenSegment").invoke(cache);
       if (open != null && (int) method(open, "numOfEntries").invoke(open) > 0) {
         Object worker = field(log, "fileLogWorker");
-        method(cache, "rollOpenSegment", boolean.class).invoke(cache, true);
-        method(worker, "rollLogSegment", LogSegment.class).invoke(worker, open);
+        // The next entry opens the next segment. Ratis would keep an empty one across a snapshot
+        // installation, and then reject every entry because of the gap.
+        method(cache, "rollOpenSegment", boolean.class).invoke(cache, false);
+        method(worker, "closeLogSegment", LogSegment.class).invoke(worker, open);
       }
       return log.getNextIndex() - 1;
     } catch (InvocationTargetException e) {

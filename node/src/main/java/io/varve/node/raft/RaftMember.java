@@ -236,9 +236,12 @@ public final class RaftMember implements GroupMember {
     return division.getRaftLog().getFlushIndex();
   }
 
-  /** Begins a new file of the Raft log; returns the newest index that is not in it. */
+  /** Closes the open file of the Raft log; returns the newest index in a closed file. */
   public long closeLogFile() {
-    return LogRoll.roll(division.getRaftLog());
+    // A snapshot installation closes the file too, under this lock and without the log's.
+    synchronized (division) {
+      return LogRoll.roll(division.getRaftLog());
+    }
   }
 
   /**

@@ -18,6 +18,7 @@ public final class SilentProxy implements AutoCloseable {
 
   private final ServerSocket listener;
   private final int targetPort;
+  private volatile boolean down;
   private final Set<Line> lines = ConcurrentHashMap.newKeySet();
 
   /** Listens at any free port, and forwards to this one. */
@@ -58,6 +59,12 @@ public final class SilentProxy implements AutoCloseable {
     lines.forEach(Line::close);
   }
 
+  /** Closes all connections; while it is down, new ones too. */
+  public void setDown(boolean down) {
+    this.down = down;
+    cut();
+  }
+
   @Override
   public void close() {
     closeQuietly(listener);
@@ -68,6 +75,10 @@ public final class SilentProxy implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket client = listener.accept();
+        if (down) {
+          closeQuietly(client);
+          continue;
+        }
         try {
           Line line = new Line(client, new Socket(InetAddress.getLoopbackAddress(), targetPort));
           lines.add(line);

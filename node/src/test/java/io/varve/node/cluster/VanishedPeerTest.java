@@ -85,6 +85,32 @@ class VanishedPeerTest {
   }
 
   @Test
+  void followerCatchesUpAfterSnapshotInstallOverClosedLogFile() {
+    start(TestCluster.STEADY);
+    String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
+    cluster.awaitHead(follower, cluster.append("a", 10).lastPosition());
+    proxies.get(follower).setDown(true);
+    cluster.node(follower).raft().orElseThrow().closeLogFile();
+
+    cluster.append("missed", 10);
+    RaftMember leader = cluster.node(cluster.awaitLeader()).raft().orElseThrow();
+    long closed = leader.closeLogFile();
+    cluster.append("missed", 10);
+    Eventually.holds(
+        "a snapshot",
+        () -> {
+          leader.requestSnapshot();
+          return leader.snapshotIndex() > closed;
+        });
+    Eventually.holds("the log to be deleted", () -> leader.deleteLogUpTo(closed).isEmpty());
+    proxies.get(follower).setDown(false);
+    Eventually.holds(
+        "the installation", () -> cluster.node(follower).snapshotStatus().installed() > 0);
+
+    cluster.awaitHead(follower, cluster.append("later", 10).lastPosition());
+  }
+
+  @Test
   void entriesWhoseConfirmationWasLostAreConfirmedWithoutNewOnes() {
     start(TestCluster.STEADY);
     String leader = cluster.awaitLeader();
