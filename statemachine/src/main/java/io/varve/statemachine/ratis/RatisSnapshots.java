@@ -27,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -69,6 +70,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   private static final AtomicLong CALLS = new AtomicLong();
 
   private final SnapshotPolicy policy;
+  private final LongSupplier committedIndex;
   private final ClientId clientId = ClientId.randomId();
   private final ScheduledExecutorService worker;
 
@@ -99,12 +101,14 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   private volatile boolean requested;
   private volatile boolean closed;
   private volatile long maxHoldNanos;
+  private volatile long receivedBytes;
   private final AtomicLong taken = new AtomicLong();
 
   // Apply thread only.
   private long bytesSinceSnapshot;
 
-  RatisSnapshots(SnapshotPolicy policy) {
+  RatisSnapshots(SnapshotPolicy policy, LongSupplier committedIndex) {
+    this.committedIndex = committedIndex;
     this.policy = policy;
     this.worker =
         Executors.newSingleThreadScheduledExecutor(
@@ -156,8 +160,9 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     try {
       synchronized (publishing) {
         if (!paused) {
-          directory().deleteAbandoned();
+          directory().deleteAbandoned(committedIndex.getAsLong());
           directory().syncReceived();
+          receivedBytes = directory().receivedBytes();
         } else {
           requireInstalled();
         }
@@ -196,6 +201,16 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   public Optional<Snapshot> newest() {
     Published published = newest;
     return published == null ? Optional.empty() : Optional.of(published.snapshot);
+  }
+
+  /** Whether part of another node's snapshot is on disk. */
+  public boolean hasPartialTransfer() {
+    return directory().hasPartialTransfer();
+  }
+
+  /** Grows while a snapshot is being received. */
+  public long receivedBytes() {
+    return receivedBytes;
   }
 
   /** How many snapshots this node has taken since it started. */

@@ -56,6 +56,7 @@ public final class VarveStateMachine extends BaseStateMachine {
 
   private final AtomicLong snapshotsInstalled = new AtomicLong();
   private volatile boolean halted;
+  private volatile boolean installing;
 
   /**
    * Whether the disk has failed this state machine, which another one will replace. Until then
@@ -80,12 +81,17 @@ public final class VarveStateMachine extends BaseStateMachine {
     this.listener = listener;
     this.halt = halt;
     this.disk = disk;
-    this.snapshots = new RatisSnapshots(policy);
+    this.snapshots = new RatisSnapshots(policy, () -> delivered);
   }
 
   /** How many snapshots this node was sent and has adopted since it started. */
   public long snapshotsInstalled() {
     return snapshotsInstalled.get();
+  }
+
+  /** Whether a received snapshot is being verified or is replacing the store. */
+  public boolean isInstalling() {
+    return installing;
   }
 
   /** The snapshots of this node. */
@@ -323,6 +329,7 @@ public final class VarveStateMachine extends BaseStateMachine {
   /** After Ratis has published an installed snapshot, on the apply thread. */
   @Override
   public void reinitialize() throws IOException {
+    installing = true;
     try {
       snapshots.resume();
       adoptNewerSnapshot();
@@ -335,6 +342,8 @@ public final class VarveStateMachine extends BaseStateMachine {
       halted = true;
       halt.halt("cannot adopt an installed snapshot", e);
       throw new IOException("halted", e);
+    } finally {
+      installing = false;
     }
     if (getLifeCycleState() == LifeCycle.State.PAUSED) {
       getLifeCycle().transition(LifeCycle.State.STARTING);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -311,11 +312,32 @@ public final class SnapshotDirectory {
     received.clear();
   }
 
-  /** Deletes what others have begun there and not completed: all but the newest. */
-  public void deleteAbandoned() {
+  /**
+   * Deletes the transfers that will never complete: all but the newest, and the newest too if this
+   * node has reached its index. Ratis writes no further chunk of such a snapshot.
+   */
+  public void deleteAbandoned(long committedIndex) {
+    received().stream()
+        .filter(transfer -> indexesIn(transfer).anyMatch(index -> index <= committedIndex))
+        .forEach(FileTrees::delete);
     List<Path> begun = new ArrayList<>(received());
     begun.sort(Comparator.comparing(SnapshotDirectory::modified));
     begun.subList(0, Math.max(0, begun.size() - 1)).forEach(FileTrees::delete);
+  }
+
+  /** Whether part of another node's snapshot is on disk. From any thread. */
+  public boolean hasPartialTransfer() {
+    return received().stream().anyMatch(transfer -> indexesIn(transfer).findAny().isPresent());
+  }
+
+  private static LongStream indexesIn(Path transfer) {
+    return directories(transfer).stream()
+        .flatMapToLong(snapshot -> indexOf(snapshot.resolve(ChecksumFile.NAME)).stream());
+  }
+
+  /** The bytes that {@link #syncReceived} has seen since the last installation. */
+  public long receivedBytes() {
+    return received.values().stream().mapToLong(Long::longValue).sum();
   }
 
   private static FileTime modified(Path path) {

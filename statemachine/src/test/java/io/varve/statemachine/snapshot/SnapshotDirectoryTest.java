@@ -232,7 +232,7 @@ class SnapshotDirectoryTest {
     Files.setLastModifiedTime(
         temporary.resolve("snapshot-old"), java.nio.file.attribute.FileTime.fromMillis(1));
 
-    directory.deleteAbandoned();
+    directory.deleteAbandoned(0);
     directory.syncReceived();
 
     assertThat(names(temporary)).containsExactlyInAnyOrder("taking-1-1", "snapshot-new");
