@@ -180,7 +180,7 @@ public final class VarveNode implements AutoCloseable {
               DataFiles.of(cluster, config.cluster()),
               config.scrubBytesPerSecond(),
               config.dataDirectory().resolve("scrub"),
-              cluster::ready);
+              cluster::takesPart);
       opened.push(scrub);
       scrub.measure(operations.metrics());
       StoreCopies copies = new StoreCopies(cluster, config.nodeId(), config.dataDirectory());

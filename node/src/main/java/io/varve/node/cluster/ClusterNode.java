@@ -107,6 +107,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final RestoreWait restore;
   private final DiskDamage damage;
   private final DiskRoom room;
+  private final StallDetector stall = new StallDetector(System::nanoTime);
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private boolean closed;
 
@@ -187,6 +188,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             room,
             this::raft,
             answers -> {
+              raft().ifPresentOrElse(member -> observeProgress(member, answers), stall::reset);
               settings.compare(answers);
               restore.look();
             });
@@ -198,6 +200,21 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         members::otherIds,
         this::ownRole,
         formation::aside);
+  }
+
+  private void observeProgress(RaftMember member, Map<String, ProbeResponse> answers) {
+    // A member that rejects entries never learns the commit index from Raft.
+    ByteString clusterId = clusterId();
+    long committed =
+        answers.values().stream()
+            .filter(peer -> peer.getRole() == MemberRole.MEMBER_ROLE_LEADER)
+            .filter(peer -> peer.getClusterId().equals(clusterId))
+            .mapToLong(ProbeResponse::getAppliedIndex)
+            .reduce(member.commitIndex(), Math::max);
+    stall.observe(
+        new StallDetector.Sample(
+            member.appliedIndex(), member.snapshots().receivedBytes(), member.isInstalling()),
+        committed);
   }
 
   private static ThreadFactory daemon(String name) {
@@ -402,15 +419,24 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * Whether this node is of use: it votes, knows a leader, and has once applied everything that was
-   * acknowledged before it started.
+   * Whether this node votes, knows a leader, and has once applied everything that was acknowledged
+   * before it started.
    */
+  public boolean takesPart() {
+    return whyNotTakingPart().isEmpty();
+  }
+
+  /** Whether this node takes part, and is not stalled behind the others. */
   public boolean ready() {
     return notReady().isEmpty();
   }
 
   /** Why it is not ready, for people; empty if it is. Never blocks. */
   public Optional<String> notReady() {
+    return whyNotTakingPart().or(stall::reason);
+  }
+
+  private Optional<String> whyNotTakingPart() {
     List<String> reasons = new ArrayList<>();
     if (!formation.caughtUp()) {
       reasons.add(formation.waitsFor());

@@ -221,7 +221,7 @@ public final class RaftMember implements GroupMember {
   }
 
   /** The newest entry known to be committed. */
-  long commitIndex() {
+  public long commitIndex() {
     return Math.max(0, division.getRaftLog().getLastCommittedIndex());
   }
 
@@ -320,6 +320,11 @@ public final class RaftMember implements GroupMember {
   /** How many snapshots this node was sent and has adopted. */
   public long snapshotsInstalled() {
     return stateMachine.snapshotsInstalled();
+  }
+
+  /** Whether a received snapshot is being verified or is replacing the store. */
+  public boolean isInstalling() {
+    return stateMachine.isInstalling();
   }
 
   public RatisSnapshots snapshots() {

@@ -1,0 +1,41 @@
+package io.varve.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.cli.Cli;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class StalledMemberTest {
+  @Test
+  void doctorNamesAMemberThatAppliesNothing(@TempDir Path directory) {
+    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
+      String stalled = cluster.othersThan(cluster.awaitLeader()).get(0);
+      CompletableFuture<Void> released = new CompletableFuture<>();
+      cluster.node(stalled).onApplied(head -> released.join());
+      try {
+        cluster.append("blocks-apply", 1);
+        cluster.append("not-applied", 1);
+        Eventually.holds("the stall to be detected", () -> !cluster.node(stalled).ready());
+
+        Cli.Result doctor =
+            new Cli().run("doctor", "--deadline", "60", "--target", cluster.target());
+
+        assertThat(doctor.exit()).isOne();
+        assertThat(doctor.out())
+            .containsPattern(stalled + ".*not ready: it is stalled")
+            .containsOnlyOnce("not ready")
+            .contains("3 of 3 members vote");
+      } finally {
+        released.complete(null);
+      }
+      cluster.awaitReady();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.varve.node.cluster;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects that this member stays behind the commit index without progress. One thread observes; any
+ * may ask.
+ */
+final class StallDetector {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /** Any change of this is progress, and so is an installation for as long as it runs. */
+  record Sample(long appliedIndex, long snapshotBytesReceived, boolean installing) {}
+
+  private final LongSupplier nanoTime;
+  private @Nullable Sample behindAt;
+  private long sinceNanos;
+  private volatile Optional<String> reason = Optional.empty();
+
+  StallDetector(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  void observe(Sample sample, long commitIndex) {
+    if (sample.installing() || sample.appliedIndex() >= commitIndex) {
+      reset();
+    } else if (!sample.equals(behindAt)) {
+      reset();
+      behindAt = sample;
+      sinceNanos = nanoTime.getAsLong();
+    } else if (nanoTime.getAsLong() - sinceNanos >= TIMEOUT.toNanos()) {
+      reason =
+          Optional.of(
+              "it is stalled at Raft index %d: behind the commit index without progress for over %d s"
+                  .formatted(sample.appliedIndex(), TIMEOUT.toSeconds()));
+    }
+  }
+
+  void reset() {
+    behindAt = null;
+    reason = Optional.empty();
+  }
+
+  /** Describes the stall; empty if there is none. */
+  Optional<String> reason() {
+    return reason;
+  }
+}
