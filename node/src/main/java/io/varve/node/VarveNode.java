@@ -193,7 +193,8 @@ public final class VarveNode implements AutoCloseable {
       Groups groups = Groups.start(leader, operations.metrics());
       opened.push(groups);
       cluster.onApplied(head -> groups.headMoved());
-      Purge purge = Purge.start(cluster, config.cluster(), leader, operations.metrics());
+      Purge purge =
+          Purge.start(cluster, config.cluster(), given.logQuota(), leader, operations.metrics());
       opened.push(purge);
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
       opened.push(health);

@@ -575,6 +575,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return room.state().neededBytes();
   }
 
+  /** The space on the data directory's file system. */
+  public DiskRoom disk() {
+    return room;
+  }
+
   /** Where clients reach a member; empty = there is none of that id. Never blocks. */
   public Optional<String> clientAddress(String id) {
     return members.member(id).map(MemberConfig::clientAddress);

@@ -2,6 +2,7 @@ package io.varve.node.disk;
 
 import io.varve.statemachine.StoreStatistics;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +97,24 @@ public final class DiskRoom {
             : free < (had ? needed : needed + reserveBytes / LAST_PART) ? Level.LOW : Level.ROOM;
     state = new State(free, needed, level);
     return state;
+  }
+
+  /**
+   * How much a rewrite of tables may take now without lowering the level. A disk that refuses
+   * appends already lends half of its reserve, since rewriting is what frees it. From any thread.
+   */
+  public long spareBytes() {
+    try {
+      long floor = state.level() == Level.ROOM ? freeBytesToSpare(0) : reserveBytes / 2;
+      return Math.max(0, files.getUsableSpace() - floor);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** The free space at which {@code bytes} are spare, with a margin for concurrent appends. */
+  public long freeBytesToSpare(long bytes) {
+    return state.neededBytes() + reserveBytes / LAST_PART + bytes;
   }
 
   /** Merging a list may write all of it anew before the old files go. */

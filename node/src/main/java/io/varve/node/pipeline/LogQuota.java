@@ -12,7 +12,7 @@ public record LogQuota(int appendsPerSecond, long bytes) {
   public static final LogQuota NONE = new LogQuota(0, 0);
 
   /** This, but for what a log has of its own. */
-  LogQuota with(OwnQuota own) {
+  public LogQuota with(OwnQuota own) {
     return new LogQuota(
         (int)
             Math.min(

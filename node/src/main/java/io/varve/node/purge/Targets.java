@@ -5,6 +5,9 @@ import io.varve.node.removal.ErasureRecord;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.store.Rewriting;
+import io.varve.statemachine.store.TableRange;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -38,16 +41,18 @@ final class Targets {
     }
   }
 
-  void rewrite(Rewriting store) {
+  List<TableRange> ranges(Rewriting store) {
     if (everything) {
-      store.everything();
-    } else {
-      spans.forEach(
-          (log, ranges) ->
-              ranges
-                  .values()
-                  .forEach(span -> store.events(log, span.lowerEndpoint(), span.upperEndpoint())));
-      store.derived();
+      return store.allRanges();
     }
+    List<TableRange> ranges = new ArrayList<>();
+    spans.forEach(
+        (log, ofLog) -> {
+          for (Range<Long> span : ofLog.values()) {
+            ranges.add(TableRange.events(log, span.lowerEndpoint(), span.upperEndpoint()));
+          }
+        });
+    ranges.addAll(TableRange.derived());
+    return ranges;
   }
 }

@@ -11,8 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -30,6 +30,12 @@ public final class Rewriting implements AutoCloseable {
   private static final String[] USUAL = {Long.toString(1L << 30), "500"};
   private static final String[] AT_EVERY_WRITE = {"1", "0"};
 
+  /** RocksDB's own: 25 tables of 64 MiB. */
+  private static final long DEFAULT_COMPACTION_BYTES = 1_600L << 20;
+
+  private static final long NARROW_COMPACTION_BYTES = 16L << 20;
+
+  private final long narrowCompactionBytes;
   private final LogStore store;
   private final RocksDB db;
   private final long sequence;
@@ -39,7 +45,12 @@ public final class Rewriting implements AutoCloseable {
   private boolean closed;
 
   public Rewriting(LogStore store) {
+    this(store, NARROW_COMPACTION_BYTES);
+  }
+
+  Rewriting(LogStore store, long narrowCompactionBytes) {
     store.retain();
+    this.narrowCompactionBytes = narrowCompactionBytes;
     this.store = store;
     this.db = store.families().get(MetaColumn.NAME).db();
     this.sequence = db.getLatestSequenceNumber();
@@ -88,28 +99,58 @@ public final class Rewriting implements AutoCloseable {
     return unused;
   }
 
-  /** Rewrites all tables. */
+  /** Rewrites all tables, without regard to disk space. */
   public void everything() {
     store.flush();
-    store.families().values().forEach(family -> compact(family, null, null));
+    allRanges().forEach(this::compact);
   }
 
-  /** Rewrites the tables that have events of a log from one position to another. */
-  public void events(int log, long first, long last) {
-    store.flush();
-    KeyRange range = KeyRange.prefixed(log);
-    compact(
-        store.families().get(EventsColumn.NAME),
-        range.whole(EventsColumn.key(first)),
-        range.whole(EventsColumn.key(last)));
+  /** Every column family; events come first, since they free the most space. */
+  public List<TableRange> allRanges() {
+    return Stream.concat(Stream.of(EventsColumn.NAME), store.families().keySet().stream())
+        .distinct()
+        .map(TableRange::whole)
+        .toList();
   }
 
-  /** Rewrites the tables that have labels, keys or digests. */
-  public void derived() {
+  /** The next slice of a range: one within {@code budgetBytes}, or else the cheapest. */
+  public RewriteSlice plan(TableRange range, long budgetBytes) {
     store.flush();
-    for (String name : List.of(NamesColumn.NAME, LatestColumn.NAME, AppendsColumn.NAME)) {
-      compact(store.families().get(name), null, null);
+    boolean leveled =
+        store.statistics().columnFamilies().stream()
+            .noneMatch(family -> family.name().equals(range.family) && family.mergedWhole());
+    return new SlicePlanner(store.families().get(range.family), leveled, narrowCompactionBytes)
+        .plan(range, budgetBytes);
+  }
+
+  /** Rewrites the tables of a slice that was just planned. */
+  public void rewrite(RewriteSlice slice) {
+    if (!slice.narrow()) {
+      compact(slice.range());
+      return;
     }
+    // Without the limit, a small table with two distant keys pulls in all tables between them.
+    limitCompactions(slice.range(), narrowCompactionBytes);
+    try {
+      compact(slice.range());
+    } finally {
+      limitCompactions(slice.range(), DEFAULT_COMPACTION_BYTES);
+    }
+  }
+
+  private void limitCompactions(TableRange range, long bytes) {
+    try {
+      db.setOptions(
+          store.families().get(range.family).handle(),
+          MutableColumnFamilyOptions.builder().setMaxCompactionBytes(bytes).build());
+    } catch (RocksDBException e) {
+      throw Column.failed(e);
+    }
+  }
+
+  /** The disk space that {@link #manifest} takes. */
+  public long manifestBytes() {
+    return plan(TableRange.whole(MetaColumn.NAME), Long.MAX_VALUE).bytes();
   }
 
   /**
@@ -120,7 +161,7 @@ public final class Rewriting implements AutoCloseable {
     synchronized (store.manifestLock()) {
       setManifestOptions(AT_EVERY_WRITE);
       try {
-        compact(store.families().get(MetaColumn.NAME), null, null);
+        compact(TableRange.whole(MetaColumn.NAME));
       } finally {
         setManifestOptions(USUAL);
       }
@@ -141,9 +182,10 @@ public final class Rewriting implements AutoCloseable {
     }
   }
 
-  private void compact(Family family, byte @Nullable [] first, byte @Nullable [] last) {
+  private void compact(TableRange range) {
     try {
-      db.compactRange(family.handle(), first, last, options);
+      db.compactRange(
+          store.families().get(range.family).handle(), range.first, range.last, options);
     } catch (RocksDBException e) {
       throw Column.failed(e);
     }

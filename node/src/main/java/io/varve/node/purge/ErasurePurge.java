@@ -1,0 +1,94 @@
+package io.varve.node.purge;
+
+import io.varve.node.config.ClusterConfig;
+import io.varve.node.config.DataLayout;
+import io.varve.node.raft.RaftMember;
+import io.varve.statemachine.snapshot.FileTrees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes what was erased or dropped from all of this node's files. Not thread-safe.
+ *
+ * <p>Its progress is stored beside the store's tables, so a store that is replaced by another
+ * node's copy is purged again.
+ */
+final class ErasurePurge {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasurePurge.class);
+
+  private final PurgeContext context;
+  private final ClusterConfig config;
+  private final PurgeSchedule schedule;
+  private final Ledger ledger;
+  private @Nullable TableRewrite tables;
+  private long upTo;
+
+  ErasurePurge(PurgeContext context, ClusterConfig config, PurgeSchedule schedule) {
+    this.context = context;
+    this.config = config;
+    this.schedule = schedule;
+    this.ledger = new Ledger(context.cluster().reader());
+  }
+
+  /** The position of the default log up to which a generation of the store is purged. */
+  static long done(Path generation) {
+    try {
+      return Long.parseLong(Files.readString(DataLayout.purgedFile(generation)).strip());
+    } catch (IOException | NumberFormatException e) {
+      return 0;
+    }
+  }
+
+  /** Starts or continues a purge that is due; returns what it waits for, or "" for nothing. */
+  String run() throws InterruptedException {
+    if (tables == null) {
+      long done = done(context.generation());
+      if (ledger.newestErasure() <= done) {
+        return "";
+      }
+      Optional<String> notYet = schedule.whyNotYet(done);
+      if (notYet.isPresent()) {
+        return notYet.get();
+      }
+      upTo = context.cluster().reader().head();
+      Targets targets = new Targets(context.cluster().logs());
+      ledger.forEachAfter(done, targets::add);
+      LOG.info("rewriting the files that may have what was erased up to position {}", upTo);
+      tables = new TableRewrite(context, targets::ranges);
+    }
+    if (!tables.resume() || !tables.replaceManifest()) {
+      return tables.shortage();
+    }
+    deleteOtherCopies();
+    tables = null;
+    if (context.isCurrent()) {
+      FileTrees.write(DataLayout.purgedFile(context.generation()), upTo + "\n");
+      LOG.info("no file has what was erased up to position {} any more", upTo);
+    }
+    return "";
+  }
+
+  private void deleteOtherCopies() throws InterruptedException {
+    List<Path> copies =
+        FileTrees.children(new DataLayout(config.dataDirectory()).copiesDirectory());
+    RaftMember raft = context.raft();
+    long closed = raft.closeLogFile();
+    context.replaceSnapshots(closed);
+    context.await("it deletes files of the Raft log", () -> raft.deleteLogUpTo(closed).isEmpty());
+    context.await(
+        "a backup is still copying its older files",
+        () -> copies.stream().noneMatch(Files::exists));
+    context.await(
+        "a reader still has its former store open",
+        () -> FileTrees.children(config.storeDirectory()).size() == 1);
+    context.await(
+        "it keeps a damaged store; delete " + config.damagedStoreDirectory(),
+        () -> !Files.exists(config.damagedStoreDirectory()));
+  }
+}

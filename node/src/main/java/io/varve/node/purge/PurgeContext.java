@@ -1,0 +1,112 @@
+package io.varve.node.purge;
+
+import io.varve.node.cluster.ClusterNode;
+import io.varve.node.raft.RaftMember;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.core.StoreCore;
+import io.varve.statemachine.store.Rewriting;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The store and Raft server that the purge thread works on, and its waits, which it reports to the
+ * peers. Once either is replaced, a wait throws {@link LogClosedException}.
+ */
+final class PurgeContext {
+  private static final long POLL_MILLIS = 200;
+  private static final long SNAPSHOT_POLL_MILLIS = 1_000;
+
+  /** Publishes what this member does or waits for. */
+  interface Reporter {
+    void report(String state, boolean needsEntry);
+  }
+
+  private final ClusterNode cluster;
+  private final PurgeSchedule schedule;
+  private final Reporter reporter;
+  private final RaftMember raft;
+  private final StoreCore core;
+  private final Path generation;
+  private volatile @Nullable Rewriting rewriting;
+
+  PurgeContext(ClusterNode cluster, PurgeSchedule schedule, Reporter reporter) {
+    this.cluster = cluster;
+    this.schedule = schedule;
+    this.reporter = reporter;
+    this.raft = cluster.raft().orElseThrow(LogClosedException::new);
+    this.core = cluster.store().core();
+    this.generation = cluster.store().liveDirectory();
+  }
+
+  ClusterNode cluster() {
+    return cluster;
+  }
+
+  RaftMember raft() {
+    return raft;
+  }
+
+  StoreCore core() {
+    return core;
+  }
+
+  Path generation() {
+    return generation;
+  }
+
+  boolean isCurrent() {
+    return cluster.raft().equals(Optional.of(raft))
+        && core.equals(cluster.store().core())
+        && generation.equals(cluster.store().liveDirectory());
+  }
+
+  /** Reports the next step, unless the work must end. */
+  void step(String state) throws InterruptedException {
+    pause(state, false, 0);
+  }
+
+  void await(String state, BooleanSupplier over) throws InterruptedException {
+    while (!over.getAsBoolean()) {
+      pause(state, false, POLL_MILLIS);
+    }
+  }
+
+  /** Snapshots pin replaced tables: leaves only one, newer than now and than {@code index}. */
+  void replaceSnapshots(long index) throws InterruptedException {
+    long after = Math.max(index, core.appliedIndex());
+    while (raft.snapshotIndex() <= after) {
+      boolean idle = core.appliedIndex() <= after;
+      if (!idle) {
+        raft.requestSnapshot();
+      }
+      pause("it takes a snapshot", idle, idle ? POLL_MILLIS : SNAPSHOT_POLL_MILLIS);
+    }
+    await("it still sends an older snapshot to a member", raft.snapshots()::keepOnlyNewest);
+  }
+
+  private void pause(String state, boolean needsEntry, long millis) throws InterruptedException {
+    reporter.report(state, needsEntry);
+    schedule.lead(needsEntry);
+    Thread.sleep(millis);
+    if (!isCurrent()) {
+      throw new LogClosedException();
+    }
+  }
+
+  /** Opens the tables for a rewrite that {@link #cancel} can end. The caller closes it. */
+  Rewriting rewriting() {
+    Rewriting opened = core.rewriting();
+    rewriting = opened;
+    return opened;
+  }
+
+  /** Ends a running compaction. From any thread. */
+  void cancel() {
+    Rewriting running = rewriting;
+    if (running != null) {
+      running.cancel();
+    }
+  }
+}

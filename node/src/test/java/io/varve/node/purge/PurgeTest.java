@@ -1,0 +1,180 @@
+package io.varve.node.purge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.Requests;
+import io.varve.proto.v1.GetErasureStatusRequest;
+import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.testing.Eventually;
+import io.varve.testing.nodes.TestCluster;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** When members purge their files, and what they wait for. */
+@Tag("integration")
+class PurgeTest extends WithClusterApi {
+  private static final String MARKER = "Zq8xW3vK7pLm2RtY9bNc4HdF";
+  private static final String NOT_DUE = "it begins within a day, or when it is asked to";
+
+  private final Instant erasedAt = Instant.now();
+  private volatile Duration elapsed = Duration.ZERO;
+  private long reserveBytes;
+
+  private void startAndErase(int nodes) {
+    cluster =
+        TestCluster.whole(
+            directory,
+            nodes,
+            config ->
+                config
+                    .withRaft(raft -> raft.withDiskReserveBytes(reserveBytes))
+                    .withPipeline(
+                        options ->
+                            options.withOutside(
+                                () -> erasedAt.plus(elapsed),
+                                options.nanoTime(),
+                                options.saltSeeds())));
+    cluster.start().awaitReady();
+    eraseMarkedEvent();
+  }
+
+  private void eraseMarkedEvent() {
+    NewEvent event =
+        Requests.event("person", "Named").toBuilder()
+            .setData(ByteString.copyFromUtf8(MARKER))
+            .build();
+    erase("", List.of(append("", event)));
+  }
+
+  /** The states of the members that have not finished, by id. */
+  private Map<String, String> pending(boolean force) {
+    return admin()
+        .getErasureStatus(GetErasureStatusRequest.newBuilder().setForce(force).build())
+        .getPendingList()
+        .stream()
+        .collect(Collectors.toMap(member -> member.getId(), member -> member.getState()));
+  }
+
+  private void awaitState(String id, String regex) {
+    Eventually.value(
+        () -> pending(false), states -> states.getOrDefault(id, "gone").matches(regex));
+  }
+
+  private void awaitGone() throws IOException {
+    Eventually.value(() -> pending(false), Map::isEmpty);
+    cluster.stop();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(MARKER))
+            .as("%s", file)
+            .isNegative();
+      }
+    }
+  }
+
+  private double pendingSeconds() throws IOException {
+    URI metrics = URI.create("http://" + cluster.adminAddress("node-1") + "/metrics");
+    try (InputStream in = metrics.toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("varve_erasure_pending_seconds "))
+          .mapToDouble(line -> Double.parseDouble(line.substring(line.indexOf(' '))))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  @Test
+  void purgeStartsTwelveHoursAfterTheOldestErasureWhoseAgeIsAMetric() throws IOException {
+    startAndErase(1);
+    assertThat(pendingSeconds()).isEqualTo(1);
+
+    elapsed = Duration.ofHours(12).minusSeconds(1);
+    eraseMarkedEvent();
+    // After a restart, the state shows that the node has checked at this time.
+    restart();
+    awaitState("node-1", NOT_DUE);
+    assertThat(pendingSeconds()).isEqualTo(43_199);
+
+    elapsed = Duration.ofHours(12).plusSeconds(1);
+    awaitState("node-1", "gone");
+    assertThat(pendingSeconds()).isZero();
+    awaitGone();
+  }
+
+  @Test
+  void membersTakeTurnsUntilTheirDeadlineOrAnOperatorsRequest() throws IOException {
+    startAndErase(3);
+    Path obstacle =
+        Files.createDirectory(cluster.config("node-1").dataDirectory().resolve("store/pinned"));
+
+    elapsed = Duration.ofHours(13);
+    awaitState("node-1", "a reader still has its former store open");
+    awaitState("node-2", "it waits for its turn, after node-1");
+
+    elapsed = Duration.ofHours(16);
+    awaitState("node-2", "gone");
+    awaitState("node-3", "it waits for its turn, after node-1");
+
+    pending(true);
+    awaitState("node-3", "gone");
+    Files.delete(obstacle);
+    awaitState("node-1", "gone");
+
+    eraseMarkedEvent();
+    elapsed = Duration.ofHours(29);
+    awaitGone();
+  }
+
+  @Test
+  void partialSnapshotKeepsTheErasurePendingUntilItIsObsoleteAndDeleted() throws IOException {
+    startAndErase(1);
+    long index = cluster.node("node-1").reader().appliedIndex() + 100;
+    Path group = FileTrees.children(cluster.config("node-1").raftDirectory()).get(0);
+    Path partial =
+        Files.createDirectories(group.resolve("tmp/snapshot-request/snapshot-1-" + index));
+    Files.writeString(partial.resolve("000001.sst"), MARKER);
+
+    pending(true);
+    Eventually.holds("its own files to be purged", () -> pendingSeconds() == 0);
+    assertThat(pending(false)).containsEntry("node-1", "it receives a snapshot");
+
+    while (cluster.node("node-1").reader().appliedIndex() < index) {
+      cluster.append("other", 1);
+    }
+    awaitGone();
+  }
+
+  @Test
+  void purgeWaitsForDiskSpaceAndSaysHowMuch() throws IOException {
+    startAndErase(1);
+    reserveBytes = 3 * directory.toFile().getUsableSpace();
+    restart();
+
+    pending(true);
+    awaitState("node-1", "it waits for disk space: it needs \\d+ MiB free, and has \\d+ MiB");
+
+    reserveBytes = 0;
+    restart();
+    awaitGone();
+  }
+
+  private void restart() {
+    cluster.stop();
+    cluster.start().awaitReady();
+  }
+}

@@ -1,0 +1,55 @@
+package io.varve.node.purge;
+
+import io.grpc.ManagedChannel;
+import io.varve.node.LocalNode;
+import io.varve.node.cluster.WithOwnCluster;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.AppendRequest;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.LogServiceGrpc;
+import io.varve.proto.v1.NewEvent;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+
+/** Tests that call the leader of their own cluster. */
+abstract class WithClusterApi extends WithOwnCluster {
+  private final Map<String, ManagedChannel> channels = new HashMap<>();
+
+  @AfterEach
+  final void closeChannels() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+  }
+
+  private ManagedChannel leader() {
+    return channels.computeIfAbsent(cluster.address(cluster.awaitLeader()), LocalNode::connect);
+  }
+
+  final ClusterServiceGrpc.ClusterServiceBlockingStub admin() {
+    return ClusterServiceGrpc.newBlockingStub(leader()).withWaitForReady();
+  }
+
+  final long append(String log, NewEvent... events) {
+    return LogServiceGrpc.newBlockingStub(leader())
+        .withWaitForReady()
+        .append(
+            AppendRequest.newBuilder()
+                .setLog(log)
+                .setAppend(Append.newBuilder().addAllEvents(List.of(events)))
+                .build())
+        .getAppended()
+        .getFirstPosition();
+  }
+
+  final void erase(String log, List<Long> positions) {
+    admin()
+        .erase(
+            EraseRequest.newBuilder()
+                .setLog(log)
+                .addAllPositions(positions)
+                .setReason("asked")
+                .build());
+  }
+}
