@@ -118,7 +118,7 @@ export class Log {
     for (let afterSource = '', more = true; more;) {
       const page = await this.call(
         Service.listSources,
-        { ...this.fresh(options), prefix, afterSource, limit: 0 },
+        { ...this.fresh(options), prefix, afterSource, expiredFrom: 0n, limit: 0 },
         options,
       );
       afterSource = page.sources.at(-1)?.source ?? afterSource;

@@ -13,13 +13,15 @@ import java.util.Optional;
  * @param pageSize at most this many sources a page, 1 to 1,000
  * @param consistency how fresh the first page must be; later ones are no older
  * @param deadline how long one page may take, retries included; empty = the client's deadline
+ * @param expiredFrom see {@link Builder#expiredFrom}; 0 = skip no source
  */
 public record ListSourcesOptions(
     String prefix,
     String afterSource,
     int pageSize,
     ReadConsistency consistency,
-    Optional<Duration> deadline) {
+    Optional<Duration> deadline,
+    long expiredFrom) {
 
   /** The largest page. */
   public static final int MAX_PAGE_SIZE = 1_000;
@@ -30,6 +32,19 @@ public record ListSourcesOptions(
     Objects.requireNonNull(consistency, "consistency");
     deadline.ifPresent(d -> Durations.requirePositive(d, "deadline"));
     PageSizes.require(pageSize, MAX_PAGE_SIZE);
+    if (expiredFrom < 0) {
+      throw new IllegalArgumentException("expiredFrom must not be negative: " + expiredFrom);
+    }
+  }
+
+  /** Options that skip no source. */
+  public ListSourcesOptions(
+      String prefix,
+      String afterSource,
+      int pageSize,
+      ReadConsistency consistency,
+      Optional<Duration> deadline) {
+    this(prefix, afterSource, pageSize, consistency, deadline, 0);
   }
 
   /** Every source. */
@@ -54,6 +69,7 @@ public record ListSourcesOptions(
     private int pageSize = MAX_PAGE_SIZE;
     private ReadConsistency consistency = ReadConsistency.linearizable();
     private Optional<Duration> deadline = Optional.empty();
+    private long expiredFrom;
 
     private Builder() {}
 
@@ -66,6 +82,15 @@ public record ListSourcesOptions(
     /** Only names greater than this, by their bytes. */
     public Builder afterSource(String source) {
       this.afterSource = source;
+      return this;
+    }
+
+    /**
+     * Lets the node skip a source unless its events up to {@link SourceState#expiredUpToVersion}
+     * include one at or after this position. A holder of copies passes the position of its oldest.
+     */
+    public Builder expiredFrom(long position) {
+      this.expiredFrom = position;
       return this;
     }
 
@@ -93,7 +118,8 @@ public record ListSourcesOptions(
      * @throws IllegalArgumentException if one of them is out of its range
      */
     public ListSourcesOptions build() {
-      return new ListSourcesOptions(prefix, afterSource, pageSize, consistency, deadline);
+      return new ListSourcesOptions(
+          prefix, afterSource, pageSize, consistency, deadline, expiredFrom);
     }
   }
 }

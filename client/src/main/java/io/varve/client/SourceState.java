@@ -9,10 +9,17 @@ import java.util.Objects;
  * @param version how many events it has had; 0 = it does not exist
  * @param lastPosition the position of its newest event; 0 = it does not exist
  * @param head the head at which this was answered
+ * @param expiredUpToVersion all its events up to this version have expired; 0 = the first has not
  */
-public record SourceState(String source, long version, long lastPosition, long head) {
+public record SourceState(
+    String source, long version, long lastPosition, long head, long expiredUpToVersion) {
   public SourceState {
     Objects.requireNonNull(source, "source");
+  }
+
+  /** The state of a source without expired events. */
+  public SourceState(String source, long version, long lastPosition, long head) {
+    this(source, version, lastPosition, head, 0);
   }
 
   /** Whether the source has any event. */

@@ -91,6 +91,13 @@ public interface LogReader {
   SourcePage sources(String prefix, String afterSource, int most);
 
   /**
+   * Like {@link #sources}, but only those whose events have all expired from the first up to one at
+   * or after {@code fromPosition}. A page that is not the last may end with another source, at
+   * which the scan stopped.
+   */
+  SourcePage expiredSources(String prefix, String afterSource, long fromPosition, int limit);
+
+  /**
    * The newest position recorded at or before a time, microseconds since the epoch; 0 = there is
    * none. A time within an expired stretch gives the position before that.
    */
@@ -122,6 +129,9 @@ public interface LogReader {
    * The highest expired position of sources whose names have a prefix, or a higher one; 0 = none.
    */
   long newestExpired(String sourcePrefix);
+
+  /** The version up to which all events of a source have expired; 0 = the first has not. */
+  long expiredUpToVersion(String source);
 
   /**
    * The version of a source at which a walk begins that starts at a position; outside its versions

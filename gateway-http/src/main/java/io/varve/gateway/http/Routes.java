@@ -176,6 +176,7 @@ public final class Routes implements AutoCloseable {
             new SourcesEndpoint(),
             "prefix",
             "after",
+            "expiredFrom",
             "limit",
             "consistency",
             "atLeast"));

@@ -1,11 +1,14 @@
 package io.varve.gateway.http;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.linecorp.armeria.common.HttpResponse;
+import io.varve.client.SourceState;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
 import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,8 +39,15 @@ final class SourceEndpoint implements Endpoint {
                                     out.writeStringField("source", source);
                                     out.writeNumberField("version", state.version());
                                     out.writeNumberField("lastPosition", state.lastPosition());
+                                    writeExpired(out, state);
                                     out.writeNumberField("head", state.head());
                                   }));
                         }));
+  }
+
+  static void writeExpired(JsonGenerator out, SourceState state) throws IOException {
+    if (state.expiredUpToVersion() > 0) {
+      out.writeNumberField("expiredUpToVersion", state.expiredUpToVersion());
+    }
   }
 }

@@ -26,6 +26,7 @@ final class SourcesEndpoint implements Endpoint {
     ListSourcesOptions options =
         ListSourcesOptions.builder()
             .prefix(prefix)
+            .expiredFrom(query.position("expiredFrom").orElse(0))
             .afterSource(query.text("after").orElse(""))
             .pageSize(
                 (int)
@@ -61,6 +62,7 @@ final class SourcesEndpoint implements Endpoint {
                 out.writeStringField("source", state.source());
                 out.writeNumberField("version", state.version());
                 out.writeNumberField("lastPosition", state.lastPosition());
+                SourceEndpoint.writeExpired(out, state);
                 out.writeEndObject();
               }
               out.writeEndArray();

@@ -88,11 +88,16 @@ final class PageReads {
     throwIfPresent(validator.checkPrefix(request.getPrefix(), "prefix"));
     throwIfPresent(validator.checkPrefix(request.getAfterSource(), "after_source"));
     checkLimit(request.getLimit());
+    Positions.checked(request.getExpiredFrom(), "expired_from");
   }
 
   ListSourcesResponse sources(ListSourcesRequest request) {
+    int limit = entries(request.getLimit());
     SourcePage page =
-        reader.sources(request.getPrefix(), request.getAfterSource(), entries(request.getLimit()));
+        request.getExpiredFrom() == 0
+            ? reader.sources(request.getPrefix(), request.getAfterSource(), limit)
+            : reader.expiredSources(
+                request.getPrefix(), request.getAfterSource(), request.getExpiredFrom(), limit);
     ListSourcesResponse.Builder response =
         ListSourcesResponse.newBuilder()
             .setLogIdentity(logIdentity.get())
@@ -106,7 +111,10 @@ final class PageReads {
                     SourceState.newBuilder()
                         .setSource(source.source())
                         .setVersion(source.version())
-                        .setLastPosition(source.lastPosition())));
+                        .setLastPosition(source.lastPosition())
+                        .setExpiredUpToVersion(
+                            Math.min(
+                                source.version(), reader.expiredUpToVersion(source.source())))));
     return response.build();
   }
 

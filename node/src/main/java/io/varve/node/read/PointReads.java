@@ -42,9 +42,14 @@ final class PointReads {
   }
 
   GetHeadResponse head() {
+    // Read first, so that it is not above the head.
+    long newestExpired = reader.gone().newestExpired();
     long head = reader.head();
     GetHeadResponse.Builder response =
-        GetHeadResponse.newBuilder().setLogIdentity(logIdentity.get()).setHead(head);
+        GetHeadResponse.newBuilder()
+            .setLogIdentity(logIdentity.get())
+            .setHead(head)
+            .setNewestExpired(newestExpired);
     if (head > 0) {
       long recorded = reader.recordedMicros();
       if (reader.head() != head && reader.event(head) instanceof StoredEvent newest) {
@@ -65,6 +70,7 @@ final class PointReads {
         .setHead(Math.max(head, newest.lastPosition()))
         .setVersion(newest.version())
         .setLastPosition(newest.lastPosition())
+        .setExpiredUpToVersion(Math.min(newest.version(), reader.expiredUpToVersion(source)))
         .build();
   }
 

@@ -156,6 +156,18 @@ final class CoreReader implements LogReader {
   }
 
   @Override
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit) {
+    requirePositive("limit", limit);
+    return log.expiredSources(prefix, afterSource, fromPosition, limit, head());
+  }
+
+  @Override
+  public long expiredUpToVersion(String source) {
+    return log.expiredUpToVersion(source);
+  }
+
+  @Override
   public long newestExpired(String sourcePrefix) {
     return log.newestExpired(sourcePrefix);
   }

@@ -135,6 +135,17 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit) {
+    return read(reader -> reader.expiredSources(prefix, afterSource, fromPosition, limit));
+  }
+
+  @Override
+  public long expiredUpToVersion(String source) {
+    return read(reader -> reader.expiredUpToVersion(source));
+  }
+
+  @Override
   public long newestExpired(String sourcePrefix) {
     return read(reader -> reader.newestExpired(sourcePrefix));
   }

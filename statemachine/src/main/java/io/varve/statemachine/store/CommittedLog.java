@@ -84,6 +84,28 @@ public final class CommittedLog {
     return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
   }
 
+  /** See {@link LogReader#expiredSources}. */
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit, long head) {
+    return reading(
+        () ->
+            ExpiredSources.page(
+                log, GoneColumn.sourceMarks(prefix, afterSource), fromPosition, limit, head));
+  }
+
+  /** See {@link LogReader#expiredUpToVersion}. */
+  public long expiredUpToVersion(String source) {
+    return reading(
+        () -> {
+          if (log.totals().expired() == 0) {
+            return 0L;
+          }
+          try (VersionReads versions = new VersionReads(log)) {
+            return versions.gap(log.sources().number(source), 1).map(Gap::lastVersion).orElse(0L);
+          }
+        });
+  }
+
   /** See {@link LogReader#versionAt}. */
   public long versionAt(String source, long position, Direction direction, long head) {
     return reading(

@@ -173,7 +173,7 @@ final class GoneColumn extends Column {
 
   /** See {@link LogReader#newestExpired}. */
   long markUnder(String sourcePrefix, ReadOptions options) {
-    PrefixScan scan = new PrefixScan(markKey(SOURCE, sourcePrefix), new byte[0]);
+    PrefixScan scan = sourceMarks(sourcePrefix, "");
     long newest = 0;
     int sources = 0;
     try (Rows rows = rows(options)) {
@@ -185,6 +185,15 @@ final class GoneColumn extends Column {
       }
     }
     return newest;
+  }
+
+  /** Selects the marks of the sources of a prefix, after a name. */
+  static PrefixScan sourceMarks(String prefix, String afterSource) {
+    return new PrefixScan(markKey(SOURCE, prefix), markKey(SOURCE, afterSource));
+  }
+
+  static String markName(byte[] key) {
+    return new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
   }
 
   private static byte[] holeKey(long first) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** What the log answers to readers: filters over the model's list of events. */
 final class ModelReader implements LogReader {
@@ -188,6 +189,30 @@ final class ModelReader implements LogReader {
       }
     }
     return gone;
+  }
+
+  @Override
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit) {
+    var all =
+        sources(prefix, afterSource, Integer.MAX_VALUE).sources().stream()
+            .filter(
+                source ->
+                    expiredPrefix(source.source()).anyMatch(position -> position >= fromPosition))
+            .toList();
+    return new SourcePage(all.stream().limit(limit).toList(), all.size() > limit);
+  }
+
+  @Override
+  public long expiredUpToVersion(String source) {
+    return expiredPrefix(source).count();
+  }
+
+  private LongStream expiredPrefix(String source) {
+    return model.events().stream()
+        .filter(event -> event.source().equals(source))
+        .mapToLong(StoredEvent::position)
+        .takeWhile(model::hasExpired);
   }
 
   @Override

@@ -72,6 +72,10 @@ final class Reads {
       answers.put("version of " + source, version);
       answers.put("kept of " + source, reader.kept(source, 2, 5));
       answers.put("newest expired of " + source, reader.newestExpired(source));
+      answers.put("expired versions of " + source, reader.expiredUpToVersion(source));
+      answers.put(
+          "expired sources after " + source,
+          reader.expiredSources("", source, head / 4 + 1, 1_000));
       for (long from : starts(head)) {
         for (Direction direction : Direction.values()) {
           answers.put(

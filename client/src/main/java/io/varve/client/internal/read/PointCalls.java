@@ -121,7 +121,8 @@ public final class PointCalls {
             : Optional.empty(),
         Uuids.fromBytes(response.getLogIdentity())
             .orElseThrow(
-                () -> new InternalException("the node answered without a log identity", null)));
+                () -> new InternalException("the node answered without a log identity", null)),
+        response.getNewestExpired());
   }
 
   /** How far a source is. */
@@ -140,7 +141,11 @@ public final class PointCalls {
         response -> {
           log.learn(response.getLogIdentity(), response.getHead());
           return new SourceState(
-              source, response.getVersion(), response.getLastPosition(), response.getHead());
+              source,
+              response.getVersion(),
+              response.getLastPosition(),
+              response.getHead(),
+              response.getExpiredUpToVersion());
         };
     return batches.read(
         SmallRead.newBuilder().setSource(request.get()).build(),
@@ -236,6 +241,7 @@ public final class PointCalls {
                 .setLog(log.name())
                 .setLogIdentity(log.identity())
                 .setPrefix(options.prefix())
+                .setExpiredFrom(options.expiredFrom())
                 .setAfterSource(options.afterSource())
                 .setLimit(options.pageSize())
                 .setConsistency(Convert.consistency(options.consistency()))
@@ -253,7 +259,11 @@ public final class PointCalls {
             .map(
                 source ->
                     new SourceState(
-                        source.getSource(), source.getVersion(), source.getLastPosition(), head))
+                        source.getSource(),
+                        source.getVersion(),
+                        source.getLastPosition(),
+                        head,
+                        source.getExpiredUpToVersion()))
             .toList();
     if (!response.getMore() || sources.isEmpty()) {
       return new SourcesPage(sources, head, Optional.empty());
@@ -267,7 +277,8 @@ public final class PointCalls {
                 sources.get(sources.size() - 1).source(),
                 asked.pageSize(),
                 ReadConsistency.atLeast(head), // no page is older than the one before
-                asked.deadline())));
+                asked.deadline(),
+                asked.expiredFrom())));
   }
 
   /** The position of the first event that was recorded at a time or later. */
