@@ -115,7 +115,7 @@ final class Feed {
     long after = stream.upTo();
     // The feed lags behind the head if its node does, or if it selects none of the newest events.
     boolean lags = Math.max(after, upTo) < stream.head();
-    if (after < recent.floor() || (lags && after >= upTo)) {
+    if (after < Math.max(recent.floor(), history.newestExpired()) || (lags && after >= upTo)) {
       return Join.MISSED;
     }
     List<Frame> frames = new ArrayList<>();

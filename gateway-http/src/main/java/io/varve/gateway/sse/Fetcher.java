@@ -60,7 +60,8 @@ final class Fetcher {
       stream.feed = feed;
     }
     if (feed.join(stream) == Feed.Join.MISSED) {
-      long atLeast = Math.max(stream.head(), Math.max(feed.upTo(), stream.upTo()));
+      long head = Math.max(stream.head(), stream.history().newestExpired());
+      long atLeast = Math.max(head, Math.max(feed.upTo(), stream.upTo()));
       try {
         readers.execute(() -> read(stream, atLeast));
       } catch (RejectedExecutionException closed) {

@@ -2,6 +2,7 @@ package io.varve.gateway.sse;
 
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The log for as long as it has one identity: the client that insists on it, and the subscriptions
@@ -12,6 +13,7 @@ final class LogHistory {
   final VarveClient client;
   final Feeds feeds;
   private final LogHistories all;
+  private final AtomicLong newestExpired = new AtomicLong();
   private volatile boolean over;
 
   LogHistory(
@@ -31,6 +33,18 @@ final class LogHistory {
 
   Cluster log() {
     return all.log();
+  }
+
+  /**
+   * The highest expired position when the newest stream began. Subscriptions do not report the
+   * expiry of events that they have delivered, so feeds must not replay events up to it.
+   */
+  long newestExpired() {
+    return newestExpired.get();
+  }
+
+  void noteExpired(long position) {
+    newestExpired.accumulateAndGet(position, Math::max);
   }
 
   boolean isOver() {

@@ -47,11 +47,11 @@ record StreamStart(
 
   private static CompletableFuture<StreamStart> look(LogHistory history, StreamQuery query) {
     VarveClient client = history.client;
-    return head(client)
+    return head(history)
         .thenCompose(
             head ->
                 query.after().orElse(0) > head
-                    // That one may be a moment old.
+                    // A local head may be old.
                     ? client.headAsync(ReadConsistency.linearizable()).thenApply(Head::position)
                     : CompletableFuture.completedFuture(head))
         .thenCompose(head -> probe(client, query.filter(), head).thenApply(fine -> head))
@@ -81,20 +81,20 @@ record StreamStart(
   }
 
   /** Without a majority, what a node has applied is as good a beginning. */
-  private static CompletableFuture<Long> head(VarveClient client) {
-    return client
-        .recentHeadAsync()
+  private static CompletableFuture<Long> head(LogHistory history) {
+    return history
+        .client
+        .headAsync(ReadConsistency.linearizable())
         .exceptionallyCompose(
             failure ->
                 Retries.isWorthwhile(failure)
-                    ? client.headAsync(ReadConsistency.local()).thenApply(Head::position)
+                    ? history.client.headAsync(ReadConsistency.local())
                     : CompletableFuture.failedFuture(failure))
-        // Whoever asked for the head knows whose it is; those who were told may not.
-        .thenCompose(
-            head ->
-                client.logIdentity().isPresent()
-                    ? CompletableFuture.completedFuture(head)
-                    : client.headAsync(ReadConsistency.local()).thenApply(Head::position));
+        .thenApply(
+            head -> {
+              history.noteExpired(head.newestExpired());
+              return head.position();
+            });
   }
 
   /** The log itself says whether a filter is one, before the stream begins. */
