@@ -60,11 +60,24 @@ export interface RecordedEvent extends Readonly<EventFields> {
 export const OwnType = {
   /** What is left of an erased event: its position, version, recorded time and source. */
   ERASED: '_varve/Erased',
-  /** Follows an erasure in each source that it touched. */
+  /** Follows an erasure in each source that it touched. Its payload is an `ErasureNoticeData`. */
   ERASURE_NOTICE: '_varve/ErasureNotice',
   /** Stands for expired events. */
   MISSING: '_varve/Missing',
 } as const;
+
+/** The payload of an erasure notice. Delete your copies of the events that it covers. */
+export interface ErasureNoticeData {
+  /** The versions of the erased events, ascending. Empty if all had expired before. */
+  readonly versions: readonly number[];
+  /** The positions of the same events. */
+  readonly positions: readonly number[];
+  /** If present, the notice also covers every event of its source up to and including this version. */
+  readonly upToVersion?: number;
+  readonly reason: string;
+  /** The name of the token that was used; may be empty. */
+  readonly by: string;
+}
 
 /** @internal */
 export function toNewEvent(field: string, event: NewEvent): pb.NewEvent {

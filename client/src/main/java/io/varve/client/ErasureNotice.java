@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,19 +13,32 @@ import java.util.Optional;
  * Tells that events of one source were erased. Whoever keeps something of them must drop it.
  *
  * @param event the notice as it stands in the log, in that source
- * @param versions of the erased events, rising
+ * @param versions of the erased events, rising; empty if all had expired before
  * @param positions of the same events
  * @param reason why, as whoever erased them said
  * @param by the name of the token that was used, and for whom; may be empty
+ * @param upToVersion all events of the source up to this version are erased or have expired, and
+ *     their copies must be deleted too; 0 = the notice covers only {@code versions}
  */
 public record ErasureNotice(
-    Event event, List<Long> versions, List<Long> positions, String reason, String by) {
+    Event event,
+    List<Long> versions,
+    List<Long> positions,
+    String reason,
+    String by,
+    long upToVersion) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   public ErasureNotice {
     Objects.requireNonNull(event, "event");
     versions = List.copyOf(versions);
     positions = List.copyOf(positions);
+  }
+
+  /** A notice that covers only the events that it lists. */
+  public ErasureNotice(
+      Event event, List<Long> versions, List<Long> positions, String reason, String by) {
+    this(event, versions, positions, reason, by, 0);
   }
 
   /** What an event says, if it is a notice. */
@@ -40,7 +54,8 @@ public record ErasureNotice(
               numbers(data.path("versions")),
               numbers(data.path("positions")),
               data.path("reason").asText(),
-              data.path("by").asText()));
+              data.path("by").asText(),
+              data.path("upToVersion").asLong()));
     } catch (JsonProcessingException e) {
       // Somebody's own event, from before the type was reserved.
       return Optional.empty();
@@ -56,5 +71,11 @@ public record ErasureNotice(
   /** The source whose events were erased. */
   public String source() {
     return event.source();
+  }
+
+  /** Whether copies of the event with this source and version must be deleted. */
+  public boolean covers(String source, long version) {
+    return source.equals(source())
+        && (version <= upToVersion || Collections.binarySearch(versions, version) >= 0);
   }
 }

@@ -2,7 +2,6 @@ package io.varve.client.aggregates;
 
 import io.varve.client.AppendRequest;
 import io.varve.client.AppendResult;
-import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.NewEvent;
@@ -264,22 +263,22 @@ public final class Aggregates<S> {
     S state = start.state();
     long version = start.version();
     long position = start.position();
+    boolean metGone = false;
     ReadOptions rest =
         ReadOptions.builder().source(source).fromVersion(version + 1).tellMissing().build();
     try (EventStream events = client.read(rest)) {
       for (Event event : events) {
-        // The state may have something that is erased by now; so may one whose notice has expired.
-        boolean outdated =
-            event.isMissing()
-                ? start.version() > 0
-                : ErasureNotice.of(event)
-                    .filter(
-                        notice ->
-                            notice.versions().stream().anyMatch(one -> one <= start.version()))
-                    .isPresent();
-        if (outdated) {
-          forget(source);
-          return caughtUp(nothing(source));
+        // Not only at the notice: that may have expired, and applyGone may throw at a stub before
+        // it.
+        if (!metGone && (event.isErased() || event.isMissing() || event.isErasureNotice())) {
+          metGone = true;
+          if (start.version() > 0) {
+            forget(source);
+            return caughtUp(nothing(source));
+          }
+          if (mayHaveSnapshot(source)) {
+            forget(source);
+          }
         }
         state = fold(state, event);
         version = event.version();
@@ -287,6 +286,15 @@ public final class Aggregates<S> {
       }
     }
     return keep(new AggregateState<>(source, state, version, position), from.snapshotVersion());
+  }
+
+  /** A snapshot that is unusable, such as one of another fold version, can hold erased data too. */
+  private boolean mayHaveSnapshot(String source) {
+    try {
+      return snapshots.isPresent() && snapshots.get().load(source).isPresent();
+    } catch (Exception unreadable) {
+      return true;
+    }
   }
 
   private StateCache.Entry<S> nothing(String source) {

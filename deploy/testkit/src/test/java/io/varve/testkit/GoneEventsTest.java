@@ -22,6 +22,8 @@ import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
 import io.varve.client.aggregates.Aggregate;
 import io.varve.client.aggregates.Aggregates;
+import io.varve.client.aggregates.Snapshot;
+import io.varve.client.aggregates.SnapshotStore;
 import io.varve.client.commands.Command;
 import io.varve.client.commands.CommandResult;
 import io.varve.client.commands.Commands;
@@ -35,8 +37,10 @@ import io.varve.client.serialization.EventTypes;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.SnippetPage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,6 +50,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the Java client's readers make of erased and expired events, against a real node. */
 @VarveTest(freshLogPerTest = true)
@@ -77,7 +83,7 @@ class GoneEventsTest {
   }
 
   private final MemoryCheckpointStore store = new MemoryCheckpointStore();
-  private final Map<Long, String> addresses = new ConcurrentHashMap<>();
+  private final Map<Long, Event> addresses = new ConcurrentHashMap<>();
 
   private static long move(VarveClient client, String source, String address) {
     return client
@@ -100,8 +106,10 @@ class GoneEventsTest {
     // snippet: erased
     var projection =
         Projection.builder("addresses", store)
-            .handler((event, transaction) -> addresses.put(event.position(), event.data().toUtf8()))
-            .onErased((notice, transaction) -> notice.positions().forEach(addresses::remove))
+            .handler((event, transaction) -> addresses.put(event.position(), event))
+            .onErased(
+                (notice, transaction) ->
+                    addresses.values().removeIf(e -> notice.covers(e.source(), e.version())))
             .build();
     // end
     long ada = move(client, "ada", "here");
@@ -130,7 +138,7 @@ class GoneEventsTest {
     client.rules().trim("ada", 1);
     var builder =
         Projection.builder("addresses", store)
-            .handler((event, transaction) -> addresses.put(event.position(), ""));
+            .handler((event, transaction) -> addresses.put(event.position(), event));
     try (var runner = ProjectionRunner.start(client, builder.build())) {
       assertThatThrownBy(runner.done()::join)
           .hasStackTraceContaining("EventsGoneException")
@@ -270,6 +278,74 @@ class GoneEventsTest {
           .isInstanceOf(EventsGoneException.class);
       assertThat(commands.execute(new Count(EventSourceId.of(source), true)))
           .isInstanceOf(CommandResult.Appended.class);
+    }
+  }
+
+  private static final class Snapshots implements SnapshotStore<String> {
+    final Map<String, Snapshot<String>> bySource = new ConcurrentHashMap<>();
+
+    @Override
+    public Optional<Snapshot<String>> load(String source) {
+      return Optional.ofNullable(bySource.get(source));
+    }
+
+    @Override
+    public void save(String source, Snapshot<String> snapshot) {
+      bySource.put(source, snapshot);
+    }
+
+    @Override
+    public void delete(String source) {
+      bySource.remove(source);
+    }
+  }
+
+  enum SnapshotAge {
+    CURRENT,
+    BEHIND,
+    OF_ANOTHER_FOLD
+  }
+
+  @ParameterizedTest
+  @EnumSource(SnapshotAge.class)
+  void aLoadDeletesTheSnapshotOfAnErasedSource(SnapshotAge age, VarveClient client) {
+    Addresses aggregate = new Addresses();
+    Snapshots snapshots = new Snapshots();
+    int fold = aggregate.foldVersion() + (age == SnapshotAge.OF_ANOTHER_FOLD ? 1 : 0);
+    snapshots.save(
+        "ada", new Snapshot<>("a", 1, move(client, "ada", "a"), client.head().logIdentity(), fold));
+    if (age == SnapshotAge.BEHIND) {
+      move(client, "ada", "b");
+    }
+    client.erasures().erase(new Erasures.Selection.Source("ada"), "asked");
+
+    var aggregates =
+        Aggregates.builder(client, EventTypes.of(Moved.class), aggregate)
+            .snapshots(snapshots, 1)
+            .build();
+    assertThatThrownBy(() -> aggregates.load("ada")).isInstanceOf(EventsGoneException.class);
+    assertThat(snapshots.bySource).isEmpty();
+  }
+
+  @Test
+  void aLeaseWhoseNewestEventHasExpiredIsTakenOver(VarveClient client) {
+    var projection =
+        Projection.builder("addresses", store)
+            .filter(Filter.anyOf(FilterItem.builder().types("Moved").build()))
+            .partitions(1)
+            .lease(Duration.ofSeconds(1))
+            .handler((event, transaction) -> addresses.put(event.position(), event))
+            .build();
+    String lease = "$projection/addresses/1/lease/0";
+    for (String source : List.of("ada", "bob")) {
+      long expired = client.version(lease);
+      long position = move(client, source, "here");
+      try (var runner = ProjectionRunner.start(client, projection)) {
+        Eventually.holds("applied", () -> addresses.containsKey(position));
+        assertThat(runner.done()).isNotDone();
+      }
+      assertThat(client.version(lease)).isGreaterThan(expired);
+      client.rules().trim(lease, client.version(lease));
     }
   }
 }

@@ -3,6 +3,7 @@ package io.varve.gateway.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendRequest;
+import io.varve.client.Erasures;
 import io.varve.client.Event;
 import io.varve.client.GroupSettings;
 import io.varve.client.NewEvent;
@@ -13,6 +14,7 @@ import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.gateway.Gateway;
+import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Device;
 import io.varve.gateway.identity.IdentityRecords;
@@ -246,8 +248,44 @@ class ConsolePageTest {
         log.append(NewEvent.builder("leaving", "T").data(data).build());
       }
       log.rules().trim("leaving", 1);
-      erase(new ConsolePage(browser, keys.uri()));
+      ConsolePage there = new ConsolePage(browser, keys.uri());
+      erase(there);
+      eraseUnderAFilteredTail(there, log);
     }
+  }
+
+  private static void eraseUnderAFilteredTail(ConsolePage there, VarveClient log) {
+    there.open("/tail?filter=" + Http.encoded("{\"anyOf\":[{\"types\":[\"T\"]}]}"), "Tail");
+    there.awaitText(".view-head .state", "live");
+    log.append(NewEvent.builder("watched", "T").data("\"secret\"").build());
+    there.awaitText(".events", "secret");
+    log.erasures().erase(new Erasures.Selection.Source("watched"), "asked");
+    there.awaitText(".events", "_varve/ErasureNotice");
+    assertThat(there.text(".events")).doesNotContain("secret");
+  }
+
+  @Test
+  void theTailDropsTheEventsUpToANoticesVersion() {
+    page.open("/tail", "Tail");
+    page.awaitText(".view-head .state", "live");
+    // Only nodes can write notices, so the page is made to read another type as one.
+    browser.run(
+        """
+        const { decode } = TextDecoder.prototype;
+        TextDecoder.prototype.decode = function (...input) {
+          return decode.apply(this, input).replace('SyntheticNotice', '_varve/ErasureNotice');
+        };
+        """);
+    append(NewEvent.builder("tail/erased", "Covered").build());
+    append(NewEvent.builder("tail/other", "Unrelated").build());
+    append(NewEvent.builder("tail/erased", "Newer").build());
+    page.awaitText(".events", "Newer");
+    append(
+        NewEvent.builder("tail/erased", "SyntheticNotice")
+            .data("{\"positions\":[],\"upToVersion\":1}")
+            .build());
+    page.awaitText(".events", "_varve/ErasureNotice");
+    assertThat(page.text(".events")).contains("Unrelated", "Newer").doesNotContain("Covered");
   }
 
   private static void erase(ConsolePage there) {

@@ -24,6 +24,7 @@ export function show({ api, query, signal, go, fail }) {
 
   let paused = false;
   let waiting = [];
+  const eventOfRow = new WeakMap();
   let dropped = 0;
   let seen = 0;
   let arrivals = [];
@@ -47,7 +48,11 @@ export function show({ api, query, signal, go, fail }) {
         list.prepend(h('li', { class: 'gap' }, `${grouped(dropped)} events came meanwhile and are not kept here; the log has them.`));
         dropped = 0;
       }
-      const rows = waiting.map((event) => eventRow(event)).reverse();
+      const rows = waiting.map((event) => {
+        const row = eventRow(event);
+        eventOfRow.set(row, { source: event.source, position: event.position, version: event.version });
+        return row;
+      }).reverse();
       waiting = [];
       if (rows.length) {
         const top = list.getBoundingClientRect().top;
@@ -64,9 +69,11 @@ export function show({ api, query, signal, go, fail }) {
     });
   }
 
-  function forget(erased) {
-    waiting = waiting.filter((event) => !erased.has(event.position));
-    for (const row of [...list.children]) if (erased.has(Number(row.dataset.position))) row.remove();
+  function forget({ source, data: { positions, upToVersion = 0 } }) {
+    const listed = new Set(positions);
+    const isErased = (event) => event?.source === source && (listed.has(event.position) || event.version <= upToVersion);
+    waiting = waiting.filter((event) => !isErased(event));
+    for (const row of [...list.children]) if (isErased(eventOfRow.get(row))) row.remove();
   }
 
   function tell() {
@@ -89,7 +96,7 @@ export function show({ api, query, signal, go, fail }) {
     event(event) {
       setText(at, digits(event.position));
       if (hides && isSystem(event.source)) return;
-      if (event.type === '_varve/ErasureNotice') forget(new Set(event.data.positions));
+      if (event.type === '_varve/ErasureNotice') forget(event);
       seen++;
       const now = performance.now();
       const last = arrivals.at(-1);
@@ -129,7 +136,7 @@ export function show({ api, query, signal, go, fail }) {
   tell();
   const ticker = setInterval(tell, 1000);
   if (form.error) shows('refused', 'stopped');
-  else api.follow({ query: queryOf(form.filter), after: from, signal, on }).catch((error) => signal.aborted || on.failed(error));
+  else api.follow({ query: { ...queryOf(form.filter), erasures: true }, after: from, signal, on }).catch((error) => signal.aborted || on.failed(error));
 
   return {
     title: 'Tail',
