@@ -116,7 +116,7 @@
                       numbers.js, json.js, event-body.js, sse-parser.js, identity.js,
                       gateway.js, intent-record.js, buffer-model.js, memory-store.js, file-store.js, indexed-db-store.js,
                       places.js, users.js, pace.js,
-                      folds.js, list-fold.js, own-types.js, scope.js, source-view.js, sent-events.js, push-loop.js, stream-loop.js,
+                      folds.js, list-fold.js, own-types.js, scope.js, expiry-checks.js, source-view.js, sent-events.js, push-loop.js, stream-loop.js,
                       tabs.js, facade.js, held-entries.js, append-queue.js, sleep-watch.js,
                       intent-body.js, intents.js, verdicts.js, varve.js, open.js"/>
                   <filterchain>

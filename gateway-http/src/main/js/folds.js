@@ -84,9 +84,19 @@ class LatestFold {
     this.#show(key);
   }
 
-  /** The keys whose newest events stood at these positions have no value any more. */
-  erase(positions) {
-    for (const [key, event] of this.#base) if (positions.has(event.position)) this.apply({ key, tombstone: true });
+  /** The position of the oldest event in the base; Infinity if it has none. */
+  get oldestPosition() {
+    let oldest = Infinity;
+    for (const { position } of this.#base.values()) oldest = Math.min(oldest, position);
+    return oldest;
+  }
+
+  /** Removes the keys whose newest events are at these positions, or up to this version. Returns whether there were any. */
+  erase({ positions, upToVersion = 0 }) {
+    const listed = new Set(positions);
+    const { size } = this.#base;
+    for (const [key, event] of this.#base) if (listed.has(event.position) || event.version <= upToVersion) this.apply({ key, tombstone: true });
+    return this.#base.size < size;
   }
 
   /** Takes over the newest events of all keys. Pauses after each key that it has looked at. */

@@ -36,6 +36,7 @@ const DEFAULT_TIMING = Object.freeze({
   backoffMaxMs: 30_000,
   requestTimeoutMs: 30_000,
   watchdogMs: 45_000, // three missed heartbeats
+  expiryCheckMs: 180_000, // leaves time for retries and throttled timers within the promised five minutes
 });
 
 /** What the log takes of one event, unless its operator configured otherwise (docs/limits.md). */

@@ -24,6 +24,10 @@ class ListFold {
     return this.#shown;
   }
 
+  get oldestPosition() {
+    return [...this.#folds.values()].reduce((oldest, fold) => Math.min(oldest, fold.oldestPosition), Infinity);
+  }
+
   get dirty() {
     return this.#dirty.size > 0;
   }
@@ -36,12 +40,14 @@ class ListFold {
   }
 
   /**
-   * @param {Set<number>} positions
+   * @param {any} gone
    * @param {string} source
    */
-  erase(positions, source) {
-    this.#change(source, (fold) => fold.erase(positions));
+  erase(gone, source) {
+    if (!this.#folds.get(source)?.erase(gone)) return false;
+    this.#show(source);
     this.#dirty.add(source);
+    return true;
   }
 
   /**

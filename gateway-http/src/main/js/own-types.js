@@ -1,6 +1,6 @@
 // @ts-check
 
-/** The type of the event that follows an erasure in its source; its data has the erased `positions`. */
+/** The type of the event that follows an erasure in its source; its data has the erased `positions`, and may have `upToVersion`. */
 const NOTICE = '_varve/ErasureNotice';
 
 const OWN_TYPES = new Set([NOTICE, '_varve/Erased', '_varve/Missing']);

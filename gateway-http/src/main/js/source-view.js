@@ -1,5 +1,6 @@
 import { isCovered } from './buffer-model.js';
 import { asVarveError, invalid, plainError, VarveError } from './errors.js';
+import { ExpiryChecks } from './expiry-checks.js';
 import { LatestFold, ReduceFold } from './folds.js';
 import { decidedFor } from './intent-record.js';
 import { LIMITS } from './limits.js';
@@ -45,8 +46,10 @@ class SourceView {
   #begun = null; // what has come of the whole state, kept if a page fails
   #pageEvents = LIMITS.pageEvents;
   #takesMissing = false; // a pull from the start passes over what has expired
+  #firstVersion = null; // of the first event that the application's function has folded
+  #expiry;
 
-  constructor(host, scope, { reduce, initial, cacheAs }) {
+  constructor(host, scope, { reduce, initial, cacheAs, holdsEvents = true }) {
     this.#host = host;
     this.scope = scope;
     this[scope.isList ? 'prefix' : 'source'] = scope.name;
@@ -57,6 +60,8 @@ class SourceView {
     this.caughtUp = false;
     this.error = undefined;
     this.ready = new Promise((resolve) => (this.#resolveReady = resolve));
+    this.#expiry = new ExpiryChecks(host, this);
+    if (holdsEvents) this.#expiry.run(this.#closing.signal);
     this.#starting = this.#start();
   }
 
@@ -120,6 +125,8 @@ class SourceView {
         const epoch = this.#epoch;
         if (this.#isDefault) await this.#replace(this.scope.isList ? cached.events.map(({ event }) => event) : cached.events);
         else this.#fold.setBase(cached.state);
+        // An earlier release has not cached it.
+        this.#firstVersion = cached.firstVersion === undefined ? 1 : cached.firstVersion;
         this.#replacing = false;
         this.#baseAt = cached.position;
         if (epoch === this.#epoch) {
@@ -200,6 +207,35 @@ class SourceView {
 
   #scrubAfter(dropped) {
     dropped.then(() => this.#host.store.scrub?.()).catch((error) => this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a cached state could not be dropped')));
+  }
+
+  // --- expiry
+
+  /** No event in the base is older than this position; Infinity if it has none. */
+  get oldestPosition() {
+    if (this.#position === null) return Infinity;
+    if (this.#isDefault) return this.#fold.oldestPosition;
+    return this.#firstVersion === null ? Infinity : 1;
+  }
+
+  checkExpiry() {
+    this.#expiry.checkNow();
+  }
+
+  /** Drops the events of these sources up to their `expiredUpToVersion`. */
+  dropExpired(logIdentity, sources) {
+    if (this.#closing.signal.aborted || this.#position === null || logIdentity !== this.#logIdentity) return;
+    const expired = sources.filter(({ expiredUpToVersion }) => expiredUpToVersion > 0);
+    if (!this.#isDefault) {
+      if (expired.some(({ expiredUpToVersion }) => expiredUpToVersion >= (this.#firstVersion ?? Infinity))) this.#loadAgain();
+      return;
+    }
+    const dropped = expired.map(({ source, expiredUpToVersion }) => this.#fold.erase({ upToVersion: expiredUpToVersion }, source));
+    if (!dropped.includes(true)) return;
+    // Expiry does not move the position, and at the same position the store accepts only a whole state.
+    this.#persisted = null;
+    this.#scrubAfter(this.persist());
+    this.#notify();
   }
 
   // --- own entries
@@ -297,8 +333,11 @@ class SourceView {
         this.#seenTo = Math.max(this.#seenTo, to);
         return this.#loadAgain();
       }
-      if (event.type === NOTICE) this.#fold.erase(new Set(event.data.positions), event.source);
-      else if (!isOwnType(event)) this.#fold.apply(seenEvent(event));
+      if (event.type === NOTICE) this.#fold.erase(event.data, event.source);
+      else if (!isOwnType(event)) {
+        this.#fold.apply(seenEvent(event));
+        this.#firstVersion ??= event.version;
+      }
       this.#host.entries.echo(event);
       this.#position = event.position;
     }
@@ -381,6 +420,7 @@ class SourceView {
       const isEarly = (event) => event.position > page.asOf && this.#host.wished.records.has(decidedFor(event));
       if (this.#isDefault) begun.state.push(...page.events.filter((event) => !isEarly(event)));
       else begun.state = this.#fold.fold(begun.state, page.events.filter((event) => !isOwnType(event)).map(seenEvent));
+      begun.firstVersion ??= page.events.find((event) => !isOwnType(event))?.version;
       begun.own.push(...page.events.filter((event) => event.clientId === this.#host.clientId));
       Object.assign(begun, { position: page.asOf ?? page.next, lastSource: page.lastSource, lastKey: page.lastKey, more: page.more, count: begun.count + page.events.length });
       if (page.more) this.#notify();
@@ -388,6 +428,7 @@ class SourceView {
     const { position, own } = begun;
     if (this.#isDefault) await this.#replace(begun.state);
     else this.#fold.setBase(begun.state);
+    this.#firstVersion = begun.firstVersion ?? null;
     this.#replacing = false;
     this.#baseAt = position;
     this.refreshWishes();
@@ -418,6 +459,7 @@ class SourceView {
       this.#notify();
       more = page.more;
     }
+    this.checkExpiry();
   }
 
   async #pullEvents(parameters) {
@@ -466,7 +508,7 @@ class SourceView {
     const owed = [...this.#owed];
     if (!this.#isDefault) {
       if (this.#cacheAs !== undefined && this.#persisted !== to) {
-        await store.saveFold(this.scope.id, this.#cacheAs, { logIdentity, position: to, state: this.#fold.base, own });
+        await store.saveFold(this.scope.id, this.#cacheAs, { logIdentity, position: to, state: this.#fold.base, firstVersion: this.#firstVersion, own });
         this.#fold.dirty = false;
       }
       await store.dropLanded(this.source, to);

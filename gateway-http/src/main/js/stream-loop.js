@@ -19,6 +19,7 @@ class StreamLoop {
   #connection = null;
   #restreaming = null;
   #refused = ''; // the sources of the last stream, if it was refused for one of them
+  #interrupted = false; // the last stream ended for another reason than a change of sources
 
   constructor(host) {
     this.#host = host;
@@ -154,6 +155,8 @@ class StreamLoop {
         parser.push(value);
         if (chunk.hello !== null && !connection.open) {
           connection.open = true;
+          if (this.#interrupted) this.#host.publish({ t: 'reconnected' });
+          this.#interrupted = false;
           this.#refused = '';
           this.#backoff.reset();
           this.#host.syncFailed('stream', null);
@@ -173,6 +176,7 @@ class StreamLoop {
       throw asVarveError(error, 'NETWORK', 'the stream was cut');
     } finally {
       clearTimeout(watchdog);
+      this.#interrupted ||= connection.silent || !abort.signal.aborted;
       abort.abort(); // lets go of the connection, whatever the reason
       limit.done();
       this.#connection = null;

@@ -357,6 +357,9 @@ class Varve {
       case 'pulled':
         for (const view of this.#views) view.pulled(message);
         break;
+      case 'reconnected':
+        for (const view of this.#views) view.checkExpiry();
+        break;
       case 'rejected':
         this.#receiveRejected(message.entry);
         break;

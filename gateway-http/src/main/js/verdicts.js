@@ -45,7 +45,7 @@ class Verdicts {
   wake() {
     if (this.#view === null && this.#intents.records.size > 0 && !this.#stop.signal.aborted) {
       // The view keeps only its position: the verdicts go into the intents' records.
-      this.#view = this.#host.openView(new Scope(this.source), { reduce: () => null, initial: null, cacheAs: '_varve/position' });
+      this.#view = this.#host.openView(new Scope(this.source), { reduce: () => null, initial: null, cacheAs: '_varve/position', holdsEvents: false });
       this.#view.onChange(() => this.#wake.raise());
       this.#askWhenInDoubt();
     }
@@ -84,7 +84,7 @@ class Verdicts {
   pulled(events) {
     if (this.#view === null) return;
     this.#intents.change(events.flatMap((event) => {
-      const erased = event.type === NOTICE ? this.#erased(new Set(event.data.positions)) : [];
+      const erased = event.type === NOTICE ? this.#erased(event) : [];
       if (event.source !== this.source) return erased;
       return isOwnType(event) ? [...erased, ...this.#doubt()] : this.#decided(event);
     }));
@@ -109,14 +109,21 @@ class Verdicts {
 
   /**
    * An intent's data goes when the intent, its verdict or one of its decided events is erased.
-   * @param {Set<number>} positions
+   * @param {any} notice
    * @returns {VerdictChange[]}
    */
-  #erased(positions) {
-    return [...this.#intents.records.values()].flatMap(({ id, log, position = 0, verdictAt = 0, events = 0, body, reason }) => {
+  #erased(notice) {
+    const positions = new Set(notice.data.positions);
+    /**
+     * Records have no versions, but only the erasure of a whole source has `upToVersion`.
+     * @type {(source: string | undefined, position: number) => boolean}
+     */
+    const covers = (source, position) => positions.has(position) || (notice.data.upToVersion > 0 && source === notice.source && position > 0 && position < notice.position);
+    return [...this.#intents.records.values()].flatMap(({ id, log, source, position = 0, verdictAt = 0, events = 0, body, reason }) => {
       if (log !== this.#host.logIdentity) return [];
-      if (positions.has(verdictAt) && reason !== undefined) return [[id, { ...ERASED_FIELDS, reason: null }]];
-      const isHit = positions.has(position) || [...positions].some((erased) => erased >= verdictAt - events && erased <= verdictAt);
+      if (covers(this.source, verdictAt) && reason !== undefined) return [[id, { ...ERASED_FIELDS, reason: null }]];
+      const isHit = covers(`_varve/intents/${this.#host.clientId}`, position) || covers(this.source, verdictAt) || (events > 0 && covers(source, verdictAt))
+        || [...positions].some((erased) => erased >= verdictAt - events && erased <= verdictAt);
       return isHit && body !== undefined ? [[id, ERASED_FIELDS]] : [];
     });
   }

@@ -204,6 +204,10 @@ export class FakeGateway {
         return this.#page(seen.parameters, response);
       case 'GET /v1/latest':
         return this.#latest(seen.parameters, response);
+      case 'GET /v1/source':
+        return this.#answer(response, this.#source(seen.parameters.source));
+      case 'GET /v1/sources':
+        return this.#sources(seen.parameters, response);
       case 'GET /v1/stream':
         return this.#stream(url.searchParams, caller, response);
       default:
@@ -289,6 +293,19 @@ export class FakeGateway {
     if (this.events[position - 1]?.source !== `_varve/intents/${caller}`) return this.#answer(response, { decided: false, lost: true });
     const verdict = this.events[this.#verdicts.get(position) - 1];
     return this.#answer(response, { decided: verdict !== undefined, verdict: verdict?.key === undefined ? undefined : verdict });
+  }
+
+  #source(source) {
+    const events = this.events.filter((e) => e.source === source);
+    const kept = events.findIndex((e) => e.type !== '_varve/Missing');
+    return { source, version: events.length, expiredUpToVersion: (kept < 0 ? events.length : kept) || undefined };
+  }
+
+  #sources({ prefix, after = '', expiredFrom }, response) {
+    const expired = this.events.filter((e) => e.type === '_varve/Missing' && e.position >= Number(expiredFrom));
+    const names = [...new Set(expired.map((e) => e.source))].filter((name) => name.startsWith(prefix) && name > after).sort();
+    const page = names.slice(0, this.pageEvents);
+    return this.#answer(response, { sources: page.map((name) => this.#source(name)), more: page.length < names.length, next: page.at(-1) });
   }
 
   #page({ source, prefix = '', keyPrefix = '', after = '0', limit = '256', missing }, response) {

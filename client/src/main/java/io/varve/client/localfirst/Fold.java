@@ -2,6 +2,7 @@ package io.varve.client.localfirst;
 
 import io.varve.client.Event;
 import java.util.Collection;
+import java.util.OptionalLong;
 
 /**
  * How a source's events become its state, and what of them is kept in the file. The caller sees to
@@ -16,6 +17,9 @@ interface Fold<S> {
 
   /** Whether the newest event per key is all that is needed. */
   boolean latestOnly();
+
+  /** The lowest version of the events in the state; empty if it has none. */
+  OptionalLong oldestVersion();
 
   /** Forgets everything. */
   void reset();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.varve.client.Bytes;
+import io.varve.client.ErasureNotice;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.json.EventJson;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -225,9 +227,18 @@ final class IntentBook implements Fold<Boolean> {
   }
 
   /** Drops what erased verdicts have said. */
-  void erased(Set<Long> positions) {
+  void erased(ErasureNotice notice) {
+    Set<Long> positions = Set.copyOf(notice.positions());
+    // Versions of verdicts are not kept, but only the erasure of a whole source has upToVersion.
+    long allBefore =
+        notice.upToVersion() > 0 && notice.source().equals(verdictSource())
+            ? notice.event().position()
+            : 0;
     kept.values().stream()
-        .filter(intent -> positions.contains(intent.verdictPosition))
+        .filter(
+            intent ->
+                positions.contains(intent.verdictPosition)
+                    || (intent.verdictPosition > 0 && intent.verdictPosition < allBefore))
         .map(intent -> intent.id)
         .toList()
         .forEach(this::forget);
@@ -324,6 +335,11 @@ final class IntentBook implements Fold<Boolean> {
   @Override
   public boolean latestOnly() {
     return true;
+  }
+
+  @Override
+  public OptionalLong oldestVersion() {
+    return OptionalLong.empty();
   }
 
   @Override

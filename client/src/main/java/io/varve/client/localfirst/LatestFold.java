@@ -4,6 +4,7 @@ import io.varve.client.Event;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -37,6 +38,13 @@ final class LatestFold implements Fold<Map<String, LocalEvent>> {
   @Override
   public void apply(Event event) {
     put(latest, LocalEvent.of(event));
+  }
+
+  @Override
+  public OptionalLong oldestVersion() {
+    return latest.values().stream()
+        .mapToLong(event -> event.recorded().orElseThrow().version())
+        .min();
   }
 
   @Override

@@ -106,7 +106,7 @@ public final class LocalBuffer implements AutoCloseable {
         new Gateways(builder.gateways, builder.log, key, builder.requestTimeout, daemons);
     Sync sync = new Sync(gateways, storeThread, ledger, key.clientId(), this::moved);
     Pushing pushing = new Pushing(sync, status.push(), builder.requestTimeout);
-    this.pulling = new Pulling(sync, status.pull(), builder.silence);
+    this.pulling = new Pulling(sync, status.pull(), builder.silence, builder.expiryInterval);
     this.push =
         new SyncLoop(threads + "-push", status.push(), pushing, builder.retry, status::isOffline);
     this.pull =
@@ -489,6 +489,7 @@ public final class LocalBuffer implements AutoCloseable {
     private Optional<Executor> executor = Optional.empty();
     private Duration requestTimeout = Duration.ofSeconds(30);
     private Duration silence = Duration.ofSeconds(45);
+    private Duration expiryInterval = ExpiryChecks.INTERVAL;
     private RetryPolicy retry =
         new RetryPolicy(Duration.ofMillis(250), Duration.ofSeconds(30), 2.0, Integer.MAX_VALUE);
     private long maxPending = 100_000;
@@ -590,6 +591,12 @@ public final class LocalBuffer implements AutoCloseable {
      */
     public Builder streamTimeout(Duration streamTimeout) {
       this.silence = positive(streamTimeout, "streamTimeout");
+      return this;
+    }
+
+    /** Shortens the time between expiry checks, for tests. */
+    Builder expiryInterval(Duration interval) {
+      this.expiryInterval = interval;
       return this;
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.h2.mvstore.Cursor;
 
 /**
@@ -215,7 +216,7 @@ final class OpenSources {
       return;
     }
     if (OwnType.isOwn(event.type())) {
-      ErasureNotice.of(event).ifPresent(notice -> forget(source, Set.copyOf(notice.positions())));
+      ErasureNotice.of(event).ifPresent(notice -> erased(source, notice));
     } else if (!source.fold().supersedes(event)) {
       keep(source, recorded);
       source.apply(event);
@@ -224,22 +225,40 @@ final class OpenSources {
     position(source, event.position());
   }
 
-  /** Drops what is kept of erased events, and folds the rest anew. */
-  private void forget(SourceState<?> source, Set<Long> positions) {
-    List<String> erased = new ArrayList<>();
-    intents.erased(positions);
+  private void erased(SourceState<?> source, ErasureNotice notice) {
+    intents.erased(notice);
+    forget(source, event -> notice.covers(event.source(), event.version()));
+  }
+
+  /** Whether an open source's state has an event at or below a version. */
+  boolean holdsUpTo(String name, long version) {
+    SourceState<?> source = open.get(name);
+    return source != null
+        && source.fold().oldestVersion().stream().anyMatch(oldest -> oldest <= version);
+  }
+
+  /** Drops a source's events up to a version, unless the buffer follows another log by now. */
+  void expired(UUID log, String name, long upToVersion) {
+    if (identity.learn(log) && holdsUpTo(name, upToVersion)) {
+      together(() -> forget(open.get(name), event -> event.version() <= upToVersion));
+    }
+  }
+
+  /** Drops erased or expired events, and folds the rest again. */
+  private void forget(SourceState<?> source, Predicate<Event> isGone) {
+    List<String> gone = new ArrayList<>();
     source.resetMerged();
     store.states(
         source.number(),
         (key, json) -> {
           Event event = EventJson.readRecorded(json);
-          if (positions.contains(event.position())) {
-            erased.add(key);
+          if (isGone.test(event)) {
+            gone.add(key);
           } else {
             source.restore(event);
           }
         });
-    erased.forEach(key -> store.clearState(source.number(), key));
+    gone.forEach(key -> store.clearState(source.number(), key));
     store.scrubAtClose();
   }
 

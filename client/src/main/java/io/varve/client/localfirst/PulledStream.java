@@ -87,7 +87,7 @@ final class PulledStream {
    *
    * @throws GatewayException if it ends otherwise
    */
-  void follow(ByteQueue body) throws GatewayException, InterruptedException {
+  void follow(ByteQueue body, ExpiryChecks expiry) throws GatewayException, InterruptedException {
     while (!over) {
       read(body);
       if (!items.isEmpty()) {
@@ -98,6 +98,11 @@ final class PulledStream {
         items.clear();
         // Until it is taken over, nothing more is asked for: the gateway slows down.
         sync.take(from, open.keySet(), batch);
+      }
+      // Heartbeats bring an idle stream here. Events wait for one check at most.
+      boolean checks = !over;
+      while (checks) {
+        checks = expiry.checkNext() && !body.ready();
       }
     }
   }

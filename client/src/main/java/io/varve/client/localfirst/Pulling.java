@@ -23,6 +23,7 @@ final class Pulling implements SyncLoop.Round {
   private final Sync sync;
   private final LoopState loop;
   private final Duration silence;
+  private final Duration expiryInterval;
   private final PulledPages pages;
   private final Refusals refusals = new Refusals();
   private final PulledStream.Streak streak = new PulledStream.Streak();
@@ -30,10 +31,11 @@ final class Pulling implements SyncLoop.Round {
   /**
    * @param silence after how long without a byte a stream is given up
    */
-  Pulling(Sync sync, LoopState loop, Duration silence) {
+  Pulling(Sync sync, LoopState loop, Duration silence, Duration expiryInterval) {
     this.sync = sync;
     this.loop = loop;
     this.silence = silence;
+    this.expiryInterval = expiryInterval;
     this.pages = new PulledPages(sync);
   }
 
@@ -150,7 +152,7 @@ final class Pulling implements SyncLoop.Round {
     long began = System.nanoTime();
     PulledStream stream = new PulledStream(sync, loop, pages, refusals, streak, silence, open);
     try (ByteQueue body = sync.gateways().stream("/v1/stream" + query)) {
-      stream.follow(body);
+      stream.follow(body, new ExpiryChecks(sync, open.keySet(), expiryInterval));
     } catch (GatewayException e) {
       ended(open, e, System.nanoTime() - began, stream.retryMillis());
     } finally {

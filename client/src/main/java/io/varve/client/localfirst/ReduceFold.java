@@ -3,6 +3,7 @@ package io.varve.client.localfirst;
 import io.varve.client.Event;
 import java.util.Collection;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ final class ReduceFold<S> implements Fold<S> {
   private final S initial;
   private final BiFunction<S, LocalEvent, S> reduce;
   private S merged;
+  private OptionalLong oldestVersion = OptionalLong.empty();
   private @Nullable LocalBufferException failure;
 
   ReduceFold(S initial, BiFunction<S, LocalEvent, S> reduce) {
@@ -37,10 +39,14 @@ final class ReduceFold<S> implements Fold<S> {
   public void reset() {
     merged = initial;
     failure = null;
+    oldestVersion = OptionalLong.empty();
   }
 
   @Override
   public void apply(Event event) {
+    if (oldestVersion.isEmpty()) {
+      oldestVersion = OptionalLong.of(event.version());
+    }
     if (failure != null) {
       return;
     }
@@ -53,6 +59,11 @@ final class ReduceFold<S> implements Fold<S> {
               "reduce failed at position " + event.position() + " of " + event.source() + ": " + e,
               e);
     }
+  }
+
+  @Override
+  public OptionalLong oldestVersion() {
+    return oldestVersion;
   }
 
   @Override

@@ -73,6 +73,7 @@ final class FakeGateway implements AutoCloseable {
 
   volatile int maxEventBytes = 1 << 20;
   volatile int maxBodyBytes = 6 << 20;
+  volatile long expiredUpToVersion;
   volatile int pageSize = 1_000;
 
   /** So many pushes are looked at; what comes after them finds no cluster. */
@@ -226,6 +227,8 @@ final class FakeGateway implements AutoCloseable {
       case "/v1/origin" -> origin(exchange, caller, query);
       case "/v1/head" -> answer(exchange, identified().put("head", log.head()));
       case "/v1/events" -> page(exchange, query);
+      case "/v1/source" ->
+          answer(exchange, identified().put("expiredUpToVersion", expiredUpToVersion));
       case "/v1/latest" -> latest(exchange, query);
       case "/v1/stream" -> stream(exchange, query);
       default -> throw new Refusal(404, "NOT_FOUND", path);

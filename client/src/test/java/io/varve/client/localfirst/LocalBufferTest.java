@@ -719,4 +719,23 @@ class LocalBufferTest {
     assertThatThrownBy(() -> open(builder("b").gateway(NOWHERE).keyPair(rsa.generateKeyPair())))
         .hasMessageContaining("keyPair: must be an EC key pair on P-256");
   }
+
+  @Test
+  void dropsExpiredKeysWhileConnected() {
+    List.of("1", "2", "3").forEach(key -> log.append(paint(key, "red")));
+    var canvas =
+        open(builder("a").gateway(gateway.uri()).expiryInterval(Duration.ofNanos(1)))
+            .source("canvas");
+    get(canvas.caughtUp());
+    int streams = gateway.streams.get();
+    int loads = gateway.latestReads.get();
+
+    for (List<String> left : List.of(List.of("2", "3"), List.of("3"))) {
+      gateway.expiredUpToVersion = 3L - left.size();
+      log.append(NewEvent.builder("other", "InPlaceOfAHeartbeat").build());
+      Eventually.value(() -> List.copyOf(canvas.state().keySet()), left::equals);
+    }
+    assertThat(gateway.streams).hasValue(streams);
+    assertThat(gateway.latestReads).hasValue(loads);
+  }
 }

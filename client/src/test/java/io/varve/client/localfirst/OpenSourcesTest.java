@@ -98,6 +98,35 @@ class OpenSourcesTest {
     }
   }
 
+  @Test
+  void aNoticeCoversEventsAndVerdictsUpToItsVersion(@TempDir Path directory) {
+    KeptIntent intent = IntentBook.draft(NewEvent.builder("other", "Wished").build(), "");
+    String verdicts = Intents.VERDICT_SOURCES + "client";
+    log.append(NewEvent.builder("s", "T").key("erased").build());
+    log.append(NewEvent.builder("s", "T").key("stays").build());
+    log.append(NewEvent.builder(verdicts, Intents.ACCEPTED).key(intent.id).build());
+    for (String name : List.of("s", verdicts)) {
+      log.append(
+          NewEvent.builder(name, "_varve/ErasureNotice")
+              .data("{\"versions\":[],\"positions\":[],\"upToVersion\":1}")
+              .build());
+    }
+    try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
+      OpenSources sources = Ledger.open(store, "client", 1).sources();
+      sources.intents().add(intent);
+      sources.openVerdicts();
+      var source = open(sources);
+
+      sources.pulled(log.identity(), Set.of("s", verdicts), List.of(at(1), at(2), at(3), at(4)));
+      assertThat(source.view().state()).containsOnlyKeys("stays");
+      assertThat(open(sources).view().state()).containsOnlyKeys("stays");
+      assertThat(sources.intents().all()).hasSize(1);
+
+      sources.pulled(log.identity(), Set.of(verdicts), List.of(at(5)));
+      assertThat(sources.intents().all()).isEmpty();
+    }
+  }
+
   private static SourceState<Map<String, LocalEvent>> open(OpenSources sources) {
     LatestFold fold = new LatestFold();
     SourceState<Map<String, LocalEvent>> source =

@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.Erasures;
+import io.varve.client.ListSourcesOptions;
 import io.varve.client.NewEvent;
+import io.varve.client.ReadConsistency;
+import io.varve.client.SourceState;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.gateway.http.Http;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.sse.Http1Sse;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +47,11 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
   }
 
   private LocalBuffer open() {
-    return LocalBuffer.builder().gateway(gateway.uri()).directory(directory).open();
+    return open(directory);
+  }
+
+  private LocalBuffer open(Path folder) {
+    return LocalBuffer.builder().gateway(gateway.uri()).directory(folder).open();
   }
 
   @Test
@@ -175,6 +184,140 @@ class GoneEventsGatewayTest extends WholeGatewayTest {
       Eventually.value(() -> source.state().keySet(), Set.of("2")::equals);
       paint(name, "3", "live");
       Eventually.value(() -> source.state().keySet(), Set.of("2", "3")::equals);
+    }
+  }
+
+  @Test
+  void aBufferDropsExpiredEventsAtItsNextConnection() throws IOException {
+    String keyed = fresh("canvas/");
+    String reduced = fresh("canvas/");
+    for (String name : List.of(keyed, reduced)) {
+      paint(name, "1", "secret");
+      paint(name, "2", "stays");
+    }
+    for (String expected : List.of("12", "2")) {
+      try (LocalBuffer buffer = open()) {
+        var latest = buffer.source(keyed);
+        LocalSource<String> folded =
+            buffer.source(reduced, "", (state, event) -> state + event.key());
+        Eventually.value(() -> String.join("", latest.state().keySet()), expected::equals);
+        Eventually.value(folded::state, expected::equals);
+      }
+      log.rules().trim(keyed, 1);
+      log.rules().trim(reduced, 1);
+    }
+    assertThat(bufferFiles()).contains("stays").doesNotContain("secret");
+  }
+
+  @Test
+  void expiredFromSkipsSourcesThatExpiredEarlierOrNotAtAll() {
+    String prefix = fresh("canvas/") + "/";
+    long newest = 0;
+    for (int i = 10; i < 22; i++) {
+      newest = paint(prefix + i, "k", "red");
+      log.rules().trim(prefix + i, 1);
+    }
+    paint(prefix + "kept", "k", "red");
+    String path = "/v1/sources?prefix=" + prefix + "&expiredFrom=";
+
+    JsonNode page = asAlice.get(path + newest).json();
+    assertThat(page.findValuesAsText("source")).containsExactly(prefix + 21);
+    assertThat(page.findValuesAsText("expiredUpToVersion")).containsExactly("1");
+    assertThat(asAlice.get(path + (newest + 1)).json().path("sources")).isEmpty();
+    assertThat(asAlice.get("/v1/source?source=" + prefix + "kept").json().has("expiredUpToVersion"))
+        .isFalse();
+    assertThat(
+            log.listSources(
+                ListSourcesOptions.builder()
+                    .prefix(prefix)
+                    .expiredFrom(newest)
+                    .pageSize(1)
+                    .build()))
+        .as("a scan that stops early lists the source to resume after")
+        .extracting(SourceState::source)
+        .containsExactly(prefix + 19, prefix + 21);
+  }
+
+  private Http1Sse stream(String query) {
+    return new Http1Sse(gateway.uri().getPort(), query, "Authorization: Bearer " + aliceToken);
+  }
+
+  @Test
+  void aNewStreamGetsNoExpiredEventFromTheGatewaysMemory() {
+    String source = fresh("canvas/");
+    String query = "?source=" + source + "&after=" + head();
+    try (Http1Sse live = stream(query)) {
+      live.next("caught-up");
+      paint(source, "k", "secret");
+      long kept = paint(source, "k", "stays");
+      assertThat(live.positions(2)).endsWith(kept);
+      log.rules().trim(source, 1);
+
+      try (Http1Sse tolerant = stream(query + "&missing=true");
+          Http1Sse strict = stream(query)) {
+        assertThat(tolerant.next("message").data()).contains("_varve/Missing");
+        assertThat(tolerant.positions(1)).containsExactly(kept);
+        tolerant.next("caught-up");
+        assertThat(strict.rest().toString()).contains("EVENTS_MISSING").doesNotContain("secret");
+      }
+    }
+  }
+
+  @Test
+  void aFilterSelectsTheNoticesOfItsSourcesOnlyIfAsked() {
+    String source = fresh("canvas/");
+    String plain =
+        "?after="
+            + head()
+            + "&filter="
+            + Http.encoded("{\"anyOf\":[{\"source\":\"" + source + "\",\"types\":[\"Painted\"]}]}");
+    String asking = plain + "&erasures=true";
+    try (Http1Sse without = stream(plain);
+        Http1Sse with = stream(asking)) {
+      long erased = paint(source, "1", "secret");
+      for (Http1Sse live : List.of(without, with)) {
+        assertThat(live.positions(1)).containsExactly(erased);
+      }
+      erase(paint(fresh("private/"), "1", "unreadable"));
+      erase(erased);
+      long notice = log.source(source, ReadConsistency.linearizable()).lastPosition();
+      long later = paint(source, "2", "stays");
+
+      assertThat(without.positions(1)).containsExactly(later);
+      assertThat(with.positions(2)).containsExactly(notice, later);
+      try (Http1Sse late = stream(asking)) {
+        assertThat(late.positions(2)).containsExactly(notice, later);
+      }
+    }
+    assertThat(asAlice.get("/v1/events" + plain).json().findValuesAsText("type"))
+        .containsExactly("Painted");
+    assertThat(asAlice.get("/v1/events" + asking).json().findValuesAsText("type"))
+        .containsExactly("_varve/ErasureNotice", "Painted");
+  }
+
+  @Test
+  void aCopiedBufferResendsAnEventWhoseNumberWasErased(@TempDir Path copy) throws IOException {
+    String source = fresh("canvas/");
+    open().close();
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    String original = push(directory, source, "Original");
+    log.erasures().erase(new Erasures.Selection.Source(source), "asked");
+
+    assertThat(push(copy, source, "Copied")).isNotEqualTo(original);
+    assertThat(asAlice.get("/v1/events?source=" + source).json().findValuesAsText("type"))
+        .containsExactly("_varve/Erased", "_varve/ErasureNotice", "Copied");
+  }
+
+  /** Returns the buffer's id after the event has landed. */
+  private String push(Path folder, String source, String type) {
+    try (LocalBuffer buffer = open(folder)) {
+      buffer.append(NewEvent.builder(source, type).build());
+      buffer.landed().join();
+      return buffer.bufferId();
     }
   }
 }
