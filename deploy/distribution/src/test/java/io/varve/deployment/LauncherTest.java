@@ -285,7 +285,7 @@ class LauncherTest {
 
   /** macOS has a stub in /usr/bin; version managers have a directory of shims. */
   @ParameterizedTest
-  @CsvSource({"usr/bin, false", "usr/bin, true", "manager/shims, false"})
+  @CsvSource({"usr/bin, false", "usr/bin, true", "a=manager/shims, false"})
   void stubIsAskedForItsJdk(String stubs, boolean inJavaHome) throws Exception {
     Path bin = Files.createDirectories(directory.resolve(stubs));
     script(bin.resolve("javac"), "exit 1");
@@ -338,7 +338,10 @@ class LauncherTest {
     environment.put("JAVA_HOME", jdk("older", "1.8.0_402").toString());
     environment.put("PATH", jdk + "/bin:" + System.getenv("PATH"));
 
-    assertThat(run("head").exit).isZero();
+    Run run = run("head");
+
+    assertThat(run.exit).isZero();
+    assertThat(run.err).contains("ignoring JAVA_HOME=");
   }
 
   @Test
