@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * Allows {@code --log} before a command's name. It cannot be an inherited option like {@code
@@ -14,7 +15,11 @@ final class LeadingLogFlag {
 
   private LeadingLogFlag() {}
 
-  /** Returns the arguments with each leading {@code --log} moved behind the last subcommand. */
+  /**
+   * Returns the arguments with each leading {@code --log} moved behind the last subcommand.
+   *
+   * @throws ParameterException if that command does not take it
+   */
   static String[] moveToSubcommand(CommandLine root, List<String> arguments) {
     List<String> result = new ArrayList<>();
     List<String> moved = new ArrayList<>();
@@ -32,10 +37,22 @@ final class LeadingLogFlag {
       boolean takesValue = isLog || (option != null && option.arity().min() > 0);
       int end = next + (takesValue && name.equals(argument) ? 2 : 1);
       if (end > arguments.size()) {
+        if (isLog) {
+          throw new ParameterException(command, FLAG + " needs the name of a log");
+        }
         break;
       }
       (isLog ? moved : result).addAll(arguments.subList(next, end));
       next = end;
+    }
+    if (!moved.isEmpty() && command.getCommandSpec().findOption(FLAG) == null) {
+      throw new ParameterException(
+          command,
+          "'"
+              + command.getCommandSpec().qualifiedName()
+              + "' takes no "
+              + FLAG
+              + (command.getSubcommands().isEmpty() ? "" : ", and none of its commands follows"));
     }
     result.addAll(moved);
     result.addAll(arguments.subList(next, arguments.size()));

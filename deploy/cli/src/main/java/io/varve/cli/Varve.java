@@ -87,7 +87,12 @@ public final class Varve implements Callable<Integer> {
     }
     Varve varve = new Varve();
     CommandLine line = varve.commandLine(console, args);
-    int code = line.execute(LeadingLogFlag.moveToSubcommand(line, List.of(args)));
+    int code;
+    try {
+      code = line.execute(LeadingLogFlag.moveToSubcommand(line, List.of(args)));
+    } catch (ParameterException e) {
+      code = varve.usage(console, e);
+    }
     Optional<String> unwritten = console.out().failure();
     if (unwritten.isPresent() && code == ExitCode.DONE.code() && !console.out().readerHasLeft()) {
       // Not "refused": what the command was to do may be done.
@@ -115,6 +120,7 @@ public final class Varve implements Callable<Integer> {
     line.setUsageHelpWidth(100);
     // "@FILE" is a payload here, not a file of arguments.
     line.setExpandAtFiles(false);
+    line.setAllowSubcommandsAsOptionParameters(true);
     line.setAbbreviatedOptionsAllowed(false);
     line.setExecutionStrategy(
         parsed -> {

@@ -25,13 +25,34 @@ class LeadingLogFlagTest {
     assertThat(run(cli, "log drop read --yes").exit()).isZero();
   }
 
+  @Test
+  void valuesMaySpellSubcommands(Cli cli) {
+    assertThat(run(cli, "erase --source status --json").done().get("events").asInt()).isZero();
+  }
+
+  @Test
+  void eraseStatusAcceptsTheFlag(Cli cli) {
+    assertThat(run(cli, "erase --log default status --json").out()).contains("\"gone\"");
+  }
+
+  @Test
+  void verifyRefusesAnUnknownLog(Cli cli) {
+    Cli.Result result = run(cli, "--log nope verify");
+
+    assertThat(result.exit()).isOne();
+    assertThat(result.err()).contains("there is no log named");
+  }
+
   @ParameterizedTest
   @CsvSource({
-    "--log a cluster describe, Unknown option",
-    "--log a log drop b, Unknown option",
+    "--log a cluster describe, takes no",
+    "--log a log drop b, takes no",
+    "--log a backup dir, takes no",
+    "--log a raed, none of its commands follows",
+    "--log a bench append --logs 2, exclude each other",
     "--log a read --log b, only once",
     "--log= read, is empty",
-    "erase --log, Missing required parameter"
+    "erase --log, needs the name"
   })
   void misplacedLogIsAUsageError(String arguments, String message, Cli cli) {
     Cli.Result result = run(cli, arguments);

@@ -149,6 +149,9 @@ public final class BenchAppendCommand extends BenchLoadCommand {
     range("--tags", tags, 0, MAX_TAGS);
     range("--subscribers", subscribers, 0, MAX_SUBSCRIBERS);
     if (logs != null) {
+      if (logFlag().isPresent()) {
+        throw new UsageException("--log and --logs exclude each other");
+      }
       range("--logs", logs, 1, sources());
       if (subscribers > 0) {
         throw new UsageException("--logs and --subscribers exclude each other");

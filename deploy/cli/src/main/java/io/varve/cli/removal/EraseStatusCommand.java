@@ -50,6 +50,13 @@ public final class EraseStatusCommand extends ClientCommand {
       description = "How long to wait, as in 90s or 2h. Default: 1h.")
   private String patience = "1h";
 
+  @Option(
+      names = "--log",
+      paramLabel = "NAME",
+      description = "Has no effect: the status covers all logs.")
+  @SuppressWarnings("unused") // 0.3 accepts 'erase --log NAME status'.
+  private String log = "";
+
   public EraseStatusCommand(GlobalOptions globals, Console console) {
     super(globals, console);
   }

@@ -11,6 +11,7 @@ import io.varve.cli.command.UsageException;
 import io.varve.cli.text.TextTable;
 import io.varve.client.ChainHash;
 import io.varve.client.ClusterDescription;
+import io.varve.client.ErrorCode;
 import io.varve.client.LogDescription;
 import io.varve.client.UnimplementedException;
 import io.varve.client.VarveClient;
@@ -84,6 +85,7 @@ public final class VerifyCommand extends EventsCommand {
     private Optional<ChainHash> head = Optional.empty();
     private Optional<ChainHash> common = Optional.empty();
     private String failure = "";
+    private Optional<VarveException> logNotFound = Optional.empty();
 
     /** Its store may not show it: what it has not applied is in its Raft log. */
     private Optional<String> diverged = Optional.empty();
@@ -113,6 +115,7 @@ public final class VerifyCommand extends EventsCommand {
         return Optional.of(hash);
       } catch (VarveException e) {
         failure = String.valueOf(e.getMessage());
+        logNotFound = Optional.of(e).filter(error -> error.code() == ErrorCode.LOG_NOT_FOUND);
         return Optional.empty();
       }
     }
@@ -201,6 +204,9 @@ public final class VerifyCommand extends EventsCommand {
   /** Compares one log; the result has its name unless that is empty. */
   private static ExitCode compare(List<Node> asked, String log, Output output) {
     answering(asked).forEach(node -> node.head = node.ask(0));
+    if (asked.stream().allMatch(node -> node.logNotFound.isPresent())) {
+      throw asked.get(0).logNotFound.orElseThrow();
+    }
     requireDistinct(answering(asked));
     boolean sameLog = answering(asked).stream().map(Node::log).distinct().count() <= 1;
     long newest = sameLog ? heads(asked).max().orElse(0) : 0;
