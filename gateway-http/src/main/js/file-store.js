@@ -269,7 +269,7 @@ class FileStore extends MemoryStore {
     for (const op of ops) this.model.apply(op);
     return new Promise((resolve, reject) => {
       this.#queue.push({ json: JSON.stringify(ops).slice(1, -1), count: ops.length, resolve, reject });
-      this.#writing ??= this.#write().finally(() => (this.#writing = null));
+      this.#writing ??= this.#write();
     });
   }
 
@@ -316,6 +316,8 @@ class FileStore extends MemoryStore {
       }
       for (const { resolve } of group) resolve();
     }
+    // In the same turn as the last check of the queue: a commit in between would never be written.
+    this.#writing = null;
   }
 
   async #writeLine(json) {

@@ -170,3 +170,13 @@ test('a kill at any instant loses nothing that was saved', { timeout: 300_000 },
   assert.equal(kills, 25, 'every writer was killed, not ended');
   assert.ok(saved.size >= 25);
 });
+
+test('a commit that directly follows the end of a write is written', { timeout: 60_000 }, async () => {
+  const store = await opened(fileStore(directory()));
+  await store.commit([['identity', 'first']]);
+  await store.commit([['identity', 'second']]);
+  await store.close();
+  const reopened = await opened(store.anew());
+  assert.equal((await reopened.load()).logIdentity, 'second');
+  await reopened.close();
+});
