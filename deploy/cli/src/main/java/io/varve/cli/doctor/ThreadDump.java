@@ -3,12 +3,10 @@ package io.varve.cli.doctor;
 import io.varve.client.NodeReport;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** What the threads of another JVM on this machine do. */
@@ -31,17 +29,22 @@ final class ThreadDump {
       return "none: it takes a JDK, and there is no " + jcmd + "\n";
     }
     try {
-      Process process =
-          new ProcessBuilder(jcmd.toString(), Long.toString(node.processId()), "Thread.print")
-              .redirectErrorStream(true)
-              .start();
-      process.getOutputStream().close();
-      CompletableFuture<String> text =
-          CompletableFuture.supplyAsync(() -> read(process.getInputStream()));
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly(); // A JVM that hangs does not answer. This ends the text.
+      // Not a pipe: Java 25 pauses the node until its dump has been read.
+      Path file = Files.createTempFile("varve-threads-", ".txt");
+      try (InputStream text = Files.newInputStream(file)) {
+        Process process =
+            new ProcessBuilder(jcmd.toString(), Long.toString(node.processId()), "Thread.print")
+                .redirectErrorStream(true)
+                .redirectOutput(file.toFile())
+                .start();
+        process.getOutputStream().close();
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+          process.destroyForcibly(); // A JVM that hangs does not answer.
+        }
+        return new String(text.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+      } finally {
+        Files.delete(file);
       }
-      return text.join();
     } catch (IOException e) {
       return "none: " + e.getMessage() + "\n";
     }
@@ -57,13 +60,5 @@ final class ThreadDump {
         .map(began -> Duration.between(began, node.started().get()).abs())
         .filter(apart -> apart.compareTo(START) < 0)
         .isPresent();
-  }
-
-  private static String read(InputStream from) {
-    try {
-      return new String(from.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }
