@@ -36,7 +36,9 @@ class ApiBaselineTest {
                 Stream.of(type.getGenericInterfaces()))
             .map(Type::getTypeName)
             .collect(Collectors.joining(", "));
-    api.add(type.toGenericString() + (above.isEmpty() ? "" : " is " + above));
+    // Only newer JDKs print these modifiers.
+    String declaration = type.toGenericString().replaceFirst(" (non-)?sealed ", " ");
+    api.add(declaration + (above.isEmpty() ? "" : " is " + above));
     for (Field field : type.getDeclaredFields()) {
       if (isVisible(field.getModifiers()) && !field.isSynthetic()) {
         api.add(field.toGenericString());
