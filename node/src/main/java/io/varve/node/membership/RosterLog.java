@@ -26,7 +26,7 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * The membership as it stands in the log: one event for each change in the source {@value #SOURCE},
+ * The membership as it stands in the log: one event for each change in the source {@link #SOURCE},
  * keyed by the member's id. So it is as durable, ordered and visible as everything else.
  */
 public final class RosterLog {

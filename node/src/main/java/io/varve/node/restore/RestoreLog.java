@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The restores that a log has behind it, as they stand in the source {@value #SOURCE}: an event
- * when one begins the log anew, and one when a majority of the new members has it.
+ * The restores that a log has behind it, as they stand in the source {@link #SOURCE}: an event when
+ * one begins the log anew, and one when a majority of the new members has it.
  */
 public final class RestoreLog {
 
