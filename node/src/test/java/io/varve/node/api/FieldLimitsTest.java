@@ -301,6 +301,7 @@ class FieldLimitsTest {
     RULES.put("ReadLatestRequest.after_source", name());
     RULES.put("ReadLatestRequest.limit", limitOfPage());
     RULES.put("ReadLatestRequest.as_of", number());
+    RULES.put("ListSourcesRequest.expired_from", number());
     RULES.put("ListSourcesRequest.prefix", name());
     RULES.put("ListSourcesRequest.after_source", name());
     RULES.put("ListSourcesRequest.limit", limitOfPage());
