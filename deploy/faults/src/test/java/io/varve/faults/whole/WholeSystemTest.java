@@ -3,12 +3,14 @@ package io.varve.faults.whole;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@link RandomHistory} in this process: every fourth seed on three nodes, the others on one. */
 @Tag("integration")
+@Timeout(600)
 class WholeSystemTest {
   static LongStream seeds() {
     return RandomHistory.seeds(4);
