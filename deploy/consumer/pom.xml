@@ -72,6 +72,13 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
       <!-- Maven itself says what is on a consumer's class paths; the test compiles and runs with them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
