@@ -103,6 +103,10 @@ final class RevocationFiles {
         what + ", restore, and repeat the revocations that are newer than the restored state");
   }
 
+  long bytes() {
+    return parts.stream().mapToLong(part -> part.item.bytes()).sum();
+  }
+
   Writer writer() {
     return new Writer();
   }

@@ -1,6 +1,5 @@
 package io.varve.backup;
 
-import com.google.common.collect.Iterables;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hashing;
 import io.varve.gateway.identity.IdentityRecords;
@@ -11,12 +10,14 @@ import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.OwnSource;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * The revocations of the logs in a target, kept beside their backups: a restore of an earlier state
@@ -38,10 +39,19 @@ public final class Revocations {
           .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.ERASURES.source()))
           .build();
 
+  /** About 600,000 of the smallest records, whose hashes take 60 MiB. */
+  private static final long BYTES_PER_PASS = 128 << 20;
+
   private final BackupTarget target;
+  private final long bytesPerPass;
 
   public Revocations(BackupTarget target) {
+    this(target, BYTES_PER_PASS);
+  }
+
+  Revocations(BackupTarget target, long bytesPerPass) {
     this.target = target;
+    this.bytesPerPass = bytesPerPass;
   }
 
   /**
@@ -58,22 +68,49 @@ public final class Revocations {
 
   private void read(UUID log, long position, Consumer<RecordedEvent> action) throws IOException {
     Lineage lineage = Lineage.read(target);
-    List<UUID> related =
-        RevocationFiles.logs(target).stream()
-            .filter(other -> !other.equals(log) && lineage.related(log, other))
-            .toList();
-    // Only related logs repeat each other's records.
-    Set<HashCode> seen = new HashSet<>();
-    Predicate<RecordedEvent> isNew = event -> related.isEmpty() || seen.add(identity(event));
-    for (UUID one : Iterables.concat(List.of(log), related)) {
-      new RevocationFiles(target, one)
-          .read(
-              event -> {
-                if (isNew.test(event) && (!one.equals(log) || event.getPosition() > position)) {
-                  action.accept(event);
-                }
-              });
+    List<RevocationFiles> lists = new ArrayList<>(List.of(new RevocationFiles(target, log)));
+    for (UUID other : RevocationFiles.logs(target)) {
+      if (!other.equals(log) && lineage.related(log, other)) {
+        lists.add(new RevocationFiles(target, other));
+      }
     }
+    // Only related logs repeat each other's records.
+    BitSet repeats = lists.size() == 1 ? new BitSet() : findRepeats(lists);
+    AtomicInteger index = new AtomicInteger();
+    for (RevocationFiles list : lists) {
+      long after = list.equals(lists.get(0)) ? position : 0;
+      list.read(
+          event -> {
+            if (!repeats.get(index.getAndIncrement()) && event.getPosition() > after) {
+              action.accept(event);
+            }
+          });
+    }
+  }
+
+  /**
+   * The indexes of the records that repeat an earlier one. Each pass holds one partition of the
+   * hashes.
+   */
+  private BitSet findRepeats(List<RevocationFiles> lists) throws IOException {
+    long passes = 1 + lists.stream().mapToLong(RevocationFiles::bytes).sum() / bytesPerPass;
+    BitSet repeats = new BitSet();
+    for (long pass = 0; pass < passes; pass++) {
+      long partition = pass;
+      Set<HashCode> seen = new HashSet<>();
+      AtomicInteger next = new AtomicInteger();
+      for (RevocationFiles list : lists) {
+        list.read(
+            event -> {
+              int index = next.getAndIncrement();
+              HashCode hash = identity(event);
+              if (Math.floorMod(hash.asLong(), passes) == partition && !seen.add(hash)) {
+                repeats.set(index);
+              }
+            });
+      }
+    }
+    return repeats;
   }
 
   /** What makes two events the same revocation, however often restores have repeated it. */

@@ -80,6 +80,35 @@ class RevocationFilesTest {
     assertReads(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {100, 1 << 20})
+  void recordsOfRelatedLogsAreReadOnceAndInOrderInAnyNumberOfPasses(long bytesPerPass)
+      throws IOException {
+    UUID restored = new UUID(2, 2);
+    target.write("logs/" + restored + "." + LOG, new byte[0]);
+    writeNumbered(LOG, 60);
+    writeNumbered(restored, 100);
+
+    List<Long> read = new ArrayList<>();
+    new Revocations(target, bytesPerPass)
+        .lackedBy(LOG)
+        .read(40, event -> read.add(event.getPosition()));
+
+    assertThat(read).isEqualTo(LongStream.rangeClosed(41, 100).boxed().toList());
+  }
+
+  private void writeNumbered(UUID log, int events) throws IOException {
+    RevocationFiles.Writer writer = new RevocationFiles(target, log).writer();
+    for (int position = 1; position <= events; position++) {
+      writer.add(
+          RecordedEvent.newBuilder()
+              .setPosition(position)
+              .setData(ByteString.copyFromUtf8("" + position))
+              .build());
+    }
+    writer.finish();
+  }
+
   private RevocationFiles.Writer write(int events) throws IOException {
     RevocationFiles.Writer writer = new RevocationFiles(target, LOG).writer();
     for (int position = 1; position <= events; position++) {
