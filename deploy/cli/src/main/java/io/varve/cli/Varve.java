@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -120,6 +121,7 @@ public final class Varve implements Callable<Integer> {
     line.setUsageHelpWidth(100);
     // "@FILE" is a payload here, not a file of arguments.
     line.setExpandAtFiles(false);
+    line.registerConverter(UUID.class, Varve::identity);
     line.setAllowSubcommandsAsOptionParameters(true);
     line.setAbbreviatedOptionsAllowed(false);
     line.setExecutionStrategy(
@@ -187,5 +189,13 @@ public final class Varve implements Callable<Integer> {
       console.out().println(Printable.line(ResultJson.error(code, message, field)));
     }
     return exit.code();
+  }
+
+  private static UUID identity(String text) {
+    try {
+      return UUID.fromString(text);
+    } catch (IllegalArgumentException e) {
+      throw new CommandLine.TypeConversionException("'" + text + "' is not an identity (a UUID)");
+    }
   }
 }

@@ -108,7 +108,8 @@ public final class EraseCommand extends EventsCommand {
         .append(
             yes
                 ? "\nNo read has them any more. 'varve erase status --wait' rids the disks of them now."
-                : "\nNothing was done: add --reason and --yes.")
+                : "\nNothing was done: add "
+                    + (reason.isBlank() ? "--reason and --yes." : "--yes."))
         .toString();
   }
 

@@ -242,6 +242,7 @@ class BackupCommandTest {
     refused(cli, 2, "--scratch needs --data", "backup", target(), "--scratch", "x");
     refused(cli, 1, "is no node's data directory", "backup", target(), "--data", root.toString());
     refused(cli, 2, "give either --log or --backup", "backup", "delete", target());
+    refused(cli, 2, "'acme' is not an identity", "backup", "delete", target(), "--log=acme");
     refused(cli, 1, "there is no backup", "backup", "verify", target());
     refused(cli, 1, "there is no backup named x", "backup", "verify", target(), "--backup", "x");
     assertThat(cli.run("backup", "list", target()).out()).isEqualTo("no backups\n");

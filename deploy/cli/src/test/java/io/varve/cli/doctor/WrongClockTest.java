@@ -87,6 +87,32 @@ class WrongClockTest {
     }
   }
 
+  @Test
+  void restoreToATimeIsRefusedIfOnlyATenantWasWrittenWithTheWrongClock() throws Exception {
+    wrong.clear();
+    try (TestCluster cluster = cluster(1).start().awaitReady();
+        CliNodes restored = new CliNodes(directory)) {
+      Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
+      cli.run("log", "create", "tenant", "--deadline=60", "--json").done();
+      cluster.stop();
+      wrong.add("node-1");
+      cluster.start().awaitReady();
+      cli.run("append", "--log=tenant", "--source=s", "--type=T", "--deadline=60", "--json").done();
+      cluster.stop();
+      wrong.clear();
+      cluster.start().awaitReady();
+      Instant point = Instant.now();
+      String backups = directory.resolve("backups").toString();
+      cli.run("backup", backups, "--json").done();
+
+      Cli.Result refused =
+          cli.run("restore", backups, "--config=" + restored.config(0), "--until-time=" + point);
+
+      assertThat(refused.exit()).isOne();
+      assertThat(refused.err()).contains("the newest event of tenant", "a clock was wrong");
+    }
+  }
+
   private static long lastBackup(String adminAddress) {
     return AdminAnswers.ask(adminAddress, adminAddress, Optional.empty(), Eventually.PATIENCE)
         .orElseThrow()
