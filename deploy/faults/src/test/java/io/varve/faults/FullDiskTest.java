@@ -2,6 +2,9 @@ package io.varve.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.AppendRequest;
+import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.SubscribeResponse;
 import io.varve.testing.Eventually;
@@ -13,6 +16,7 @@ import io.varve.testing.processes.NodeYaml;
 import io.varve.testing.processes.ProcessCluster;
 import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
+import io.varve.testing.processes.SmallDisk;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -20,6 +24,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Disks that are full: a follower's, the leader's, everybody's. While a majority has room, appends
@@ -56,6 +62,52 @@ class FullDiskTest {
         .allMatch(node -> node.starts() == 1);
     long head = Aftermath.assertNothingLost(cluster, history);
     System.out.printf("%d acknowledged appends, head %d%n", history.acknowledged(), head);
+  }
+
+  @ParameterizedTest(name = "{0} % trimmed")
+  @ValueSource(ints = {30, 70})
+  void trimmingFreesDisksThatRefuseAppends(int percent) {
+    ProcessCluster cluster =
+        clusters
+            .create(
+                Options.plain()
+                    .with(
+                        "snapshotLogBytes: 16MiB\nlogSegmentBytes: 4MiB\ndiskReserveBytes: 192MiB")
+                    .onSmallDisks())
+            .start();
+    SplittableRandom random = new SplittableRandom(Effort.seed("trim on full disks"));
+    try (VarveClient client =
+        VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
+      for (int mebibytes = 0; mebibytes < 500; mebibytes++) {
+        AppendRequest.Builder append = AppendRequest.builder();
+        for (int i = 0; i < 64; i++) {
+          byte[] data = new byte[16 << 10];
+          random.nextBytes(data);
+          append.event(NewEvent.builder("bulk", "Filled").data(data).build());
+        }
+        client.append(append.build()).orThrow();
+      }
+      cluster.awaitEqualHeads();
+      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(180));
+      Eventually.value(
+          () -> refusal(cluster, cluster.node(1)),
+          code -> code == ErrorCode.ERROR_CODE_STORAGE_FULL);
+
+      client.rules().trim("bulk", 500L * 64 * percent / 100);
+
+      for (NodeProcess node : cluster.nodes()) {
+        SmallDisk disk = cluster.smallDisk(node);
+        Eventually.holds(
+            node + " to free the trimmed events",
+            LIMIT.multipliedBy(2),
+            () -> disk.freeMebibytes() >= 180 + 500L * percent / 100 - 20,
+            () -> disk.freeMebibytes() + " MiB are free\n" + node.logTail(40));
+        assertThat(node.logHolds("about to run out")).isFalse();
+      }
+      Eventually.value(
+          () -> refusal(cluster, cluster.node(1)),
+          code -> code == ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
   }
 
   /** It steps aside, says why, and comes back. */

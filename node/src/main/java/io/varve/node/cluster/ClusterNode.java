@@ -191,7 +191,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
               raft().ifPresentOrElse(member -> observeProgress(member, answers), stall::reset);
               settings.compare(answers);
               restore.look();
-            });
+            },
+            pause -> store.core().pauseCompactions(pause));
     ClusterMetrics.register(
         metrics,
         store.reader(),

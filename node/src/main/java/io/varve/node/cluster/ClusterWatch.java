@@ -47,6 +47,7 @@ final class ClusterWatch implements AutoCloseable {
   private final DiskRoom room;
   private final Supplier<Optional<RaftMember>> raft;
   private final Consumer<Map<String, ProbeResponse>> listener;
+  private final Consumer<Boolean> pauseCompactions;
   private final ScheduledExecutorService worker;
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
@@ -71,7 +72,9 @@ final class ClusterWatch implements AutoCloseable {
       PeerCalls peers,
       DiskRoom room,
       Supplier<Optional<RaftMember>> raft,
-      Consumer<Map<String, ProbeResponse>> listener) {
+      Consumer<Map<String, ProbeResponse>> listener,
+      Consumer<Boolean> pauseCompactions) {
+    this.pauseCompactions = pauseCompactions;
     this.config = config;
     this.members = members;
     this.peers = peers;
@@ -113,6 +116,7 @@ final class ClusterWatch implements AutoCloseable {
         raft.get().ifPresent(member -> makeWay(member, own));
       }
       raft.get().ifPresent(this::leaveToOthersWhileDiskHangs);
+      pauseCompactions.accept(own.level() != DiskRoom.Level.ROOM);
     } catch (IOException e) {
       LOG.warn("cannot see how much room {} has", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {

@@ -41,4 +41,9 @@ public record DataLayout(Path directory) {
   public static Path purgedFile(Path generation) {
     return generation.resolve("varve-purged");
   }
+
+  /** In the same directory: how many bytes have expired since its tables were last compacted. */
+  public static Path expiredBytesFile(Path generation) {
+    return generation.resolve("varve-expired");
+  }
 }

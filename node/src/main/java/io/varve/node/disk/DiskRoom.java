@@ -88,7 +88,8 @@ public final class DiskRoom {
   /** Looks again. Asks the operating system and the store; cheap, but not for each append. */
   public State look() throws IOException {
     long free = files.getUsableSpace();
-    long needed = reserveBytes + mergeBytes(store.get());
+    StoreStatistics statistics = store.get();
+    long needed = reserveBytes + statistics.memtableBytes() + mergeBytes(statistics);
     boolean had = state.level() == Level.ROOM;
     // Once there was too little, a little more is not enough: it would come and go.
     Level level =

@@ -4,7 +4,6 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.DataLayout;
 import io.varve.node.raft.RaftMember;
 import io.varve.statemachine.snapshot.FileTrees;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,11 +37,7 @@ final class ErasurePurge {
 
   /** The position of the default log up to which a generation of the store is purged. */
   static long done(Path generation) {
-    try {
-      return Long.parseLong(Files.readString(DataLayout.purgedFile(generation)).strip());
-    } catch (IOException | NumberFormatException e) {
-      return 0;
-    }
+    return new NumberFile(DataLayout.purgedFile(generation)).read();
   }
 
   /** Starts or continues a purge that is due; returns what it waits for, or "" for nothing. */
@@ -68,7 +63,7 @@ final class ErasurePurge {
     deleteOtherCopies();
     tables = null;
     if (context.isCurrent()) {
-      FileTrees.write(DataLayout.purgedFile(context.generation()), upTo + "\n");
+      new NumberFile(DataLayout.purgedFile(context.generation())).write(upTo);
       LOG.info("no file has what was erased up to position {} any more", upTo);
     }
     return "";

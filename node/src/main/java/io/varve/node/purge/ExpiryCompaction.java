@@ -1,5 +1,6 @@
 package io.varve.node.purge;
 
+import io.varve.node.config.DataLayout;
 import io.varve.statemachine.store.Rewriting;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -17,35 +18,64 @@ final class ExpiryCompaction {
 
   private final PurgeContext context;
   private final PurgeSchedule schedule;
+  private final NumberFile file;
+
   private @Nullable TableRewrite tables;
-  private long compactedBytes;
-  private long compactedNanos = System.nanoTime();
+
+  /**
+   * Expired bytes that no finished compaction has covered; {@link #file} keeps them across
+   * restarts.
+   */
+  private long pendingBytes;
+
+  /** The part of them that the running compaction covers. */
+  private long compactingBytes;
+
+  /** The store's counter when it was last added to them. */
+  private long countedBytes;
+
+  private long compactedNanos = System.nanoTime() - MIN_INTERVAL_NANOS;
   private long notDueNanos = System.nanoTime();
 
   ExpiryCompaction(PurgeContext context, PurgeSchedule schedule) {
     this.context = context;
     this.schedule = schedule;
+    this.file = new NumberFile(DataLayout.expiredBytesFile(context.generation()));
+    this.pendingBytes = file.read();
   }
 
   /** Starts or continues a compaction that is due. */
   void run() throws InterruptedException {
+    count();
     if (!isDue()) {
       notDueNanos = System.nanoTime();
     } else if (System.nanoTime() - notDueNanos >= schedule.predecessors().size() * STAGGER_NANOS) {
-      compactedBytes = context.core().expiredBytes();
+      compactingBytes = pendingBytes;
       tables = new TableRewrite(context, Rewriting::allRanges);
     }
     if (tables != null && tables.resume()) {
       context.replaceSnapshots(0);
       tables = null;
       compactedNanos = System.nanoTime();
+      pendingBytes -= compactingBytes;
+      compactingBytes = 0;
+      file.write(pendingBytes);
+    }
+  }
+
+  private void count() {
+    long more = context.core().expiredBytes() - countedBytes;
+    if (more >= MIN_EXPIRED_BYTES) {
+      countedBytes += more;
+      pendingBytes += more;
+      file.write(pendingBytes);
     }
   }
 
   private boolean isDue() {
-    long expired = context.core().expiredBytes() - compactedBytes;
-    return expired >= MIN_EXPIRED_BYTES
-        && System.nanoTime() - compactedNanos > MIN_INTERVAL_NANOS
-        && expired >= context.core().eventBytes() / 2;
+    long expired = pendingBytes - compactingBytes;
+    return expired > 0
+        && System.nanoTime() - compactedNanos >= MIN_INTERVAL_NANOS
+        && (context.isDiskLow() || expired >= context.core().eventBytes() / 2);
   }
 }

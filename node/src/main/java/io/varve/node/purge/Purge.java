@@ -28,7 +28,8 @@ public final class Purge implements AutoCloseable {
       PurgeContext context,
       ErasurePurge erasures,
       ExpiryCompaction expiry,
-      QuotaCompaction quotas) {}
+      QuotaCompaction quotas,
+      SnapshotRelease snapshots) {}
 
   private final ClusterNode cluster;
   private final ClusterConfig config;
@@ -97,6 +98,7 @@ public final class Purge implements AutoCloseable {
         report(current.erasures().run(), false);
         current.expiry().run();
         current.quotas().run();
+        current.snapshots().run();
       } else {
         report("it takes no part in the cluster yet", false);
       }
@@ -124,7 +126,8 @@ public final class Purge implements AutoCloseable {
               context,
               new ErasurePurge(context, config, schedule),
               new ExpiryCompaction(context, schedule),
-              new QuotaCompaction(context, defaultQuota));
+              new QuotaCompaction(context, defaultQuota),
+              new SnapshotRelease(context));
       jobs = current;
     }
     return current;

@@ -1,6 +1,7 @@
 package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
+import io.varve.node.disk.DiskRoom;
 import io.varve.node.raft.RaftMember;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.core.StoreCore;
@@ -60,6 +61,10 @@ final class PurgeContext {
     return cluster.raft().equals(Optional.of(raft))
         && core.equals(cluster.store().core())
         && generation.equals(cluster.store().liveDirectory());
+  }
+
+  boolean isDiskLow() {
+    return cluster.disk().state().level() != DiskRoom.Level.ROOM;
   }
 
   /** Reports the next step, unless the work must end. */

@@ -47,7 +47,8 @@ final class PurgeSchedule {
     } else if (needsEntry
         || cluster.lastAnswers().values().stream()
             .anyMatch(peer -> peer.getPurge().getNeedsEntry())) {
-      leader.replicate(Command.newBuilder().setAppendBatch(AppendBatch.getDefaultInstance()));
+      leader.replicate(
+          Command.newBuilder().setAppendBatch(AppendBatch.getDefaultInstance()), FormatLevel.FIRST);
     }
   }
 

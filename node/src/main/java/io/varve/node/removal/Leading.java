@@ -114,7 +114,7 @@ public final class Leading {
   }
 
   /** The same for a command of another level, which must be active. */
-  List<Outcome> replicate(Command.Builder command, FormatLevel level) {
+  public List<Outcome> replicate(Command.Builder command, FormatLevel level) {
     return await(raft.replicate(command.setFormat(level.number()).build()));
   }
 

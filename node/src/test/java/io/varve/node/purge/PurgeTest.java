@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.Requests;
+import io.varve.node.config.DataLayout;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.TrimRequest;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -171,6 +174,31 @@ class PurgeTest extends WithClusterApi {
     reserveBytes = 0;
     restart();
     awaitGone();
+  }
+
+  @Test
+  void expiredEventsAreCompactedThoughTheNodeRestartsInBetween() {
+    startAndErase(1);
+    Random random = new Random(1);
+    byte[] data = new byte[512 << 10];
+    for (int i = 0; i < 60; i++) {
+      random.nextBytes(data);
+      append(
+          "",
+          Requests.event("bulk", "Filled").toBuilder().setData(ByteString.copyFrom(data)).build());
+    }
+    restart();
+
+    // Each trim is a third of the events, and only a half is worth a compaction.
+    admin().trim(TrimRequest.newBuilder().setSource("bulk").setUpToVersion(20).build());
+    NumberFile pending =
+        new NumberFile(DataLayout.expiredBytesFile(cluster.node("node-1").store().liveDirectory()));
+    Eventually.value(pending::read, bytes -> bytes > 0);
+    restart();
+    admin().trim(TrimRequest.newBuilder().setSource("bulk").setUpToVersion(40).build());
+
+    Eventually.value(pending::read, bytes -> bytes == 0);
+    assertThat(cluster.node("node-1").store().core().eventBytes()).isLessThan(11 << 20);
   }
 
   private void restart() {

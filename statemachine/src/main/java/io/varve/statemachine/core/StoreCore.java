@@ -318,6 +318,11 @@ public final class StoreCore implements AutoCloseable {
     return expiredBytes.get();
   }
 
+  /** See {@link LogStore#pauseCompactions}. From any thread. */
+  public void pauseCompactions(boolean pause) {
+    store.pauseCompactions(pause);
+  }
+
   /** What the tables of events take, of all logs. From any thread. */
   public long eventBytes() {
     return store.eventBytes();

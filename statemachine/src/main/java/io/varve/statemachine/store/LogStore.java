@@ -38,6 +38,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.HistogramType;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -99,6 +100,7 @@ public final class LogStore implements AutoCloseable {
   private final LogColumns defaultLog;
 
   private final Object manifestLock = new Object();
+  private boolean compactionsPaused;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** References held, the open store's own included; 0 = the native store is closed. */
@@ -368,6 +370,31 @@ public final class LogStore implements AutoCloseable {
   /** What the store takes and is busy with. */
   StoreStatistics statistics() {
     return meter.read();
+  }
+
+  /**
+   * Pauses or resumes RocksDB's own compactions of leveled column families; running ones finish.
+   * They ignore disk space, and free none while snapshots pin their input.
+   */
+  public synchronized void pauseCompactions(boolean pause) {
+    if (pause == compactionsPaused) {
+      return;
+    }
+    retain();
+    try {
+      for (StoreStatistics.ColumnFamily family : statistics().columnFamilies()) {
+        if (!family.mergedWhole()) {
+          db.setOptions(
+              families.get(family.name()).handle(),
+              MutableColumnFamilyOptions.builder().setDisableAutoCompactions(pause).build());
+        }
+      }
+      compactionsPaused = pause;
+    } catch (RocksDBException e) {
+      throw Column.failed(e);
+    } finally {
+      release();
+    }
   }
 
   /** What the tables of events take. */
