@@ -1,8 +1,8 @@
 package io.varve.node.api;
 
+import io.varve.node.leader.Leading;
+import io.varve.node.records.Stamps;
 import io.varve.node.removal.ErasureRecord;
-import io.varve.node.removal.Leading;
-import io.varve.node.removal.Stamps;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.CreateLogsRequest;

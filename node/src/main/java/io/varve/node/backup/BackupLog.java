@@ -1,48 +1,56 @@
 package io.varve.node.backup;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.protobuf.ByteString;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.Append;
-import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
-import java.util.List;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /** When the log was last backed up, as the log itself says it: so every node knows, for good. */
 public final class BackupLog {
 
-  /** The source of these events. */
-  static final String SOURCE = OwnSource.BACKUPS.source();
+  private record Completed(long head, long takenMicros, long recordedMicros) {}
 
   private static final String LAST = "last";
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final SystemRecords<Completed> BACKUPS =
+      new SystemRecords<>(OwnSource.BACKUPS.source(), OnMalformed.SKIP, BackupLog::decode);
 
   private BackupLog() {}
 
-  /** The append that notes a complete backup. */
+  /** The append that records a complete backup. */
   public static Append note(NoteBackupRequest backup) {
-    String data =
-        JSON.createObjectNode()
+    JsonNode data =
+        RecordJson.object()
             .put("node", backup.getNodeId())
             .put("head", backup.getHead())
             .put("bytes", backup.getBytes())
-            .put("takenMicros", Timestamps.toMicros(backup.getTaken()))
-            .toString();
+            .put("takenMicros", Timestamps.toMicros(backup.getTaken()));
     return Append.newBuilder()
         .addEvents(
-            NewEvent.newBuilder()
-                .setSource(SOURCE)
-                .setType("BackupCompleted")
+            BACKUPS
+                .event("BackupCompleted")
                 .setKey(LAST)
-                .setContentType("application/json")
-                .setData(ByteString.copyFromUtf8(data)))
+                .setContentType(RecordJson.CONTENT_TYPE)
+                .setData(RecordJson.bytes(data)))
         .build();
+  }
+
+  private static Optional<Completed> decode(RawRecord event) throws IOException {
+    JsonNode data = RecordJson.read(event.data());
+    return Optional.of(
+        new Completed(
+            data.path("head").asLong(), data.path("takenMicros").asLong(), event.recordedMicros()));
   }
 
   /** Shows when a backup was last complete. */
@@ -50,40 +58,20 @@ public final class BackupLog {
     metrics.gauge(
         "varve_backup_last_success_time_seconds",
         "When a backup was last complete, in seconds since 1970; 0 = never.",
-        () -> lastSeconds(reader));
+        () -> BACKUPS.get(reader, LAST).map(BackupLog::completedSeconds).orElse(0L));
   }
 
   /** The head of the default log in the backup that was completed last; 0 = there is none. */
   public static long lastHead(LogReader reader) {
-    try {
-      List<StoredEvent> last = reader.latest(SOURCE, LAST, "", 1, Long.MAX_VALUE).events();
-      return last.isEmpty()
-          ? 0
-          : JSON.readTree(last.get(0).data().newInput()).path("head").asLong();
-    } catch (IOException e) {
-      return 0;
-    }
+    return BACKUPS.get(reader, LAST).map(Completed::head).orElse(0L);
   }
 
-  private static long lastSeconds(LogReader reader) {
-    if (reader.version(SOURCE) == 0) {
-      return 0;
-    }
-    List<StoredEvent> last = reader.latest(SOURCE, LAST, "", 1, Long.MAX_VALUE).events();
-    return last.isEmpty() ? 0 : TimeUnit.MICROSECONDS.toSeconds(completedMicros(last.get(0)));
-  }
-
-  /** While recorded time stands still in the future, it would keep the alert from firing. */
-  private static long completedMicros(StoredEvent note) {
-    long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
-    if (note.recordedMicros() <= now + TimeUnit.MINUTES.toMicros(1)) {
-      return note.recordedMicros();
-    }
-    try {
-      long taken = JSON.readTree(note.data().newInput()).path("takenMicros").asLong();
-      return taken <= now + TimeUnit.MINUTES.toMicros(1) ? taken : 0;
-    } catch (IOException e) {
-      return 0;
-    }
+  /** Ignores times in the future, which would keep the alert from firing. */
+  private static long completedSeconds(Completed backup) {
+    return LongStream.of(backup.recordedMicros(), backup.takenMicros())
+        .map(TimeUnit.MICROSECONDS::toSeconds)
+        .filter(seconds -> seconds <= Instant.now().plusSeconds(60).getEpochSecond())
+        .findFirst()
+        .orElse(0);
   }
 }

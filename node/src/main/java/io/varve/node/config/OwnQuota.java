@@ -1,11 +1,16 @@
 package io.varve.node.config;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
+import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -19,29 +24,23 @@ public record OwnQuota(OptionalLong appendsPerSecond, OptionalLong bytes) {
 
   private static final String APPENDS = "appendsPerSecond";
   private static final String BYTES = "bytes";
-  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final SystemRecords<OwnQuota> QUOTAS =
+      new SystemRecords<>(OwnSource.LIMITS.source(), OnMalformed.SKIP, OwnQuota::decode);
 
   /** That of a log, as the default log has it. */
   public static OwnQuota of(String log, LogReader defaultLog) {
-    // Of all keys with this prefix, the name itself is the first.
-    return defaultLog
-        .latest(OwnSource.LIMITS.source(), log, "", 1, Long.MAX_VALUE)
-        .events()
-        .stream()
-        .filter(event -> event.key().equals(log))
-        .map(event -> parse(event.data().toStringUtf8()))
-        .findFirst()
-        .orElse(NONE);
+    return QUOTAS.get(defaultLog, log).orElse(NONE);
   }
 
   /** Reads an event's data. What is no limit counts as not set: the leader must go on. */
   public static OwnQuota parse(String json) {
-    try {
-      JsonNode fields = JSON.readTree(json);
-      return new OwnQuota(number(fields.path(APPENDS)), number(fields.path(BYTES)));
-    } catch (JsonProcessingException e) {
-      return NONE;
-    }
+    return QUOTAS.decode(TYPE, "", ByteString.copyFromUtf8(json)).orElse(NONE);
+  }
+
+  private static Optional<OwnQuota> decode(RawRecord event) throws IOException {
+    JsonNode fields = RecordJson.read(event.data());
+    return Optional.of(new OwnQuota(number(fields.path(APPENDS)), number(fields.path(BYTES))));
   }
 
   private static OptionalLong number(JsonNode field) {
@@ -52,7 +51,7 @@ public record OwnQuota(OptionalLong appendsPerSecond, OptionalLong bytes) {
 
   /** The event's data. */
   public String json() {
-    ObjectNode fields = JSON.createObjectNode();
+    ObjectNode fields = RecordJson.object();
     appendsPerSecond.ifPresent(value -> fields.put(APPENDS, value));
     bytes.ifPresent(value -> fields.put(BYTES, value));
     return fields.toString();

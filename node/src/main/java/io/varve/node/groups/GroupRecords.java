@@ -1,32 +1,27 @@
 package io.varve.node.groups;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Parser;
-import io.varve.node.membership.RosterLog;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
-import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ExpiryPass;
 import io.varve.statemachine.store.Expiring;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -65,10 +60,21 @@ public final class GroupRecords {
           Rule.newBuilder().setPrefix(PROGRESS).setMaxCount(WHOLE_EVERY).build());
 
   private static final int PAGE = 1_000;
-  private static final long PAGE_BYTES = 1 << 20;
 
-  /** Groups in the order of their keys; {@code next} is set if there may be more. */
-  record Page(List<Group> groups, Optional<String> next) {}
+  private static final SystemRecords<Group> GROUPS =
+      new SystemRecords<>(
+          DEFINITIONS, OnMalformed.FAIL, event -> Optional.of(Group.parseFrom(event.data())));
+
+  /** The highest delivery number that each event of {@link #NUMBERS} reserves. */
+  static final SystemRecords<Long> RESERVATIONS =
+      new SystemRecords<>(
+          NUMBERS,
+          OnMalformed.FAIL,
+          event -> Optional.of(Long.valueOf(event.data().toStringUtf8())));
+
+  private static final SystemRecords<GroupProgress> PROGRESSES =
+      new SystemRecords<>(
+          PROGRESS, OnMalformed.FAIL, event -> Optional.of(GroupProgress.parseFrom(event.data())));
 
   /** The sum of a source's records, and how many it has had. */
   record Stored(long records, long scanned, Collection<SourceBehind> behind) {}
@@ -94,25 +100,15 @@ public final class GroupRecords {
   }
 
   Optional<Group> find(GroupKey key) {
-    return own.latest(DEFINITIONS, key.stored(), "", 1, PAGE_BYTES).events().stream()
-        .filter(event -> event.key().equals(key.stored()))
-        .findFirst()
-        .map(event -> parse(Group.parser(), event));
+    return GROUPS.get(own, key.stored());
   }
 
-  Page page(String keyPrefix, String after) {
-    LatestPage page = own.latest(DEFINITIONS, keyPrefix, after, PAGE, PAGE_BYTES);
-    return new Page(
-        page.events().stream().map(event -> parse(Group.parser(), event)).toList(), page.lastKey());
+  SystemRecords.Page<Group> page(String afterKey) {
+    return GROUPS.page(own, "", afterKey);
   }
 
-  /** Reads page by page. */
   Stream<Group> all(String keyPrefix) {
-    return Stream.iterate(
-            Optional.of(page(keyPrefix, "")),
-            Optional::isPresent,
-            page -> page.flatMap(Page::next).map(after -> page(keyPrefix, after)))
-        .flatMap(page -> page.orElseThrow().groups().stream());
+    return GROUPS.all(own, keyPrefix);
   }
 
   /** The sources of progress that begin so, page by page. */
@@ -146,10 +142,7 @@ public final class GroupRecords {
 
   /** The highest number that a delivery may have had. */
   long reservedNumbers() {
-    long position = own.newest(NUMBERS).lastPosition();
-    return own.event(position) instanceof StoredEvent newest
-        ? Long.parseLong(newest.data().toStringUtf8())
-        : 0;
+    return RESERVATIONS.last(own).orElse(0L);
   }
 
   Stored progress(String source) {
@@ -159,16 +152,15 @@ public final class GroupRecords {
       try (EventCursor cursor = own.source(source, records, Direction.BACKWARD)) {
         do {
           oldestFirst.addFirst(
-              parse(
-                  GroupProgress.parser(),
-                  cursor
-                      .next()
-                      .filter(event -> !event.isMissing())
-                      .orElseThrow(
-                          () ->
-                              new ErrorException(
-                                  ErrorCode.ERROR_CODE_UNAVAILABLE,
-                                  "the group's progress was removed just now"))));
+              cursor
+                  .next()
+                  .filter(event -> !event.isMissing())
+                  .flatMap(PROGRESSES::decode)
+                  .orElseThrow(
+                      () ->
+                          new ErrorException(
+                              ErrorCode.ERROR_CODE_UNAVAILABLE,
+                              "the group's progress was removed just now")));
         } while (!oldestFirst.getFirst().getWhole());
       }
     }
@@ -216,27 +208,20 @@ public final class GroupRecords {
   }
 
   static NewEvent defined(Group group) {
-    return NewEvent.newBuilder()
-        .setSource(DEFINITIONS)
-        .setType("Defined")
+    return GROUPS
+        .event("Defined")
         .setKey(GroupKey.of(group.getName()).stored())
         .setData(group.toByteString())
         .build();
   }
 
   static NewEvent deleted(GroupKey key) {
-    return NewEvent.newBuilder()
-        .setSource(DEFINITIONS)
-        .setType("Deleted")
-        .setKey(key.stored())
-        .setTombstone(true)
-        .build();
+    return GROUPS.event("Deleted").setKey(key.stored()).setTombstone(true).build();
   }
 
   static NewEvent reserved(long upTo) {
-    return NewEvent.newBuilder()
-        .setSource(NUMBERS)
-        .setType("Reserved")
+    return RESERVATIONS
+        .event("Reserved")
         .setData(ByteString.copyFromUtf8(Long.toString(upTo)))
         .build();
   }
@@ -247,21 +232,5 @@ public final class GroupRecords {
         .setType("Progressed")
         .setData(progress.toByteString())
         .build();
-  }
-
-  /** The command that appends here. */
-  static Command.Builder command(Append.Builder append, Instant now) {
-    Command.Builder command = RosterLog.command(append, now).toBuilder();
-    command.getAppendBatchBuilder().addLogs(LogNames.GROUPS);
-    return command;
-  }
-
-  private static <T> T parse(Parser<T> parser, StoredEvent event) {
-    try {
-      return parser.parseFrom(event.data());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException(
-          "position " + event.position() + " of the groups' log is malformed", e);
-    }
   }
 }

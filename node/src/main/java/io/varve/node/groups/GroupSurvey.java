@@ -1,10 +1,10 @@
 package io.varve.node.groups;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.varve.node.leader.Leading;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
-import io.varve.node.removal.Leading;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.DescribeGroupResponse;

@@ -2,7 +2,7 @@ package io.varve.node.groups;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;

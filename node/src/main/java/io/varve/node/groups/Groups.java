@@ -1,9 +1,10 @@
 package io.varve.node.groups;
 
 import io.grpc.Status;
+import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
-import io.varve.node.removal.Leading;
+import io.varve.node.records.SystemRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
@@ -227,15 +228,15 @@ public final class Groups implements AutoCloseable {
     // other tenants.
     for (Optional<String> after = Optional.of(request.getAfter());
         records.isPresent() && after.isPresent(); ) {
-      GroupRecords.Page page = records.get().page("", after.get());
-      for (Group group : page.groups()) {
+      SystemRecords.Page<Group> page = records.get().page(after.get());
+      for (Group group : page.records()) {
         GroupKey key = GroupKey.of(group.getName());
         if ((request.getOfLog().isEmpty() || key.covers(request.getOfLog()))
             && isVisible(key, visible)) {
           response.addGroups(group).setNext(key.stored());
         }
       }
-      after = page.next();
+      after = page.lastKey();
       if (after.isPresent() && response.getGroupsCount() > 0) {
         return response.build();
       }

@@ -1,9 +1,11 @@
 package io.varve.node.groups;
 
 import io.grpc.Status;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.Stamps;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.Outcome;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -84,13 +86,8 @@ final class Journal {
   }
 
   private void append(List<NewEvent> events) {
-    Append.Builder append = Append.newBuilder().addAllEvents(events);
-    append
-        .addConditionsBuilder()
-        .getExpectedVersionBuilder()
-        .setSource(GroupRecords.NUMBERS)
-        .setExactly(fence);
-    if (!(leader.replicate(GroupRecords.command(append, leader.now())).get(0)
+    Append.Builder append = GroupRecords.RESERVATIONS.fenced(fence, events);
+    if (!(leader.replicate(Stamps.append(LogNames.GROUPS, append, leader.now())).get(0)
         instanceof Outcome.Appended)) {
       throw superseded();
     }

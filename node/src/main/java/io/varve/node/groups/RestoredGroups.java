@@ -1,10 +1,12 @@
 package io.varve.node.groups;
 
+import io.varve.node.records.Stamps;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.LogNames;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.core.StoreCore;
 import java.time.Instant;
@@ -37,8 +39,10 @@ public final class RestoredGroups {
                     .forEach(
                         record ->
                             apply.accept(
-                                GroupRecords.command(
-                                    Append.newBuilder().addEvents(record), Instant.now()))));
+                                Stamps.append(
+                                    LogNames.GROUPS,
+                                    Append.newBuilder().addEvents(record),
+                                    Instant.now()))));
   }
 
   private static Optional<NewEvent> cutBack(

@@ -1,9 +1,8 @@
 package io.varve.node.groups;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.membership.RosterLog;
-import io.varve.node.removal.Leading;
-import io.varve.proto.replicated.v1.Command;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.Stamps;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.Intents;
@@ -28,10 +27,7 @@ final class SkippedIntents {
           next = cursor.next()) {
         StoredEvent intent = next.get();
         if (intent.isErased() || !OwnType.isOwn(intent.type())) {
-          Command.Builder command =
-              RosterLog.command(refusal(log, intent), leader.now()).toBuilder();
-          command.getAppendBatchBuilder().addLogs(logName);
-          leader.replicate(command);
+          leader.replicate(Stamps.append(logName, refusal(log, intent), leader.now()));
         }
       }
     }

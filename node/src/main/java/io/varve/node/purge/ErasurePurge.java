@@ -3,6 +3,7 @@ package io.varve.node.purge;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.DataLayout;
 import io.varve.node.raft.RaftMember;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ final class ErasurePurge {
       }
       upTo = context.cluster().reader().head();
       Targets targets = new Targets(context.cluster().logs());
-      ledger.forEachAfter(done, targets::add);
+      ErasureRecord.ALL.forEachAfter(context.cluster().reader(), done, targets::add);
       LOG.info("rewriting the files that may have what was erased up to position {}", upTo);
       tables = new TableRewrite(context, targets::ranges);
     }

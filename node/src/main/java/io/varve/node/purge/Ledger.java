@@ -1,21 +1,25 @@
 package io.varve.node.purge;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.removal.ErasureRecord;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.OwnSource;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StoredEvent;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** What the default log records of erasures, drops and requests to purge. Thread-safe. */
 final class Ledger {
   private static final ByteString AUTOMATIC = ByteString.copyFromUtf8("{\"automatic\":true}");
+
+  /** Not decoded: scheduling needs only their times. */
+  private static final SystemRecords<RawRecord> ERASURES =
+      new SystemRecords<>(OwnSource.ERASURES.source(), OnMalformed.SKIP, Optional::of);
+
+  private static final SystemRecords<RawRecord> REQUESTS =
+      new SystemRecords<>(OwnSource.PURGES.source(), OnMalformed.SKIP, Optional::of);
 
   record Request(long position, Instant recorded, boolean automatic) {}
 
@@ -40,40 +44,22 @@ final class Ledger {
 
   /** The newest request of either kind; its position is 0 if there is none. */
   Request lastRequest() {
-    long position = log.newest(OwnSource.PURGES.source()).lastPosition();
-    return position > 0 && log.event(position) instanceof StoredEvent event
-        ? new Request(position, recorded(event), event.data().equals(AUTOMATIC))
-        : new Request(position, Instant.EPOCH, false);
+    return REQUESTS
+        .last(log)
+        .map(last -> new Request(last.position(), last.recorded(), last.data().equals(AUTOMATIC)))
+        .orElse(new Request(0, Instant.EPOCH, false));
   }
 
-  /** The event that asks the members to purge in turn. Older releases purge at once. */
-  static NewEvent automaticRequest() {
-    return ErasureRecord.purgeRequest().toBuilder().setData(AUTOMATIC).build();
+  /**
+   * The event that asks the members to purge: in turn if it is automatic, otherwise at once.
+   * Version 0.3 always purges at once.
+   */
+  static NewEvent request(boolean automatic) {
+    return REQUESTS.event("PurgeAsked").setData(automatic ? AUTOMATIC : ByteString.EMPTY).build();
   }
 
-  private static Instant recorded(StoredEvent event) {
-    return Instant.EPOCH.plus(event.recordedMicros(), ChronoUnit.MICROS);
-  }
-
-  /** When the first erasure or drop after a position was; empty = there is none. */
+  /** The time of the first erasure or drop after a position. */
   Optional<Instant> firstErasureAfter(long position) {
-    try (EventCursor records = after(position)) {
-      return records.next().map(Ledger::recorded);
-    }
-  }
-
-  /** Visits the records after a position. */
-  void forEachAfter(long position, Consumer<ErasureRecord> action) {
-    try (EventCursor records = after(position)) {
-      for (Optional<StoredEvent> next = records.next(); next.isPresent(); next = records.next()) {
-        ErasureRecord.parse(next.get().type(), next.get().data()).ifPresent(action);
-      }
-    }
-  }
-
-  private EventCursor after(long position) {
-    String source = OwnSource.ERASURES.source();
-    return log.source(
-        source, log.versionAt(source, position + 1, Direction.FORWARD), Direction.FORWARD);
+    return ERASURES.firstAfter(log, position).map(RawRecord::recorded);
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
@@ -43,7 +43,7 @@ final class PurgeSchedule {
             .firstErasureAfter(asked)
             .filter(at -> at.plus(DELAY).isBefore(leader.now()))
             .isPresent()) {
-      leader.append(Ledger.automaticRequest());
+      leader.append(Ledger.request(true));
     } else if (needsEntry
         || cluster.lastAnswers().values().stream()
             .anyMatch(peer -> peer.getPurge().getNeedsEntry())) {

@@ -3,8 +3,8 @@ package io.varve.node.purge;
 import io.varve.node.backup.BackupLog;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.MemberConfig;
+import io.varve.node.leader.Leading;
 import io.varve.node.removal.ErasureRecord;
-import io.varve.node.removal.Leading;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
@@ -45,7 +45,7 @@ public final class PurgeStatus {
       return GetErasureStatusResponse.getDefaultInstance();
     }
     if (request.getForce() && ledger.newestRequest() < newest) {
-      leader.append(ErasureRecord.purgeRequest());
+      leader.append(Ledger.request(false));
     }
     GetErasureStatusResponse.Builder status =
         GetErasureStatusResponse.newBuilder()

@@ -1,6 +1,8 @@
 package io.varve.node.removal;
 
 import io.varve.node.disk.NodeIdentity;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.Stamps;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;

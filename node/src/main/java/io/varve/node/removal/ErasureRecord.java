@@ -1,10 +1,13 @@
 package io.varve.node.removal;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.OwnSource;
@@ -48,47 +51,45 @@ public record ErasureRecord(
 
   private static final String ERASED = "EventsErased";
   private static final String DROPPED = "LogDropped";
-  private static final ObjectMapper JSON = new ObjectMapper();
+
+  public static final SystemRecords<ErasureRecord> ALL =
+      new SystemRecords<>(OwnSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
 
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
     return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "").event();
   }
 
-  /** The event that asks all nodes to purge their files. */
-  public static NewEvent purgeRequest() {
-    return NewEvent.newBuilder().setSource(OwnSource.PURGES.source()).setType("PurgeAsked").build();
-  }
-
   /** Reads one; empty if it is of somebody who wrote to the source before it was the cluster's. */
   public static Optional<ErasureRecord> parse(String type, ByteString data) {
+    return ALL.decode(type, "", data);
+  }
+
+  private static Optional<ErasureRecord> decode(RawRecord event) throws IOException {
+    String type = event.type();
     if (!type.equals(ERASED) && !type.equals(DROPPED)) {
       return Optional.empty();
     }
-    try {
-      JsonNode json = JSON.readTree(data.newInput());
-      SortedMap<Long, Long> events = new TreeMap<>();
-      json.path("events")
-          .properties()
-          .forEach(one -> events.put(Long.valueOf(one.getKey()), one.getValue().asLong()));
-      Map<String, Long> sources = new TreeMap<>();
-      json.path("sources")
-          .properties()
-          .forEach(one -> sources.put(one.getKey(), one.getValue().asLong()));
-      List<Origin> origins = new ArrayList<>();
-      json.path("origins").forEach(one -> origins.add(origin(one)));
-      return Optional.of(
-          new ErasureRecord(
-              json.required("log").asText(),
-              type.equals(DROPPED),
-              events,
-              sources,
-              json.path("recordedUpTo").asLong(),
-              origins,
-              json.path("repeatReason").asText()));
-    } catch (IOException | IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    JsonNode json = RecordJson.read(event.data());
+    SortedMap<Long, Long> events = new TreeMap<>();
+    json.path("events")
+        .properties()
+        .forEach(one -> events.put(Long.valueOf(one.getKey()), one.getValue().asLong()));
+    Map<String, Long> sources = new TreeMap<>();
+    json.path("sources")
+        .properties()
+        .forEach(one -> sources.put(one.getKey(), one.getValue().asLong()));
+    List<Origin> origins = new ArrayList<>();
+    json.path("origins").forEach(one -> origins.add(origin(one)));
+    return Optional.of(
+        new ErasureRecord(
+            json.required("log").asText(),
+            type.equals(DROPPED),
+            events,
+            sources,
+            json.path("recordedUpTo").asLong(),
+            origins,
+            json.path("repeatReason").asText()));
   }
 
   /** Records of 0.3 have only the highest number. */
@@ -112,7 +113,7 @@ public record ErasureRecord(
   }
 
   NewEvent event() {
-    ObjectNode json = JSON.createObjectNode().put("log", log);
+    ObjectNode json = RecordJson.object().put("log", log);
     if (!events.isEmpty()) {
       json.putPOJO("events", events);
     }
@@ -127,15 +128,11 @@ public record ErasureRecord(
                 .add(one.getBufferId())
                 .add(one.getFirstSequence())
                 .addPOJO(one.getVoidsList()));
-    NewEvent.Builder event = NewEvent.newBuilder();
+    NewEvent.Builder event = ALL.event(dropped ? DROPPED : ERASED);
     if (!repeatReason.isEmpty()) {
       json.put("repeatReason", repeatReason);
       event.addTags(MAY_MATCH_EXPIRED);
     }
-    return event
-        .setSource(OwnSource.ERASURES.source())
-        .setType(dropped ? DROPPED : ERASED)
-        .setData(ByteString.copyFromUtf8(json.toString()))
-        .build();
+    return event.setData(RecordJson.bytes(json)).build();
   }
 }

@@ -2,14 +2,14 @@ package io.varve.node.removal;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.Stamps;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.sources.OwnSource;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
@@ -161,12 +161,7 @@ public final class ErasureReplay {
     eraseWholeSources();
     erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
     // Of all records: a restore to a time may have cut the voids of an earlier restore.
-    try (EventCursor records =
-        core.reader().source(OwnSource.ERASURES.source(), 1, Direction.FORWARD)) {
-      records.forEachRemaining(
-          event ->
-              ErasureRecord.parse(event.type(), event.data()).ifPresent(this::voidErasedNumbers));
-    }
+    ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
   }
 
   private void repairKeys(String name, LogReader log, long noticesAfter) {
@@ -247,7 +242,7 @@ public final class ErasureReplay {
   }
 
   private void append(NewEvent event) {
-    apply(RosterLog.command(Append.newBuilder().addEvents(event), Instant.now()).toBuilder());
+    apply(Stamps.append(Append.newBuilder().addEvents(event), Instant.now()));
   }
 
   private void apply(String log, Erase.Builder erase) {

@@ -2,6 +2,7 @@ package io.varve.node.removal;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.varve.node.leader.Leading;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -98,14 +99,21 @@ public final class RuleChanges {
     leader.requireLead();
     LogReader unused = leader.log(request.getLog());
     leader.requireLevel();
+    write(request);
+    return SetRuleResponse.getDefaultInstance();
+  }
+
+  private synchronized void write(SetRuleRequest request) {
+    long version = RuleLog.RULES.version(leader.defaultLog());
     if (!Set.copyOf(rulesAfter(request))
         .equals(Set.copyOf(RuleLog.of(request.getLog(), leader.defaultLog())))) {
       leader.append(
+          RuleLog.RULES,
+          version,
           request.getRemove()
               ? RuleLog.remove(request.getLog(), request.getRule().getPrefix())
               : RuleLog.set(request.getLog(), request.getRule()));
     }
-    return SetRuleResponse.getDefaultInstance();
   }
 
   private List<Rule> rulesAfter(SetRuleRequest request) {

@@ -3,6 +3,7 @@ package io.varve.node.removal;
 import com.codahale.metrics.Counter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
+import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
@@ -123,7 +124,7 @@ public final class RuleKeeper implements AutoCloseable {
 
   private boolean haveRulesChanged() {
     try {
-      return leader.defaultLog().version(RuleLog.SOURCE) != rulesVersion;
+      return RuleLog.RULES.version(leader.defaultLog()) != rulesVersion;
     } catch (LogClosedException | StoreException e) {
       return false;
     }
@@ -132,7 +133,7 @@ public final class RuleKeeper implements AutoCloseable {
   /** Returns how long to wait for the next. */
   private Duration tryRound() {
     try {
-      rulesVersion = leader.defaultLog().version(RuleLog.SOURCE);
+      rulesVersion = RuleLog.RULES.version(leader.defaultLog());
       Duration looking = Duration.ZERO;
       if (leader.leads() && (rulesVersion > 0 || leader.logs().find(LogNames.GROUPS).isPresent())) {
         behindSince = OptionalLong.of(behindSince.orElse(System.nanoTime()));

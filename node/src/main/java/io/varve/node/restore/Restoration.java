@@ -10,6 +10,7 @@ import io.varve.node.groups.RestoredGroups;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.RosterLog;
 import io.varve.node.raft.RaftStorageFiles;
+import io.varve.node.records.Stamps;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.RestoreLog.Restored;
 import io.varve.proto.peer.v1.Belonging;
@@ -303,7 +304,7 @@ public final class Restoration {
             .addEvents(RestoreLog.event(restored(logs.get(LogNames.DEFAULT))))
             .addAllEvents(revocations);
     membership(RosterLog.read(core.reader()), append);
-    Command.Builder command = RosterLog.command(append, Instant.now()).toBuilder();
+    Command.Builder command = Stamps.append(append, Instant.now());
     if (logs.size() > 1) {
       AppendBatch.Builder batch =
           command

@@ -1,19 +1,16 @@
 package io.varve.node.restore;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.Stamps;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.proto.v1.Append;
-import io.varve.proto.v1.Condition;
-import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.OwnSource;
-import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StoredEvent;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,17 +19,16 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The restores that a log has behind it, as they stand in the source {@link #SOURCE}: an event when
- * one begins the log anew, and one when a majority of the new members has it.
+ * The restores that a log has behind it, as they stand in the source {@link OwnSource#RESTORES}: an
+ * event when one begins the log anew, and one when a majority of the new members has it.
  */
 public final class RestoreLog {
 
-  /** The source. */
-  static final String SOURCE = OwnSource.RESTORES.source();
-
   private static final String RESTORED = "LogRestored";
   private static final String COMPLETED = "RestoreCompleted";
-  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final SystemRecords<Restored> RESTORES =
+      new SystemRecords<>(OwnSource.RESTORES.source(), OnMalformed.SKIP, RestoreLog::decode);
 
   private RestoreLog() {}
 
@@ -48,69 +44,53 @@ public final class RestoreLog {
   /** All restores that a node knows of, in order. What others wrote into the source is left out. */
   public static List<Restored> read(LogReader reader) {
     List<Restored> restores = new ArrayList<>();
-    try (EventCursor events = reader.source(SOURCE, 1, Direction.FORWARD)) {
-      for (Optional<StoredEvent> next = events.next(); next.isPresent(); next = events.next()) {
-        restored(next.get().type(), next.get().data()).ifPresent(restores::add);
-      }
-    }
+    RESTORES.forEachAfter(reader, 0, restores::add);
     return List.copyOf(restores);
   }
 
-  /** The restore that an event of this source tells of, if it does. */
+  /** Decodes an event of this source that was read elsewhere; empty if it records no restore. */
   public static Optional<Restored> restored(String type, ByteString payload) {
-    if (!type.equals(RESTORED)) {
+    return RESTORES.decode(type, "", payload);
+  }
+
+  private static Optional<Restored> decode(RawRecord event) throws IOException {
+    if (!event.type().equals(RESTORED)) {
       return Optional.empty();
     }
-    try {
-      JsonNode data = JSON.readTree(payload.newInput());
-      return Optional.of(
-          new Restored(
-              UUID.fromString(data.required("logIdentity").asText()),
-              data.required("lastPosition").asLong(),
-              data.required("appendIdsAfter").asLong()));
-    } catch (IOException | IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    JsonNode data = RecordJson.read(event.data());
+    return Optional.of(
+        new Restored(
+            UUID.fromString(data.required("logIdentity").asText()),
+            data.required("lastPosition").asLong(),
+            data.required("appendIdsAfter").asLong()));
   }
 
   /** Whether the log was restored and no majority of its members has had it yet. */
   static boolean isIncomplete(LogReader reader) {
-    try (EventCursor events = reader.source(SOURCE, Long.MAX_VALUE, Direction.BACKWARD)) {
-      return events.next().filter(newest -> newest.type().equals(RESTORED)).isPresent();
-    }
+    return RESTORES.last(reader).isPresent();
   }
 
-  /** The event that begins a log anew. */
+  /** The event that records a restore. */
   static NewEvent event(Restored restored) {
-    String data =
-        JSON.createObjectNode()
+    return event(
+        RESTORED,
+        RecordJson.object()
             .put("logIdentity", restored.logIdentity().toString())
             .put("lastPosition", restored.lastPosition())
-            .put("appendIdsAfter", restored.appendIdsAfter())
-            .toString();
-    return event(RESTORED, data);
+            .put("appendIdsAfter", restored.appendIdsAfter()));
   }
 
-  /** The command that notes that a majority has the log. */
+  /** The command that records that a majority has the log. */
   static Command completed(LogReader reader, Instant now) {
-    return RosterLog.command(
-        Append.newBuilder()
-            .addConditions(
-                Condition.newBuilder()
-                    .setExpectedVersion(
-                        ExpectedVersion.newBuilder()
-                            .setSource(SOURCE)
-                            .setExactly(reader.version(SOURCE))))
-            .addEvents(event(COMPLETED, "{}")),
-        now);
+    NewEvent event = event(COMPLETED, RecordJson.object());
+    return Stamps.append(RESTORES.fenced(RESTORES.version(reader), List.of(event)), now).build();
   }
 
-  private static NewEvent event(String type, String data) {
-    return NewEvent.newBuilder()
-        .setSource(SOURCE)
-        .setType(type)
-        .setContentType("application/json")
-        .setData(ByteString.copyFromUtf8(data))
+  private static NewEvent event(String type, JsonNode data) {
+    return RESTORES
+        .event(type)
+        .setContentType(RecordJson.CONTENT_TYPE)
+        .setData(RecordJson.bytes(data))
         .build();
   }
 }

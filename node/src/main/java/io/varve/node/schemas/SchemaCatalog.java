@@ -128,14 +128,10 @@ public final class SchemaCatalog {
   private ListMultimap<Integer, Long> positions(TypeInLog wanted) {
     ImmutableListMultimap.Builder<Integer, Long> positions = ImmutableListMultimap.builder();
     for (String scope : SchemaLog.including(SchemaLog.scopeOfLog(wanted.log()))) {
-      records.forEach(
-          scope,
-          wanted.type() + " ",
-          entry -> {
-            if (entry.type().equals(wanted.type())) {
-              positions.put(entry.generation(), entry.event().position());
-            }
-          });
+      records
+          .all(scope, wanted.type() + " ")
+          .filter(entry -> entry.type().equals(wanted.type()))
+          .forEach(entry -> positions.put(entry.generation(), entry.event().position()));
     }
     return positions.build();
   }

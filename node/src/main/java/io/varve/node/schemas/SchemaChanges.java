@@ -1,29 +1,23 @@
 package io.varve.node.schemas;
 
-import io.grpc.Status;
-import io.varve.node.membership.RosterLog;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
+import io.varve.node.records.RawRecord;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.AddSchemaResponse;
-import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.EventSchema;
 import io.varve.proto.v1.ListSchemasRequest;
 import io.varve.proto.v1.ListSchemasResponse;
-import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RegisteredSchema;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.proto.v1.SetSchemaModeResponse;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.StoredEvent;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Registers and lists schemas, and sets modes. Thread-safe; blocks its caller. */
 public final class SchemaChanges {
@@ -48,7 +42,7 @@ public final class SchemaChanges {
 
   private synchronized boolean add(String scope, Offered schema) {
     long revision = records.revision();
-    Optional<StoredEvent> before = records.find(scope, schema.type(), schema.generation());
+    Optional<RawRecord> before = records.find(scope, schema.type(), schema.generation());
     if (before.isPresent()) {
       if (!StrictJson.read(before.get().data()).equals(schema.document())) {
         throw new ErrorException(
@@ -63,14 +57,15 @@ public final class SchemaChanges {
       }
       return false;
     }
-    AtomicInteger registered = new AtomicInteger();
-    records.forEach(scope, "", entry -> registered.incrementAndGet());
-    if (registered.get() >= MOST_OF_A_SCOPE) {
+    if (records.all(scope, "").count() >= MOST_OF_A_SCOPE) {
       throw Fields.invalid(
           "schema", "is one too many: a log or a prefix has at most " + MOST_OF_A_SCOPE);
     }
     leader.requireRoom();
-    write(SchemaLog.added(scope, schema.type(), schema.generation(), schema.document()), revision);
+    leader.append(
+        SchemaLog.SCHEMAS,
+        revision,
+        SchemaLog.added(scope, schema.type(), schema.generation(), schema.document()));
     return true;
   }
 
@@ -83,7 +78,7 @@ public final class SchemaChanges {
   private synchronized void setMode(String scope, SchemaMode mode) {
     long revision = records.revision();
     if (records.ownMode(scope) != mode) {
-      write(SchemaLog.modeSet(scope, mode), revision);
+      leader.append(SchemaLog.SCHEMAS, revision, SchemaLog.modeSet(scope, mode));
     }
   }
 
@@ -92,25 +87,6 @@ public final class SchemaChanges {
     String scope = SchemaRequests.scope(leader, requested);
     leader.requireLevel();
     return scope;
-  }
-
-  /**
-   * The expected version fences a change whose caller has given up, and which is still on its way.
-   */
-  private void write(NewEvent record, long revision) {
-    Append.Builder append = Append.newBuilder().addEvents(record);
-    append
-        .addConditionsBuilder()
-        .getExpectedVersionBuilder()
-        .setSource(SchemaLog.SOURCE)
-        .setExactly(revision);
-    List<Outcome> outcomes = leader.replicate(RosterLog.command(append, leader.now()).toBuilder());
-    if (!(outcomes.get(0) instanceof Outcome.Appended)) {
-      throw Status.UNAVAILABLE
-          .withDescription("another change of schemas came first; repeat this one")
-          .asRuntimeException();
-    }
-    leader.announceCommit();
   }
 
   /** On any node. */
@@ -128,8 +104,8 @@ public final class SchemaChanges {
       if (response.getSchemasCount() > 0) {
         return response.setNext(scope + " ").build();
       }
-      SchemaLog.Page page = records.page(scope, after.startsWith(scope + " ") ? after : "");
-      page.entries().forEach(entry -> response.addSchemas(message(entry)));
+      var page = records.page(scope, after.startsWith(scope + " ") ? after : "");
+      page.records().forEach(entry -> response.addSchemas(message(entry)));
       if (page.lastKey().isPresent()) {
         return response.setNext(page.lastKey().get()).build();
       }

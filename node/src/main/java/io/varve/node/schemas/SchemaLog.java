@@ -3,20 +3,20 @@ package io.varve.node.schemas;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.sources.LogNames;
 import io.varve.sources.OwnSource;
-import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.StoredEvent;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Schemas and modes as they stand in {@link OwnSource#SCHEMAS}. A <i>scope</i> is a log's name, or
@@ -25,23 +25,17 @@ import java.util.function.Consumer;
  */
 final class SchemaLog {
 
-  static final String SOURCE = OwnSource.SCHEMAS.source();
+  static final SystemRecords<Entry> SCHEMAS =
+      new SystemRecords<>(OwnSource.SCHEMAS.source(), OnMalformed.FAIL, SchemaLog::decodeSchema);
+  private static final SystemRecords<SchemaMode> MODES =
+      new SystemRecords<>(OwnSource.SCHEMAS.source(), OnMalformed.FAIL, SchemaLog::decodeMode);
 
   private static final String ADDED = "SchemaAdded";
   private static final String MODE_SET = "SchemaModeSet";
   private static final String MODE_PREFIX = "SCHEMA_MODE_";
-  private static final int PAGE_EVENTS = 1_000;
-  private static final int PAGE_BYTES = 1 << 20;
 
   /** A registered schema. */
-  record Entry(String scope, String type, int generation, StoredEvent event) {}
-
-  /**
-   * Some of a scope's schemas.
-   *
-   * @param lastKey where the next page begins; empty = this is the last
-   */
-  record Page(List<Entry> entries, Optional<String> lastKey) {}
+  record Entry(String scope, String type, int generation, RawRecord event) {}
 
   private final LogReader defaultLog;
 
@@ -77,7 +71,7 @@ final class SchemaLog {
 
   /** Rises with every change; 0 = there has been none. */
   long revision() {
-    return defaultLog.version(SOURCE);
+    return SCHEMAS.version(defaultLog);
   }
 
   /** The mode that holds for a scope: that of the narrowest one that has a mode. */
@@ -89,61 +83,40 @@ final class SchemaLog {
   }
 
   SchemaMode ownMode(String scope) {
-    return newest(scope + " mode", MODE_SET)
-        .map(event -> StrictJson.read(event.data()).path("mode").asText())
-        .map(word -> SchemaMode.valueOf(MODE_PREFIX + Ascii.toUpperCase(word)))
-        .orElse(SchemaMode.SCHEMA_MODE_UNSPECIFIED);
+    return MODES.get(defaultLog, scope + " mode").orElse(SchemaMode.SCHEMA_MODE_UNSPECIFIED);
   }
 
   /** The record of a schema that was registered for exactly this scope. */
-  Optional<StoredEvent> find(String scope, String type, int generation) {
-    return newest(key(scope, type, generation), ADDED);
+  Optional<RawRecord> find(String scope, String type, int generation) {
+    return SCHEMAS.get(defaultLog, key(scope, type, generation)).map(Entry::event);
   }
 
-  private Optional<StoredEvent> newest(String key, String type) {
-    return defaultLog.event(defaultLog.newestOfKey(SOURCE, key)) instanceof StoredEvent event
-            && isOurs(event, type)
-        ? Optional.of(event)
-        : Optional.empty();
+  /** The schemas of exactly this scope that follow a key; "" = from the first. */
+  SystemRecords.Page<Entry> page(String scope, String afterKey) {
+    return SCHEMAS.page(defaultLog, scope + " schema ", afterKey);
   }
 
-  /** Others may have written to the source before it was kept for the cluster. */
-  private static boolean isOurs(StoredEvent event, String type) {
-    return event.type().equals(type) && !event.hasFirstFormat();
+  /** The schemas of exactly this scope whose types begin with a prefix. */
+  Stream<Entry> all(String scope, String typePrefix) {
+    return SCHEMAS.all(defaultLog, scope + " schema " + typePrefix);
   }
 
-  /** The schemas of exactly this scope whose keys are greater than one; "" = from the first. */
-  Page page(String scope, String afterKey) {
-    return page(scope, "", afterKey);
-  }
-
-  private Page page(String scope, String typePrefix, String afterKey) {
-    String start = scope + " schema ";
-    LatestPage page =
-        defaultLog.latest(SOURCE, start + typePrefix, afterKey, PAGE_EVENTS, PAGE_BYTES);
-    List<Entry> entries = new ArrayList<>();
-    for (StoredEvent event : page.events()) {
-      if (isOurs(event, ADDED)) {
-        String key = event.key();
-        int blank = key.lastIndexOf(' ');
-        entries.add(
-            new Entry(
-                scope,
-                key.substring(start.length(), blank),
-                Integer.parseInt(key.substring(blank + 1)),
-                event));
-      }
+  private static Optional<SchemaMode> decodeMode(RawRecord event) {
+    if (!event.type().equals(MODE_SET) || event.hasFirstFormat()) {
+      return Optional.empty();
     }
-    return new Page(entries, page.lastKey());
+    String word = StrictJson.read(event.data()).path("mode").asText();
+    return Optional.of(SchemaMode.valueOf(MODE_PREFIX + Ascii.toUpperCase(word)));
   }
 
-  /** Visits the schemas of exactly this scope whose types begin with a prefix. */
-  void forEach(String scope, String typePrefix, Consumer<Entry> visitor) {
-    for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-      Page page = page(scope, typePrefix, after.get());
-      page.entries().forEach(visitor);
-      after = page.lastKey();
+  private static Optional<Entry> decodeSchema(RawRecord event) {
+    if (!event.type().equals(ADDED) || event.hasFirstFormat()) {
+      return Optional.empty();
     }
+    String[] key = event.key().split(" ", 3);
+    int blank = key[2].lastIndexOf(' ');
+    int generation = Integer.parseInt(key[2].substring(blank + 1));
+    return Optional.of(new Entry(key[0], key[2].substring(0, blank), generation, event));
   }
 
   /** The document of the record at a position. */
@@ -152,21 +125,23 @@ final class SchemaLog {
   }
 
   static NewEvent added(String scope, String type, int generation, JsonNode document) {
-    return event(key(scope, type, generation), ADDED).setData(StrictJson.write(document)).build();
+    return SCHEMAS
+        .event(ADDED)
+        .setKey(key(scope, type, generation))
+        .setData(StrictJson.write(document))
+        .build();
   }
 
   static NewEvent modeSet(String scope, SchemaMode mode) {
     if (mode == SchemaMode.SCHEMA_MODE_UNSPECIFIED) {
-      return event(scope + " mode", "SchemaModeRemoved").setTombstone(true).build();
+      return MODES.event("SchemaModeRemoved").setKey(scope + " mode").setTombstone(true).build();
     }
     String word = Ascii.toLowerCase(mode.name().substring(MODE_PREFIX.length()));
-    return event(scope + " mode", MODE_SET)
+    return MODES
+        .event(MODE_SET)
+        .setKey(scope + " mode")
         .setData(ByteString.copyFromUtf8("{\"mode\":\"" + word + "\"}"))
         .build();
-  }
-
-  private static NewEvent.Builder event(String key, String type) {
-    return NewEvent.newBuilder().setSource(SOURCE).setType(type).setKey(key);
   }
 
   private static String key(String scope, String type, int generation) {

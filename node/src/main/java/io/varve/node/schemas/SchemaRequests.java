@@ -1,7 +1,7 @@
 package io.varve.node.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;

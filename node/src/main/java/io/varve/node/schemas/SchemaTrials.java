@@ -1,6 +1,6 @@
 package io.varve.node.schemas;
 
-import io.varve.node.removal.Leading;
+import io.varve.node.leader.Leading;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;

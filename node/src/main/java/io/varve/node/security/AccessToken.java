@@ -3,12 +3,16 @@ package io.varve.node.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.sources.OwnSource;
 import java.io.IOException;
 import java.security.SecureRandom;
-import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
@@ -30,7 +34,9 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
 
   private static final String GRANTED = "AccessGranted";
   private static final int SECRET_BYTES = 32;
-  private static final ObjectMapper JSON = new ObjectMapper();
+
+  static final SystemRecords<AccessToken> ALL =
+      new SystemRecords<>(OwnSource.ACCESS.source(), OnMalformed.SKIP, AccessToken::decode);
 
   public AccessToken {
     if (!grant.name().matches("[A-Za-z0-9._-]{1,64}")) {
@@ -53,30 +59,30 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
 
   /** What an event says; empty if it is no token, as anybody may write while checking is off. */
   public static Optional<AccessToken> read(String type, String key, String data) {
-    try {
-      JsonNode json = JSON.readTree(data);
-      JsonNode prefixes = json.path(prefixesField(json.has("logs")));
-      if (!prefixes.isArray()) {
-        return Optional.empty();
-      }
-      Grant grant =
-          new Grant(
-              key,
-              json.required("rights")
-                  .valueStream()
-                  .map(right -> Right.of(right.asText()))
-                  .collect(Collectors.toSet()),
-              prefixes.valueStream().map(JsonNode::asText).toList(),
-              json.path("logs").valueStream().map(JsonNode::asText).toList());
-      return Optional.of(
-          new AccessToken(
-              grant,
-              json.required("hash").asText(),
-              json.optional("expires").map(time -> Instant.parse(time.asText())),
-              !type.equals(GRANTED)));
-    } catch (IOException | IllegalArgumentException | DateTimeException e) {
+    return ALL.decode(type, key, ByteString.copyFromUtf8(data));
+  }
+
+  private static Optional<AccessToken> decode(RawRecord event) throws IOException {
+    JsonNode json = RecordJson.read(event.data());
+    JsonNode prefixes = json.path(prefixesField(json.has("logs")));
+    if (!prefixes.isArray()) {
       return Optional.empty();
     }
+    Grant grant =
+        new Grant(
+            event.key(),
+            json.required("rights")
+                .valueStream()
+                .map(right -> Right.of(right.asText()))
+                .collect(Collectors.toSet()),
+            prefixes.valueStream().map(JsonNode::asText).toList(),
+            json.path("logs").valueStream().map(JsonNode::asText).toList());
+    return Optional.of(
+        new AccessToken(
+            grant,
+            json.required("hash").asText(),
+            json.optional("expires").map(time -> Instant.parse(time.asText())),
+            !event.type().equals(GRANTED)));
   }
 
   /**
@@ -94,7 +100,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
 
   /** The JSON of its event. */
   public String data() {
-    ObjectNode json = JSON.createObjectNode().put("hash", hash);
+    ObjectNode json = RecordJson.object().put("hash", hash);
     grant.rights().stream().sorted().map(Right::word).forEach(json.putArray("rights")::add);
     grant.prefixes().forEach(json.putArray(prefixesField(!grant.logs().isEmpty()))::add);
     if (!grant.logs().isEmpty()) {

@@ -2,36 +2,30 @@ package io.varve.node.security;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.varve.sources.OwnSource;
-import io.varve.statemachine.LatestPage;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
-import io.varve.statemachine.StoredEvent;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The tokens that this node takes: those of its configuration, and those of its log. Thread-safe.
  */
 public final class AccessTokens {
-  private static final int PAGE = 1_000;
 
   private final Security security;
   private final GatewayTokens gateways;
-  private final LogReader reader;
+  private final Supplier<Map<String, AccessToken>> stored;
   private final Supplier<CompletableFuture<Void>> readBarrier;
   private final AtomicBoolean confirming = new AtomicBoolean();
 
   private volatile Map<String, AccessToken> byHash = Map.of();
   private volatile long validUntilNanos = System.nanoTime();
-  private long version;
 
   /**
    * Takes none of the log's until it is {@linkplain #refresh refreshed}.
@@ -45,7 +39,10 @@ public final class AccessTokens {
       Supplier<CompletableFuture<Void>> readBarrier) {
     this.security = security;
     this.gateways = gateways;
-    this.reader = reader;
+    this.stored =
+        AccessToken.ALL.follow(
+            reader,
+            all -> all.collect(Collectors.toMap(AccessToken::hash, token -> token, (a, b) -> b)));
     this.readBarrier = readBarrier;
   }
 
@@ -121,23 +118,7 @@ public final class AccessTokens {
   /** Returns whether the store could be read. */
   private synchronized boolean read() {
     try {
-      long now = reader.version(OwnSource.ACCESS.source());
-      // A store that is filled anew after damage has less for a while, and must not undo a
-      // revocation.
-      if (now > version) {
-        Map<String, AccessToken> all = new HashMap<>();
-        for (Optional<String> after = Optional.of(""); after.isPresent(); ) {
-          LatestPage page =
-              reader.latest(OwnSource.ACCESS.source(), "", after.get(), PAGE, Long.MAX_VALUE);
-          for (StoredEvent event : page.events()) {
-            AccessToken.read(event.type(), event.key(), event.data().toStringUtf8())
-                .ifPresent(token -> all.put(token.hash(), token));
-          }
-          after = page.lastKey();
-        }
-        byHash = all;
-        version = now;
-      }
+      byHash = stored.get();
       return true;
     } catch (LogClosedException | StoreException e) {
       return false;

@@ -1,8 +1,10 @@
 package io.varve.node.security;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
@@ -10,6 +12,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
+import java.io.IOException;
 import java.util.Optional;
 
 /**
@@ -18,6 +21,10 @@ import java.util.Optional;
  */
 public final class RevokedUsers {
   private static final String SOURCE = OwnSource.IDENTITY.source();
+
+  /** A user has a record only while it is revoked. */
+  private static final SystemRecords<RawRecord> IDENTITIES =
+      new SystemRecords<>(SOURCE, OnMalformed.SKIP, Optional::of);
 
   private RevokedUsers() {}
 
@@ -28,7 +35,9 @@ public final class RevokedUsers {
     for (int i = 0; i < append.getEventsCount() && !append.hasOrigin(); i++) {
       NewEvent event = append.getEvents(i);
       if (event.getSource().equals(SOURCE)
-          && activeUser(event).filter(user -> isRevoked(user, reader)).isPresent()) {
+          && activeUser(event)
+              .flatMap(user -> IDENTITIES.get(reader, "user/" + user))
+              .isPresent()) {
         return Optional.of(
             Errors.of(
                 ErrorCode.ERROR_CODE_PERMISSION_DENIED,
@@ -41,23 +50,12 @@ public final class RevokedUsers {
 
   private static Optional<String> activeUser(NewEvent event) {
     try {
-      JsonNode record = Json.MAPPER.readTree(event.getData().toStringUtf8());
+      JsonNode record = RecordJson.read(event.getData());
       return record.path("status").asText().equals("active")
           ? Optional.ofNullable(record.path("user").textValue())
           : Optional.empty();
-    } catch (JsonProcessingException noRecord) {
+    } catch (IOException noRecord) {
       return Optional.empty();
     }
-  }
-
-  private static boolean isRevoked(String user, LogReader reader) {
-    String key = "user/" + user;
-    return reader.latest(SOURCE, key, "", 1, Long.MAX_VALUE).events().stream()
-        .anyMatch(event -> event.key().equals(key));
-  }
-
-  /** Made at the first record, and not at every start. */
-  private static final class Json {
-    static final ObjectMapper MAPPER = new ObjectMapper();
   }
 }

@@ -2,7 +2,7 @@ package io.varve.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.removal.Stamps;
+import io.varve.node.records.Stamps;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.StatusRuntimeException;
+import io.varve.node.leader.Leading;
 import io.varve.node.membership.Replicator;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
-import io.varve.node.membership.RosterLog;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
-import io.varve.node.removal.Leading;
-import io.varve.node.removal.Stamps;
+import io.varve.node.records.Stamps;
 import io.varve.node.wire.Errors;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -81,7 +80,7 @@ final class SimulatedLeader implements Replicator {
     }
 
     Outcome.Appended append(String log, Append.Builder append) {
-      Command.Builder command = RosterLog.command(append, now()).toBuilder();
+      Command.Builder command = Stamps.append(append, now());
       command.getAppendBatchBuilder().addLogs(log);
       return (Outcome.Appended) apply(command).get(0);
     }

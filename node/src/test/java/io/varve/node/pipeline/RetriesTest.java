@@ -8,7 +8,7 @@ import io.varve.node.Requests;
 import io.varve.node.config.OwnQuota;
 import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
-import io.varve.node.removal.Stamps;
+import io.varve.node.records.Stamps;
 import io.varve.node.wire.Errors;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
+import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer;
-import io.varve.node.removal.Leading;
-import io.varve.node.removal.Stamps;
+import io.varve.node.records.Stamps;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddSchemaRequest;

@@ -1,11 +1,14 @@
-package io.varve.node.removal;
+package io.varve.node.records;
 
 import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.replicated.v1.Stamped;
+import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.core.StoreCore;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +19,24 @@ public final class Stamps {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private Stamps() {}
+
+  /** The command for an append to the default log that bypasses the pipeline. */
+  public static Command.Builder append(Append.Builder append, Instant now) {
+    return Command.newBuilder()
+        .setFormat(StoreCore.COMMAND_FORMAT)
+        .setAppendBatch(
+            AppendBatch.newBuilder()
+                .setRecordedMicros(micros(now))
+                .setSaltSeed(seed())
+                .addAppends(append));
+  }
+
+  /** The command for such an append to a named log. */
+  public static Command.Builder append(String log, Append.Builder append, Instant now) {
+    Command.Builder command = append(append, now);
+    command.getAppendBatchBuilder().addLogs(log);
+    return command;
+  }
 
   /** The command that makes logs. */
   public static Command.Builder create(List<String> names, Instant now) {
@@ -33,7 +54,7 @@ public final class Stamps {
         .setDropLog(DropLog.newBuilder().setName(name).setStamped(at(now).setRecord(record)));
   }
 
-  static Stamped.Builder at(Instant now) {
+  public static Stamped.Builder at(Instant now) {
     return Stamped.newBuilder().setRecordedMicros(micros(now)).setSaltSeed(seed());
   }
 

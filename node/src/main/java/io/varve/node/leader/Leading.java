@@ -1,8 +1,9 @@
-package io.varve.node.removal;
+package io.varve.node.leader;
 
 import io.grpc.Status;
 import io.varve.node.membership.Replicator;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.records.Stamps;
+import io.varve.node.records.SystemRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.replicated.v1.Command;
@@ -89,7 +90,7 @@ public final class Leading {
   }
 
   /** The log of a name; LOG_NOT_FOUND if there is none. */
-  LogReader log(String name) {
+  public LogReader log(String name) {
     return readable(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
   }
 
@@ -125,9 +126,23 @@ public final class Leading {
     raft.announceCommit();
   }
 
-  /** The same for an event of the cluster's own. */
+  /** Appends a system record to the default log. */
   public void append(NewEvent event) {
-    replicate(RosterLog.command(Append.newBuilder().addEvents(event), now()).toBuilder());
+    replicate(Stamps.append(Append.newBuilder().addEvents(event), now()));
+  }
+
+  /**
+   * Appends a system record if its source still has a version. That fences an earlier change which
+   * timed out, but may still land.
+   */
+  public void append(SystemRecords<?> source, long version, NewEvent event) {
+    if (!(replicate(Stamps.append(source.fenced(version, List.of(event)), now())).get(0)
+        instanceof Outcome.Appended)) {
+      throw Status.UNAVAILABLE
+          .withDescription("another change came first; repeat this one")
+          .asRuntimeException();
+    }
+    announceCommit();
   }
 
   private static <T> T await(CompletableFuture<T> step) {
