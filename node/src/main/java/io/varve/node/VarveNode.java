@@ -32,6 +32,7 @@ import io.varve.node.removal.RuleChanges;
 import io.varve.node.removal.RuleKeeper;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaChanges;
 import io.varve.node.schemas.SchemaGuard;
@@ -114,6 +115,11 @@ public final class VarveNode implements AutoCloseable {
    * @param halt what to do; may be called on any thread
    */
   public static VarveNode start(NodeConfig config, Halt halt) {
+    return start(config, halt, Scheduler.SYSTEM);
+  }
+
+  /** Starts a node whose retention, purges, scrubs and token checks run on the given scheduler. */
+  public static VarveNode start(NodeConfig config, Halt halt, Scheduler scheduler) {
     // First of all: probes are answered while the store opens, which may take a while.
     Operations operations = Operations.start(config);
     ClusterNode cluster;
@@ -126,7 +132,7 @@ public final class VarveNode implements AutoCloseable {
       throw e;
     }
     try {
-      return serve(config, cluster, operations);
+      return serve(config, cluster, operations, scheduler);
     } catch (RuntimeException | Error e) {
       cluster.close();
       throw e;
@@ -134,7 +140,8 @@ public final class VarveNode implements AutoCloseable {
   }
 
   /** Puts the API in front of a cluster node. */
-  private static VarveNode serve(NodeConfig config, ClusterNode cluster, Operations operations) {
+  private static VarveNode serve(
+      NodeConfig config, ClusterNode cluster, Operations operations, Scheduler scheduler) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     opened.push(operations);
     try {
@@ -180,7 +187,8 @@ public final class VarveNode implements AutoCloseable {
               DataFiles.of(cluster, config.cluster()),
               config.scrubBytesPerSecond(),
               config.dataDirectory().resolve("scrub"),
-              cluster::takesPart);
+              cluster::takesPart,
+              scheduler);
       opened.push(scrub);
       scrub.measure(operations.metrics());
       StoreCopies copies = new StoreCopies(cluster, config.nodeId(), config.dataDirectory());
@@ -188,17 +196,19 @@ public final class VarveNode implements AutoCloseable {
       BackupLog.measure(operations.metrics(), cluster.reader());
       Leading leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
       RuleKeeper rules =
-          RuleKeeper.start(leader, GroupRecords.RULES, cluster::agreedTime, operations.metrics());
+          RuleKeeper.start(
+              leader, GroupRecords.RULES, cluster::agreedTime, scheduler, operations.metrics());
       opened.push(rules);
-      Groups groups = Groups.start(leader, operations.metrics());
+      Groups groups = Groups.start(leader, scheduler, operations.metrics());
       opened.push(groups);
       cluster.onApplied(head -> groups.headMoved());
       Purge purge =
-          Purge.start(cluster, config.cluster(), given.logQuota(), leader, operations.metrics());
+          Purge.start(
+              cluster, config.cluster(), given.logQuota(), leader, scheduler, operations.metrics());
       opened.push(purge);
       HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
       opened.push(health);
-      Optional<Admission> admission = admission(config, cluster, router);
+      Optional<Admission> admission = admission(config, cluster, router, scheduler);
       admission.ifPresent(opened::push);
       ApiServer api =
           ApiServer.start(
@@ -255,7 +265,7 @@ public final class VarveNode implements AutoCloseable {
   }
 
   private static Optional<Admission> admission(
-      NodeConfig config, ClusterNode cluster, AppendRouter router) {
+      NodeConfig config, ClusterNode cluster, AppendRouter router, Scheduler scheduler) {
     Security security = config.security();
     InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
     if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
@@ -268,9 +278,14 @@ public final class VarveNode implements AutoCloseable {
         security.checksTokens()
             ? Optional.of(
                 new AccessTokens(
-                    security, config.api().gateways(), cluster.reader(), cluster::readBarrier))
+                    security,
+                    config.api().gateways(),
+                    cluster.reader(),
+                    cluster::readBarrier,
+                    scheduler.clock(),
+                    config.pipeline().clock()))
             : Optional.empty();
-    return security.tls().map(tls -> new Admission(tls, tokens, router));
+    return security.tls().map(tls -> new Admission(tls, tokens, router, scheduler));
   }
 
   /** What the node was told. */

@@ -26,6 +26,7 @@ import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
 import io.varve.node.schemas.SchemaChanges;
 import io.varve.node.schemas.SchemaGuard;
@@ -121,7 +122,7 @@ public final class LocalNode implements AutoCloseable {
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
     Leading leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
-    groups = Groups.start(leader, metrics);
+    groups = Groups.start(leader, Scheduler.SYSTEM, metrics);
     raft.onHeadMoved(groups::headMoved);
     server =
         ApiServer.start(

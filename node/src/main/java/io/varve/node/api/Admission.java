@@ -12,21 +12,20 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Forwarding;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
 import io.varve.node.security.Grant;
 import io.varve.node.security.NodeTls;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -39,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Admission extends ServerTransportFilter
     implements ServerInterceptor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Admission.class);
-  private static final long REVIEW_MILLIS = 250;
+  private static final Duration REVIEW_INTERVAL = Duration.ofMillis(250);
   private static final Attributes.Key<NodeTls.Verdict> VERDICT =
       Attributes.Key.create("varve-certificate");
 
@@ -47,20 +46,21 @@ public final class Admission extends ServerTransportFilter
   private final Optional<AccessTokens> tokens;
   private final AdministrativeActs acts;
   private final Set<AdmittedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("varve-admission", true));
+
+  private final Job job;
 
   /**
    * Starts its thread.
    *
    * @param tokens empty = a certificate is all that is asked for
    */
-  public Admission(NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router) {
+  public Admission(
+      NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router, Scheduler scheduler) {
     this.tls = tls;
     this.tokens = tokens;
     this.acts = new AdministrativeActs(router);
-    var unused =
-        timer.scheduleWithFixedDelay(this::review, 0, REVIEW_MILLIS, TimeUnit.MILLISECONDS);
+    this.job = scheduler.job("admission");
+    job.every(REVIEW_INTERVAL, this::review);
   }
 
   /** Makes a server speak TLS and ask this before any service. */
@@ -144,17 +144,12 @@ public final class Admission extends ServerTransportFilter
   }
 
   private void review() {
-    try {
-      tokens.ifPresent(known -> known.refresh(timer));
-      streams.forEach(AdmittedCall::review);
-    } catch (RuntimeException e) {
-      // A task that throws is never run again.
-      LOG.error("Cannot review the open streams", e);
-    }
+    tokens.ifPresent(AccessTokens::refresh);
+    streams.forEach(AdmittedCall::review);
   }
 
   @Override
   public void close() {
-    timer.shutdownNow();
+    job.stop();
   }
 }

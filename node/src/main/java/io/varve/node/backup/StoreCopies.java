@@ -4,6 +4,7 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.DataLayout;
 import io.varve.node.raft.Salvage;
 import io.varve.node.read.MessageSink;
+import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.BeginCopy;
 import io.varve.proto.v1.CopyStoreResponse;
@@ -14,9 +15,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,8 +36,6 @@ public final class StoreCopies implements AutoCloseable {
   /** A local copy does without, but need not read the Raft log if there is one. */
   private static final long LOCAL_BARRIER_SECONDS = 2;
 
-  private static final long CLOSE_SECONDS = 5;
-
   private final ClusterNode cluster;
   private final String nodeId;
   private final Path dataDirectory;
@@ -46,18 +44,7 @@ public final class StoreCopies implements AutoCloseable {
 
   private final CopyMaker maker = new CopyMaker();
 
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          0,
-          MOST,
-          10,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> {
-            Thread thread = new Thread(task, "varve-store-copy");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ExecutorService threads = ThreadPools.bounded("store-copy", MOST, 0);
 
   /**
    * @param dataDirectory the node's; copies lie in it, and those that are there go
@@ -135,11 +122,6 @@ public final class StoreCopies implements AutoCloseable {
   /** Ends every caller's copy. */
   @Override
   public void close() {
-    threads.shutdownNow();
-    try {
-      threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ThreadPools.close(threads);
   }
 }

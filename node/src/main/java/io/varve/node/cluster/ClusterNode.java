@@ -34,6 +34,7 @@ import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.raft.ReadIndexes;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreWait;
+import io.varve.node.scheduling.ThreadPools;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.proto.replicated.v1.Command;
@@ -65,13 +66,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -139,18 +136,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             System::nanoTime,
             () -> members.otherIds().stream().filter(id -> !members.listensOnly(id)).toList(),
             peerClocks::now);
-    ScheduledThreadPoolExecutor scheduler =
-        new ScheduledThreadPoolExecutor(1, daemon("varve-cluster-timer-" + config.nodeId()));
-    scheduler.setRemoveOnCancelPolicy(true);
-    this.timer = scheduler;
-    this.peerWorker =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUED_PEER_REQUESTS),
-            daemon("varve-cluster-peers-" + config.nodeId()));
+    this.timer = ThreadPools.timer("cluster-timer");
+    this.peerWorker = ThreadPools.bounded("cluster-peers", 1, QUEUED_PEER_REQUESTS);
     this.pending.measure(ClusterMetrics.applyTime(metrics));
     this.reads =
         new ReadIndexes(
@@ -216,14 +203,6 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         new StallDetector.Sample(
             member.appliedIndex(), member.snapshots().receivedBytes(), member.isInstalling()),
         committed);
-  }
-
-  private static ThreadFactory daemon(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
   }
 
   /**
@@ -676,12 +655,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     timer.shutdownNow();
     peers.close();
     store.close();
-    try {
-      peerWorker.awaitTermination(10, TimeUnit.SECONDS);
-      timer.awaitTermination(10, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    ThreadPools.close(peerWorker);
+    ThreadPools.close(timer);
   }
 
   @Override

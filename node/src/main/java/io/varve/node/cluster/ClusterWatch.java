@@ -5,6 +5,8 @@ import io.varve.node.disk.DiskRoom;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.raft.RaftMember;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
@@ -12,8 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -30,7 +30,7 @@ final class ClusterWatch implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
-  private static final long INTERVAL_MILLIS = 500;
+  private static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** Appends wait while leadership is handed over: not to be tried all the time. */
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -48,7 +48,7 @@ final class ClusterWatch implements AutoCloseable {
   private final Supplier<Optional<RaftMember>> raft;
   private final Consumer<Map<String, ProbeResponse>> listener;
   private final Consumer<Boolean> pauseCompactions;
-  private final ScheduledExecutorService worker;
+  private final Job job = Scheduler.SYSTEM.job("cluster-watch");
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
 
@@ -81,18 +81,10 @@ final class ClusterWatch implements AutoCloseable {
     this.room = room;
     this.raft = raft;
     this.listener = listener;
-    this.worker =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "varve-cluster-watch-" + config.nodeId());
-              thread.setDaemon(true);
-              return thread;
-            });
   }
 
   void start() {
-    var unused =
-        worker.scheduleWithFixedDelay(this::look, 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    job.every(INTERVAL, this::look);
   }
 
   /** Why appends must be refused: no majority has room for them. Empty = one has. Never blocks. */
@@ -121,8 +113,6 @@ final class ClusterWatch implements AutoCloseable {
       LOG.warn("cannot see how much room {} has", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {
       LOG.debug("the store is not there to be asked", e);
-    } catch (RuntimeException e) {
-      LOG.error("the watch over the cluster failed; it goes on", e);
     }
   }
 
@@ -195,11 +185,6 @@ final class ClusterWatch implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.shutdownNow();
-    try {
-      worker.awaitTermination(10, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    job.close();
   }
 }

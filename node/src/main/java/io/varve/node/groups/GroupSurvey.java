@@ -1,22 +1,21 @@
 package io.varve.node.groups;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.varve.node.leader.Leading;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.Group;
-import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +29,7 @@ final class GroupSurvey implements AutoCloseable {
   /** However many groups there are, those that need attention most are shown. */
   static final int SHOWN = 50;
 
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
   private static final Duration COUNTING = Duration.ofMillis(100);
 
   /** Looking takes no more than this part of the time. */
@@ -40,10 +39,12 @@ final class GroupSurvey implements AutoCloseable {
       GroupKey key, long waiting, double oldestSeconds, long parked, int stalledLogs) {}
 
   private final Leading leader;
-  private final Thread thread = new Thread(this::run, "varve-group-survey");
+
+  private final Job job;
   private volatile List<Seen> shown = List.of();
 
-  GroupSurvey(Leading leader, Metrics metrics) {
+  GroupSurvey(Leading leader, Scheduler scheduler, Metrics metrics) {
+    this.job = scheduler.job("group-survey");
     this.leader = leader;
     show(
         metrics,
@@ -61,11 +62,10 @@ final class GroupSurvey implements AutoCloseable {
         "varve_group_stalled_logs",
         "Logs in which a group has as many parked sources as it may, and delivers nothing.",
         Seen::stalledLogs);
-    thread.setDaemon(true);
   }
 
   void start() {
-    thread.start();
+    job.repeat(MIN_INTERVAL, this::run);
   }
 
   private void show(Metrics metrics, String name, String help, Function<Seen, Number> value) {
@@ -88,34 +88,25 @@ final class GroupSurvey implements AutoCloseable {
         });
   }
 
-  private void run() {
+  private Duration run() {
+    long began = job.nanoTime();
     try {
-      for (long took = 0; ; ) {
-        TimeUnit.NANOSECONDS.sleep(Math.max(LEAST_PAUSE_NANOS, took * SHARE));
-        long began = System.nanoTime();
-        try {
-          shown =
-              leader.leads()
-                  ? GroupRecords.of(leader.defaultLog(), leader.logs())
-                      .map(this::look)
-                      .orElse(List.of())
-                  : List.of();
-        } catch (ErrorException | LogClosedException | StoreException e) {
-          LOG.debug("the groups are looked at again later", e);
-        } catch (RuntimeException e) {
-          LOG.error("the groups' metrics cannot be taken; it is tried again", e);
-        }
-        took = System.nanoTime() - began;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      shown =
+          leader.leads()
+              ? GroupRecords.of(leader.defaultLog(), leader.logs())
+                  .map(this::look)
+                  .orElse(List.of())
+              : List.of();
+    } catch (ErrorException | StoreException e) {
+      LOG.debug("group metrics were not updated", e);
     }
+    return Duration.ofNanos(Math.max(MIN_INTERVAL.toNanos(), (job.nanoTime() - began) * SHARE));
   }
 
   private List<Seen> look(GroupRecords records) {
     return records
         .all("")
-        .takeWhile(group -> !thread.isInterrupted())
+        .takeWhile(group -> !job.isStopped())
         .map(group -> look(records, group))
         .sorted(
             Comparator.comparingLong(Seen::parked)
@@ -144,7 +135,6 @@ final class GroupSurvey implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
-    Uninterruptibles.joinUninterruptibly(thread, 10, TimeUnit.SECONDS);
+    job.close();
   }
 }

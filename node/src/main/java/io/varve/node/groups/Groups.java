@@ -5,6 +5,7 @@ import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.SystemRecords;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
@@ -70,17 +71,17 @@ public final class Groups implements AutoCloseable {
   private final GroupThread thread;
   private final GroupSurvey survey;
 
-  private Groups(Leading leader, Metrics metrics) {
+  private Groups(Leading leader, Scheduler scheduler, Metrics metrics) {
     this.leader = leader;
     this.coordinator = new Coordinator(leader, System::nanoTime, GroupCounters.in(metrics));
     this.changes = new GroupChanges(leader, coordinator);
     this.thread = new GroupThread(leader, coordinator);
-    this.survey = new GroupSurvey(leader, metrics);
+    this.survey = new GroupSurvey(leader, scheduler, metrics);
   }
 
   /** Starts its threads. */
-  public static Groups start(Leading leader, Metrics metrics) {
-    Groups groups = new Groups(leader, metrics);
+  public static Groups start(Leading leader, Scheduler scheduler, Metrics metrics) {
+    Groups groups = new Groups(leader, scheduler, metrics);
     groups.thread.start();
     groups.survey.start();
     return groups;

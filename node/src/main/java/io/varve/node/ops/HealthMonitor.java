@@ -3,12 +3,11 @@ package io.varve.node.ops;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.v1.LogServiceGrpc;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,13 +24,8 @@ public final class HealthMonitor implements AutoCloseable {
 
   private final BooleanSupplier ready;
   private final HealthStatusManager health = new HealthStatusManager();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "varve-health");
-            thread.setDaemon(true);
-            return thread;
-          });
+
+  private final Job job = Scheduler.SYSTEM.job("health");
   private boolean serving;
 
   private HealthMonitor(BooleanSupplier ready) {
@@ -47,9 +41,7 @@ public final class HealthMonitor implements AutoCloseable {
   public static HealthMonitor start(BooleanSupplier ready, Duration interval) {
     HealthMonitor monitor = new HealthMonitor(ready);
     monitor.set(ServingStatus.NOT_SERVING);
-    var unused =
-        monitor.timer.scheduleWithFixedDelay(
-            monitor::look, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
+    monitor.job.every(interval, monitor::look);
     return monitor;
   }
 
@@ -61,7 +53,7 @@ public final class HealthMonitor implements AutoCloseable {
   /** NOT_SERVING from now on, whatever the node says. */
   @Override
   public void close() {
-    timer.shutdownNow();
+    job.stop();
     health.enterTerminalState();
   }
 

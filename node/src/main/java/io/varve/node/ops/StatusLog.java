@@ -1,6 +1,8 @@
 package io.varve.node.ops;
 
 import io.varve.node.cluster.Standing;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.v1.MemberRole;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,9 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -46,7 +45,7 @@ public final class StatusLog implements AutoCloseable {
   private final String nodeId;
   private final Supplier<Optional<String>> notReady;
   private final LongSupplier nanoTime;
-  private final ScheduledExecutorService timer;
+  private final Job job = Scheduler.SYSTEM.job("status-log");
   private volatile Supplier<Optional<Standing>> standing = Optional::empty;
   private volatile Supplier<Map<String, String>> absent = Map::of;
 
@@ -66,13 +65,6 @@ public final class StatusLog implements AutoCloseable {
     this.notReady = notReady;
     this.nanoTime = nanoTime;
     this.toldReasonNanos = nanoTime.getAsLong();
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "varve-status-log");
-              thread.setDaemon(true);
-              return thread;
-            });
   }
 
   /**
@@ -82,9 +74,7 @@ public final class StatusLog implements AutoCloseable {
    */
   public static StatusLog start(String nodeId, Supplier<Optional<String>> notReady) {
     StatusLog log = new StatusLog(nodeId, notReady, System::nanoTime);
-    var unused =
-        log.timer.scheduleWithFixedDelay(
-            log::look, 0, LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+    log.job.every(LOOK_EVERY, log::look);
     return log;
   }
 
@@ -107,7 +97,7 @@ public final class StatusLog implements AutoCloseable {
       lookAtReadiness(notReady.get());
       lookAtMembers(absent.get());
     } catch (RuntimeException e) {
-      // A part that closes just now. Thrown on, it would end the timer.
+      // A part that closes just now.
       LOG.debug("{} cannot tell how it is", nodeId, e);
     }
   }
@@ -198,6 +188,6 @@ public final class StatusLog implements AutoCloseable {
   /** Tells nothing more: what becomes of a node that stops is no news. */
   @Override
   public void close() {
-    timer.shutdownNow();
+    job.stop();
   }
 }

@@ -42,7 +42,7 @@ final class ErasurePurge {
   }
 
   /** Starts or continues a purge that is due; returns what it waits for, or "" for nothing. */
-  String run() throws InterruptedException {
+  String run() {
     if (tables == null) {
       long done = done(context.generation());
       if (ledger.newestErasure() <= done) {
@@ -70,7 +70,7 @@ final class ErasurePurge {
     return "";
   }
 
-  private void deleteOtherCopies() throws InterruptedException {
+  private void deleteOtherCopies() {
     List<Path> copies =
         FileTrees.children(new DataLayout(config.dataDirectory()).copiesDirectory());
     RaftMember raft = context.raft();

@@ -34,29 +34,31 @@ final class ExpiryCompaction {
   /** The store's counter when it was last added to them. */
   private long countedBytes;
 
-  private long compactedNanos = System.nanoTime() - MIN_INTERVAL_NANOS;
-  private long notDueNanos = System.nanoTime();
+  private long compactedNanos;
+  private long notDueNanos;
 
   ExpiryCompaction(PurgeContext context, PurgeSchedule schedule) {
     this.context = context;
     this.schedule = schedule;
     this.file = new NumberFile(DataLayout.expiredBytesFile(context.generation()));
     this.pendingBytes = file.read();
+    this.notDueNanos = context.nanoTime();
+    this.compactedNanos = notDueNanos - MIN_INTERVAL_NANOS;
   }
 
   /** Starts or continues a compaction that is due. */
-  void run() throws InterruptedException {
+  void run() {
     count();
     if (!isDue()) {
-      notDueNanos = System.nanoTime();
-    } else if (System.nanoTime() - notDueNanos >= schedule.predecessors().size() * STAGGER_NANOS) {
+      notDueNanos = context.nanoTime();
+    } else if (context.nanoTime() - notDueNanos >= schedule.predecessors().size() * STAGGER_NANOS) {
       compactingBytes = pendingBytes;
       tables = new TableRewrite(context, Rewriting::allRanges);
     }
     if (tables != null && tables.resume()) {
       context.replaceSnapshots(0);
       tables = null;
-      compactedNanos = System.nanoTime();
+      compactedNanos = context.nanoTime();
       pendingBytes -= compactingBytes;
       compactingBytes = 0;
       file.write(pendingBytes);
@@ -75,7 +77,7 @@ final class ExpiryCompaction {
   private boolean isDue() {
     long expired = pendingBytes - compactingBytes;
     return expired > 0
-        && System.nanoTime() - compactedNanos >= MIN_INTERVAL_NANOS
+        && context.nanoTime() - compactedNanos >= MIN_INTERVAL_NANOS
         && (context.isDiskLow() || expired >= context.core().eventBytes() / 2);
   }
 }

@@ -1,17 +1,18 @@
 package io.varve.node.purge;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.LogQuota;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.peer.v1.PurgeProgress;
 import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogClosedException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,11 +21,11 @@ import org.slf4j.LoggerFactory;
 public final class Purge implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
 
-  private static final long LOOK_MILLIS = 1_000;
-  private static final long AFTER_FAILURE_MILLIS = 10_000;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   /** The work on one store and Raft server; it starts over when either is replaced. */
-  private record Jobs(
+  private record Tasks(
       PurgeContext context,
       ErasurePurge erasures,
       ExpiryCompaction expiry,
@@ -36,12 +37,15 @@ public final class Purge implements AutoCloseable {
   private final LogQuota defaultQuota;
   private final PurgeSchedule schedule;
   private final Ledger ledger;
-  private final Thread thread = new Thread(this::run, "varve-purge");
+
+  private final Job job;
   private volatile PurgeProgress progress =
       PurgeProgress.newBuilder().setState("it starts").build();
-  private volatile @Nullable Jobs jobs;
+  private volatile @Nullable Tasks tasks;
 
-  private Purge(ClusterNode cluster, ClusterConfig config, LogQuota defaultQuota, Leading leader) {
+  private Purge(
+      ClusterNode cluster, ClusterConfig config, LogQuota defaultQuota, Leading leader, Job job) {
+    this.job = job;
     this.cluster = cluster;
     this.config = config;
     this.defaultQuota = defaultQuota;
@@ -55,8 +59,9 @@ public final class Purge implements AutoCloseable {
       ClusterConfig config,
       LogQuota defaultQuota,
       Leading leader,
+      Scheduler scheduler,
       Metrics metrics) {
-    Purge purge = new Purge(cluster, config, defaultQuota, leader);
+    Purge purge = new Purge(cluster, config, defaultQuota, leader, scheduler.job("purge"));
     metrics.gauge(
         "varve_erasure_pending_seconds",
         "How long ago the oldest erasure or drop was whose bytes this node's files may still have.",
@@ -70,8 +75,7 @@ public final class Purge implements AutoCloseable {
         "varve_erasures",
         "Erasures and drops that the cluster has recorded.",
         () -> cluster.reader().version(OwnSource.ERASURES.source()));
-    purge.thread.setDaemon(true);
-    purge.thread.start();
+    purge.job.repeat(RETRY_DELAY, purge::run);
     return purge;
   }
 
@@ -79,22 +83,11 @@ public final class Purge implements AutoCloseable {
     return progress;
   }
 
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(look());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** Returns in how many milliseconds to look again. */
-  private long look() throws InterruptedException {
+  private Duration run() {
     try {
       schedule.lead(false);
       if (cluster.takesPart()) {
-        Jobs current = currentJobs();
+        Tasks current = currentTasks();
         report(current.erasures().run(), false);
         current.expiry().run();
         current.quotas().run();
@@ -102,33 +95,30 @@ public final class Purge implements AutoCloseable {
       } else {
         report("it takes no part in the cluster yet", false);
       }
-    } catch (LogClosedException | StatusRuntimeException e) {
+    } catch (CancellationException | LogClosedException | StatusRuntimeException e) {
       LOG.debug("the purge is retried", e);
     } catch (RuntimeException e) {
-      if (!Thread.currentThread().isInterrupted()) {
-        LOG.error("the files cannot be rewritten; it is tried again", e);
-      }
       publish(
           progress.toBuilder()
               .setState("it has failed, and tries again: " + e.getMessage())
               .setNeedsEntry(false));
-      return AFTER_FAILURE_MILLIS;
+      throw e;
     }
-    return LOOK_MILLIS;
+    return INTERVAL;
   }
 
-  private Jobs currentJobs() {
-    Jobs current = jobs;
+  private Tasks currentTasks() {
+    Tasks current = tasks;
     if (current == null || !current.context().isCurrent()) {
-      PurgeContext context = new PurgeContext(cluster, schedule, this::report);
+      PurgeContext context = new PurgeContext(cluster, schedule, job, this::report);
       current =
-          new Jobs(
+          new Tasks(
               context,
               new ErasurePurge(context, config, schedule),
               new ExpiryCompaction(context, schedule),
               new QuotaCompaction(context, defaultQuota),
               new SnapshotRelease(context));
-      jobs = current;
+      tasks = current;
     }
     return current;
   }
@@ -158,11 +148,11 @@ public final class Purge implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.interrupt();
-    Jobs current = jobs;
+    job.stop();
+    Tasks current = tasks;
     if (current != null) {
       current.context().cancel();
     }
-    Uninterruptibles.joinUninterruptibly(thread, 30, TimeUnit.SECONDS);
+    job.close();
   }
 }

@@ -3,10 +3,12 @@ package io.varve.node.purge;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.disk.DiskRoom;
 import io.varve.node.raft.RaftMember;
+import io.varve.node.scheduling.Job;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.Rewriting;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -26,13 +28,15 @@ final class PurgeContext {
 
   private final ClusterNode cluster;
   private final PurgeSchedule schedule;
+  private final Job job;
   private final Reporter reporter;
   private final RaftMember raft;
   private final StoreCore core;
   private final Path generation;
   private volatile @Nullable Rewriting rewriting;
 
-  PurgeContext(ClusterNode cluster, PurgeSchedule schedule, Reporter reporter) {
+  PurgeContext(ClusterNode cluster, PurgeSchedule schedule, Job job, Reporter reporter) {
+    this.job = job;
     this.cluster = cluster;
     this.schedule = schedule;
     this.reporter = reporter;
@@ -57,6 +61,10 @@ final class PurgeContext {
     return generation;
   }
 
+  long nanoTime() {
+    return job.nanoTime();
+  }
+
   boolean isCurrent() {
     return cluster.raft().equals(Optional.of(raft))
         && core.equals(cluster.store().core())
@@ -68,18 +76,18 @@ final class PurgeContext {
   }
 
   /** Reports the next step, unless the work must end. */
-  void step(String state) throws InterruptedException {
+  void step(String state) {
     pause(state, false, 0);
   }
 
-  void await(String state, BooleanSupplier over) throws InterruptedException {
+  void await(String state, BooleanSupplier over) {
     while (!over.getAsBoolean()) {
       pause(state, false, POLL_MILLIS);
     }
   }
 
   /** Snapshots pin replaced tables: leaves only one, newer than now and than {@code index}. */
-  void replaceSnapshots(long index) throws InterruptedException {
+  void replaceSnapshots(long index) {
     long after = Math.max(index, core.appliedIndex());
     while (raft.snapshotIndex() <= after) {
       boolean idle = core.appliedIndex() <= after;
@@ -91,10 +99,10 @@ final class PurgeContext {
     await("it still sends an older snapshot to a member", raft.snapshots()::keepOnlyNewest);
   }
 
-  private void pause(String state, boolean needsEntry, long millis) throws InterruptedException {
+  private void pause(String state, boolean needsEntry, long millis) {
     reporter.report(state, needsEntry);
     schedule.lead(needsEntry);
-    Thread.sleep(millis);
+    job.sleep(Duration.ofMillis(millis));
     if (!isCurrent()) {
       throw new LogClosedException();
     }

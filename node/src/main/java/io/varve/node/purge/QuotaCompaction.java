@@ -47,7 +47,7 @@ final class QuotaCompaction {
   }
 
   /** Checks the next page of logs, and compacts at most one. */
-  void run() throws InterruptedException {
+  void run() {
     if (defaultQuota.bytes() == 0 && cluster.reader().version(OwnSource.LIMITS.source()) == 0) {
       return;
     }
@@ -87,16 +87,16 @@ final class QuotaCompaction {
   private boolean isDue(LogEntry log, Gone gone) {
     Attempt last = attempts.get(log.name());
     return last == null
-        || (!last.compacted().equals(gone) && System.nanoTime() - last.retryNanos() > 0);
+        || (!last.compacted().equals(gone) && context.nanoTime() - last.retryNanos() > 0);
   }
 
-  private void compact(LogEntry log, Gone gone) throws InterruptedException {
-    long started = System.nanoTime();
+  private void compact(LogEntry log, Gone gone) {
+    long started = context.nanoTime();
     TableRewrite tables =
         new TableRewrite(
             context, store -> List.of(TableRange.events(log.number(), 1, gone.newest())));
     blocked = tables.resume() ? null : tables;
-    long now = System.nanoTime();
+    long now = context.nanoTime();
     long backoff = Math.max(MIN_BACKOFF_NANOS, BACKOFF_FACTOR * (now - started));
     attempts.put(log.name(), new Attempt(gone, now + backoff));
   }

@@ -21,7 +21,7 @@ final class SnapshotRelease {
     this.context = context;
   }
 
-  void run() throws InterruptedException {
+  void run() {
     if (!context.isDiskLow()) {
       pinned = null;
       return;

@@ -41,10 +41,10 @@ final class TableRewrite {
   }
 
   /** Continues the rewrite; returns false if it lacks disk space. */
-  boolean resume() throws InterruptedException {
+  boolean resume() {
     if (blocked
         && disk.spareBytes() < neededBytes
-        && System.nanoTime() - blockedNanos < REPLAN_NANOS) {
+        && context.nanoTime() - blockedNanos < REPLAN_NANOS) {
       return false;
     }
     try (Rewriting store = context.rewriting()) {
@@ -67,7 +67,7 @@ final class TableRewrite {
   }
 
   /** After the tables, replaces the manifest; returns false if it lacks disk space. */
-  boolean replaceManifest() throws InterruptedException {
+  boolean replaceManifest() {
     try (Rewriting store = context.rewriting()) {
       long bytes = store.manifestBytes();
       if (isTight(bytes)) {
@@ -92,7 +92,7 @@ final class TableRewrite {
         .formatted((disk.freeBytesToSpare(neededBytes) >> 20) + 1, disk.state().freeBytes() >> 20);
   }
 
-  private RewriteSlice plan(Rewriting store) throws InterruptedException {
+  private RewriteSlice plan(Rewriting store) {
     context.step("it rewrites tables");
     return store.plan(remaining.element(), budget());
   }
@@ -109,7 +109,7 @@ final class TableRewrite {
   private boolean fits(long bytes) {
     boolean wasBlocked = blocked;
     neededBytes = bytes;
-    blockedNanos = System.nanoTime();
+    blockedNanos = context.nanoTime();
     blocked = bytes > disk.spareBytes();
     if (blocked && !wasBlocked) {
       LOG.warn("the rewrite of tables is paused; {}", shortage());

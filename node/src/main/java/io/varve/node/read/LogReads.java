@@ -3,6 +3,9 @@ package io.varve.node.read;
 import com.google.protobuf.ByteString;
 import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
+import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
@@ -43,12 +46,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -70,13 +69,9 @@ public final class LogReads implements AutoCloseable {
   private final AppendValidator validator;
   private final ReadOptions options;
   private final ExecutorService workers;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "varve-read-timer");
-            thread.setDaemon(true);
-            return thread;
-          });
+
+  private final Job idleStreams = Scheduler.SYSTEM.job("idle-streams");
+  private final Job checkpoints = Scheduler.SYSTEM.job("checkpoints");
   private final Tail tail;
   private final TailWindow window;
   private final ServedLog defaultLog;
@@ -113,16 +108,14 @@ public final class LogReads implements AutoCloseable {
     this.lists = new LogLists(reader, logs);
     this.batches = new BatchReads(this::served, selections, options);
     this.metrics = ReadMetrics.of(new Metrics(), streams, window);
-    every(IDLE, () -> restIdleStreams(IDLE.toNanos()));
-    every(IDLE, this::reassureWatches);
+    idleStreams.every(
+        IDLE,
+        () -> {
+          restIdleStreams(IDLE.toNanos());
+          reassureWatches();
+        });
     // Clients take a node for cut off that is silent for two seconds though the log has moved on.
-    every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
-  }
-
-  private void every(Duration interval, Runnable task) {
-    var unused =
-        timer.scheduleWithFixedDelay(
-            task, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    checkpoints.every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
   }
 
   /** Counts what is sent from now on, and shows how far behind streams are. Call it once. */
@@ -416,7 +409,8 @@ public final class LogReads implements AutoCloseable {
   @Override
   public void close() {
     closing = true;
-    timer.shutdownNow();
+    idleStreams.stop();
+    checkpoints.stop();
     Error error = shuttingDown();
     streams.forEach(stream -> stream.fail(error));
     calls.forEach(call -> call.answer.completeExceptionally(new ErrorException(error)));
@@ -604,22 +598,14 @@ public final class LogReads implements AutoCloseable {
   }
 
   private static ExecutorService newWorkers(int threads) {
-    AtomicInteger number = new AtomicInteger();
+
     // The queue is bounded by what is put there: each stream at most once, and one continuation per
     // call. After the close, who still asks for work does it: a stream that a worker was at when it
     // was told to end must end all the same.
-    return new ThreadPoolExecutor(
-        threads,
-        threads,
-        0,
-        TimeUnit.SECONDS,
-        new LinkedBlockingQueue<>(),
-        task -> {
-          Thread thread = new Thread(task, "varve-read-" + number.incrementAndGet());
-          thread.setDaemon(true);
-          return thread;
-        },
-        (task, shutDown) -> task.run());
+    ThreadPoolExecutor pool = ThreadPools.bounded("read", threads, Integer.MAX_VALUE);
+    pool.allowCoreThreadTimeOut(false);
+    pool.setRejectedExecutionHandler((task, shutDown) -> task.run());
+    return pool;
   }
 
   /** A call with a single answer, until it is given. */

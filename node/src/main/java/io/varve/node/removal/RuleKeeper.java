@@ -1,10 +1,11 @@
 package io.varve.node.removal;
 
 import com.codahale.metrics.Counter;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stretch;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -57,13 +59,15 @@ public final class RuleKeeper implements AutoCloseable {
   private final List<Rule> groupRules;
   private final Supplier<Optional<Instant>> agreedTime;
   private final Counter expired;
-  private final Thread thread = new Thread(this::run, "varve-expiry");
+
+  private final Job job;
 
   /** Since when, on the nanoTime scale, no round has come to its end; empty = none is due. */
   private volatile OptionalLong behindSince = OptionalLong.empty();
 
   // The thread's own.
   private long rulesVersion;
+  private long dueNanos;
   private long stintBegan;
   private long seenIndex;
   private long workedNanos;
@@ -72,10 +76,13 @@ public final class RuleKeeper implements AutoCloseable {
       Leading leader,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
+      Scheduler scheduler,
       Metrics metrics) {
     this.groupRules = groupRules;
     this.leader = leader;
+    this.job = scheduler.job("expiry");
     this.agreedTime = agreedTime;
+    this.dueNanos = job.nanoTime();
     this.expired =
         metrics.counter(
             "varve_expiry_events_total",
@@ -83,7 +90,7 @@ public final class RuleKeeper implements AutoCloseable {
     metrics.gauge(
         "varve_expiry_behind_seconds",
         "For how long the leader has not come to the end of what the rules let expire.",
-        () -> behindSince.stream().mapToDouble(since -> (System.nanoTime() - since) / 1e9).sum());
+        () -> behindSince.stream().mapToDouble(since -> (job.nanoTime() - since) / 1e9).sum());
   }
 
   /**
@@ -96,29 +103,17 @@ public final class RuleKeeper implements AutoCloseable {
       Leading leader,
       List<Rule> groupRules,
       Supplier<Optional<Instant>> agreedTime,
+      Scheduler scheduler,
       Metrics metrics) {
-    RuleKeeper expiry = new RuleKeeper(leader, groupRules, agreedTime, metrics);
-    expiry.thread.setDaemon(true);
-    expiry.thread.start();
+    RuleKeeper expiry = new RuleKeeper(leader, groupRules, agreedTime, scheduler, metrics);
+    expiry.job.every(LEAST_PAUSE, expiry::run);
     return expiry;
   }
 
   private void run() {
-    Duration pause = LEAST_PAUSE;
-    try {
-      while (true) {
-        for (Duration waited = Duration.ZERO;
-            waited.compareTo(pause) < 0;
-            waited = waited.plus(LEAST_PAUSE)) {
-          Thread.sleep(LEAST_PAUSE.toMillis());
-          if (haveRulesChanged()) {
-            break;
-          }
-        }
-        pause = tryRound();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    if (job.nanoTime() - dueNanos >= 0 || haveRulesChanged()) {
+      Duration pause = tryRound();
+      dueNanos = job.nanoTime() + pause.toNanos();
     }
   }
 
@@ -136,15 +131,12 @@ public final class RuleKeeper implements AutoCloseable {
       rulesVersion = RuleLog.RULES.version(leader.defaultLog());
       Duration looking = Duration.ZERO;
       if (leader.leads() && (rulesVersion > 0 || leader.logs().find(LogNames.GROUPS).isPresent())) {
-        behindSince = OptionalLong.of(behindSince.orElse(System.nanoTime()));
+        behindSince = OptionalLong.of(behindSince.orElse(job.nanoTime()));
         looking = round(agreedTime.get().orElseThrow(Outdated::new));
       }
       behindSince = OptionalLong.empty();
-      return Collections.max(
-          List.of(
-              LEAST_PAUSE,
-              Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(LOOKING_SHARE)))));
-    } catch (Outdated | StatusRuntimeException | LogClosedException e) {
+      return Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(LOOKING_SHARE)));
+    } catch (Outdated | CancellationException | StatusRuntimeException | LogClosedException e) {
       LOG.debug("a round of expiry begins anew", e);
     } catch (RuntimeException e) {
       LOG.error("events cannot expire; it is tried again", e);
@@ -155,7 +147,7 @@ public final class RuleKeeper implements AutoCloseable {
 
   /** Returns how long it has looked at what stays. */
   private Duration round(Instant now) {
-    stintBegan = System.nanoTime();
+    stintBegan = job.nanoTime();
     seenIndex = leader.defaultLog().appliedIndex();
     workedNanos = 0;
     long before = expired.getCount();
@@ -181,7 +173,7 @@ public final class RuleKeeper implements AutoCloseable {
   private long follow(String log, ExpiryPass pass) {
     long nanos = 0;
     for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
-      long began = System.nanoTime();
+      long began = job.nanoTime();
       leader.replicate(
           Command.newBuilder()
               .setExpire(
@@ -189,7 +181,7 @@ public final class RuleKeeper implements AutoCloseable {
                       .setLog(log)
                       .addAllStretches(next)
                       .setRulesVersion(rulesVersion)));
-      nanos += System.nanoTime() - began;
+      nanos += job.nanoTime() - began;
       seenIndex++;
       requireCurrent();
       expired.inc(ExpiryPass.size(next));
@@ -199,7 +191,7 @@ public final class RuleKeeper implements AutoCloseable {
   }
 
   private void rest() {
-    long worked = System.nanoTime() - stintBegan;
+    long worked = job.nanoTime() - stintBegan;
     if (worked < STINT_NANOS) {
       return;
     }
@@ -207,24 +199,18 @@ public final class RuleKeeper implements AutoCloseable {
     requireCurrent();
     boolean othersAppend = leader.defaultLog().appliedIndex() > seenIndex;
     seenIndex = leader.defaultLog().appliedIndex();
-    try {
-      TimeUnit.NANOSECONDS.sleep(othersAppend ? worked * REST_BESIDE_APPENDS : 0);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new Outdated();
-    }
-    stintBegan = System.nanoTime();
+    job.sleep(Duration.ofNanos(othersAppend ? worked * REST_BESIDE_APPENDS : 0));
+    stintBegan = job.nanoTime();
   }
 
   private void requireCurrent() {
-    if (!leader.leads() || haveRulesChanged() || Thread.currentThread().isInterrupted()) {
+    if (!leader.leads() || haveRulesChanged() || job.isStopped()) {
       throw new Outdated();
     }
   }
 
   @Override
   public void close() {
-    thread.interrupt();
-    Uninterruptibles.joinUninterruptibly(thread, 10, TimeUnit.SECONDS);
+    job.close();
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.node.routing;
 
+import io.varve.node.scheduling.ThreadPools;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -9,13 +9,7 @@ import java.util.concurrent.TimeUnit;
 /** The real time, and a thread that waits for it. */
 final class SystemClock implements RoutingClock {
 
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "varve-append-timer");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final ScheduledExecutorService timer = ThreadPools.timer("append-timer");
 
   @Override
   public long nanoTime() {

@@ -1,12 +1,12 @@
 package io.varve.node.scrub;
 
 import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.scrub.WholeFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -54,7 +53,7 @@ public final class Scrub implements AutoCloseable {
   private final List<ScrubTarget> targets;
   private final Path progressFile;
   private final Throttle throttle;
-  private final Thread thread;
+  private final Job job;
   private final AtomicLong damagedFiles = new AtomicLong();
   private volatile Progress progress;
 
@@ -65,13 +64,16 @@ public final class Scrub implements AutoCloseable {
   private record Content(Object fileKey, long bytes, long crc32c) {}
 
   private Scrub(
-      List<ScrubTarget> targets, long bytesPerSecond, Path progressFile, BooleanSupplier mayRead) {
+      List<ScrubTarget> targets,
+      long bytesPerSecond,
+      Path progressFile,
+      BooleanSupplier mayRead,
+      Scheduler scheduler) {
     this.targets = List.copyOf(targets);
     this.progressFile = progressFile;
     this.progress = Progress.load(progressFile);
-    this.throttle = new Throttle(bytesPerSecond, mayRead);
-    this.thread = new Thread(this::run, "varve-scrub");
-    this.thread.setDaemon(true);
+    this.job = scheduler.job("scrub");
+    this.throttle = new Throttle(job, bytesPerSecond, mayRead);
   }
 
   /**
@@ -83,10 +85,14 @@ public final class Scrub implements AutoCloseable {
    * @param mayRead whether the node can spare the disk; asked often, must be cheap
    */
   public static Scrub start(
-      List<ScrubTarget> targets, long bytesPerSecond, Path progressFile, BooleanSupplier mayRead) {
-    Scrub scrub = new Scrub(targets, bytesPerSecond, progressFile, mayRead);
+      List<ScrubTarget> targets,
+      long bytesPerSecond,
+      Path progressFile,
+      BooleanSupplier mayRead,
+      Scheduler scheduler) {
+    Scrub scrub = new Scrub(targets, bytesPerSecond, progressFile, mayRead, scheduler);
     if (bytesPerSecond > 0) {
-      scrub.thread.start();
+      scrub.job.repeat(AFTER_FAILURE, scrub::run);
     }
     return scrub;
   }
@@ -105,25 +111,17 @@ public final class Scrub implements AutoCloseable {
         damagedFiles::get);
   }
 
-  private void run() {
+  private Duration run() {
+    if (!progress.isUnderWay()) {
+      job.sleep(untilNextPass());
+      progress = progress.begin(System.currentTimeMillis());
+    }
     try {
-      while (true) {
-        if (!progress.isUnderWay()) {
-          throttle.rest(untilNextPass());
-          progress = progress.begin(System.currentTimeMillis());
-        }
-        try {
-          pass();
-        } catch (StoreException | UncheckedIOException e) {
-          LOG.warn("The scrub was interrupted and goes on in {}", AFTER_FAILURE, e);
-          throttle.rest(AFTER_FAILURE);
-        }
-      }
-    } catch (CancellationException e) {
-      LOG.debug("The scrub was stopped");
+      pass();
     } finally {
       progress.store(progressFile);
     }
+    return Duration.ZERO;
   }
 
   private Duration untilNextPass() {
@@ -139,13 +137,13 @@ public final class Scrub implements AutoCloseable {
     throttle.accept(0);
     Set<Content> sound = new HashSet<>();
     long damagedBefore = damagedFiles.get();
-    long storedNanos = System.nanoTime();
+    long storedNanos = job.nanoTime();
     for (Entry entry : files()) {
       check(entry, sound);
       progress = progress.through(entry.changedMillis());
-      if (System.nanoTime() - storedNanos > STORE_NANOS) {
+      if (job.nanoTime() - storedNanos > STORE_NANOS) {
         progress.store(progressFile);
-        storedNanos = System.nanoTime();
+        storedNanos = job.nanoTime();
       }
     }
     progress = progress.end(System.currentTimeMillis());
@@ -183,7 +181,7 @@ public final class Scrub implements AutoCloseable {
       try {
         entry.file().check(throttle);
       } catch (CorruptStoreException e) {
-        throttle.rest(SECOND_LOOK);
+        job.sleep(SECOND_LOOK);
         entry.file().check(throttle);
       }
       if (content != null) {
@@ -210,12 +208,7 @@ public final class Scrub implements AutoCloseable {
   /** Stops soon; keeps how far it has come. */
   @Override
   public void close() {
-    throttle.close();
-    try {
-      // Bounded: what it does then harms nobody.
-      thread.join(TimeUnit.SECONDS.toMillis(5));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    job.stop();
+    job.join();
   }
 }

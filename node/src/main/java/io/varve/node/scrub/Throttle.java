@@ -1,79 +1,45 @@
 package io.varve.node.scrub;
 
+import io.varve.node.scheduling.Job;
 import java.time.Duration;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /** Holds one reader back so that it reads no faster than it may. */
 final class Throttle implements LongConsumer {
 
-  /** How often a reader that must not read looks whether it may. */
-  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
+  private final Job job;
   private final long bytesPerSecond;
   private final BooleanSupplier mayRead;
-  private long freeNanos = System.nanoTime();
-  private volatile long bytes;
-  private boolean closed;
+  private final AtomicLong bytes = new AtomicLong();
+  private long freeNanos;
 
-  /**
-   * @param mayRead asked before each stretch; false pauses the reader
-   */
-  Throttle(long bytesPerSecond, BooleanSupplier mayRead) {
+  /** Creates a throttle for a job, which pauses while {@code mayRead} is false. */
+  Throttle(Job job, long bytesPerSecond, BooleanSupplier mayRead) {
+    this.job = job;
     this.bytesPerSecond = bytesPerSecond;
     this.mayRead = mayRead;
+    this.freeNanos = job.nanoTime();
   }
 
-  /**
-   * So many bytes were read. Returns when the next may be.
-   *
-   * @throws CancellationException once this is closed
-   */
+  /** Counts bytes that were read, and {@linkplain Job#sleep sleeps} until more may be read. */
   @Override
-  public synchronized void accept(long read) {
-    bytes += read;
+  public void accept(long read) {
+    bytes.addAndGet(read);
     long took = Math.round(1e9 * read / bytesPerSecond);
-    // Time in which nothing was read is not made up for.
-    freeNanos = Math.max(freeNanos, System.nanoTime() - took) + took;
-    sleepUntil(freeNanos);
+    // Idle time earns no credit.
+    freeNanos = Math.max(freeNanos, job.nanoTime() - took) + took;
+    job.sleep(Duration.ofNanos(freeNanos - job.nanoTime()));
     while (!mayRead.getAsBoolean()) {
-      sleepUntil(System.nanoTime() + POLL_NANOS);
+      job.sleep(POLL_INTERVAL);
     }
   }
 
-  /** Reads nothing for a while. */
-  synchronized void rest(Duration time) {
-    sleepUntil(System.nanoTime() + time.toNanos());
-  }
-
-  private void sleepUntil(long nanos) {
-    while (true) {
-      if (closed) {
-        throw new CancellationException("closed");
-      }
-      long left = nanos - System.nanoTime();
-      if (left <= 0) {
-        return;
-      }
-      try {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CancellationException("interrupted");
-      }
-    }
-  }
-
-  /** How many bytes were read in all. */
+  /** The total of bytes read. */
   long bytes() {
-    return bytes;
-  }
-
-  /** Ends the reader at its next word. */
-  synchronized void close() {
-    closed = true;
-    notifyAll();
+    return bytes.get();
   }
 }

@@ -2,13 +2,13 @@ package io.varve.node.security;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -22,10 +22,18 @@ public final class AccessTokens {
   private final GatewayTokens gateways;
   private final Supplier<Map<String, AccessToken>> stored;
   private final Supplier<CompletableFuture<Void>> readBarrier;
+  private final Scheduler.Clock clock;
+  private final InstantSource wall;
   private final AtomicBoolean confirming = new AtomicBoolean();
 
   private volatile Map<String, AccessToken> byHash = Map.of();
-  private volatile long validUntilNanos = System.nanoTime();
+  private volatile long validUntilNanos;
+
+  /**
+   * Becomes {@link #validUntilNanos} once the tokens have been read after the leader's
+   * confirmation.
+   */
+  private volatile long confirmedUntilNanos;
 
   /**
    * Takes none of the log's until it is {@linkplain #refresh refreshed}.
@@ -36,7 +44,13 @@ public final class AccessTokens {
       Security security,
       GatewayTokens gateways,
       LogReader reader,
-      Supplier<CompletableFuture<Void>> readBarrier) {
+      Supplier<CompletableFuture<Void>> readBarrier,
+      Scheduler.Clock clock,
+      InstantSource wall) {
+    this.clock = clock;
+    this.wall = wall;
+    this.validUntilNanos = clock.nanoTime();
+    this.confirmedUntilNanos = validUntilNanos;
     this.security = security;
     this.gateways = gateways;
     this.stored =
@@ -68,7 +82,10 @@ public final class AccessTokens {
   }
 
   private Grant grant(String hash) {
-    if (System.nanoTime() - validUntilNanos >= 0) {
+    if (isStale() && confirmedUntilNanos != validUntilNanos) {
+      read();
+    }
+    if (isStale()) {
       throw Status.UNAVAILABLE
           .withDescription(
               "this node cannot check tokens: it has not heard from a leader within"
@@ -82,7 +99,7 @@ public final class AccessTokens {
     if (token.revoked()) {
       throw refused("the token '" + token.grant().name() + "' was revoked");
     }
-    if (token.hasExpired(Instant.now())) {
+    if (token.hasExpired(wall.instant())) {
       throw refused(
           "the token '" + token.grant().name() + "' expired at " + token.expires().orElseThrow());
     }
@@ -97,31 +114,34 @@ public final class AccessTokens {
    * Reads what has changed, and asks the leader whether that is all. To be called several times a
    * second.
    */
-  public void refresh(Executor executor) {
+  public void refresh() {
     read();
     if (confirming.compareAndSet(false, true)) {
-      long asked = System.nanoTime();
+      long asked = clock.nanoTime();
       var unused =
           readBarrier
               .get()
-              .whenCompleteAsync(
+              .whenComplete(
                   (done, failure) -> {
-                    confirming.set(false);
-                    if (failure == null && read()) {
-                      validUntilNanos = asked + security.tokenGrace().toNanos();
+                    if (failure == null) {
+                      confirmedUntilNanos = asked + security.tokenGrace().toNanos();
                     }
-                  },
-                  executor);
+                    confirming.set(false);
+                  });
     }
   }
 
-  /** Returns whether the store could be read. */
-  private synchronized boolean read() {
+  private boolean isStale() {
+    return clock.nanoTime() - validUntilNanos >= 0;
+  }
+
+  private synchronized void read() {
     try {
+      long confirmed = confirmedUntilNanos;
       byHash = stored.get();
-      return true;
+      validUntilNanos = confirmed;
     } catch (LogClosedException | StoreException e) {
-      return false;
+      // The known tokens stay valid until their grace period ends.
     }
   }
 }

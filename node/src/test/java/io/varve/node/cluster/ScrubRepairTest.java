@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.raft.RaftLogFiles;
 import io.varve.node.raft.RaftStorageFiles;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scrub.Scrub;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.testing.Eventually;
+import io.varve.testing.nodes.FastClock;
 import io.varve.testing.nodes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +60,8 @@ class ScrubRepairTest extends WithOwnCluster {
         DataFiles.of(cluster.node(id), cluster.config(id)),
         1L << 40,
         directory.resolve("scrub-of-" + id),
-        () -> true);
+        () -> true,
+        new Scheduler(new FastClock()));
   }
 
   private static void damage(Path file) throws IOException {

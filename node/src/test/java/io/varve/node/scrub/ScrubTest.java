@@ -3,6 +3,7 @@ package io.varve.node.scrub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.scrub.WholeFile;
@@ -57,7 +58,12 @@ class ScrubTest {
           }
         };
     scrub =
-        Scrub.start(List.of(target), bytesPerSecond, directory.resolve("progress"), mayRead::get);
+        Scrub.start(
+            List.of(target),
+            bytesPerSecond,
+            directory.resolve("progress"),
+            mayRead::get,
+            Scheduler.SYSTEM);
   }
 
   /** A file that tells when it is read. */
@@ -224,7 +230,8 @@ class ScrubTest {
             () -> {
               asked.incrementAndGet();
               return mayRead.get();
-            });
+            },
+            Scheduler.SYSTEM);
     Eventually.holds("it to ask twice", () -> asked.get() > 1);
     assertThat(metric("varve_scrub_last_pass_time_seconds")).isZero();
 

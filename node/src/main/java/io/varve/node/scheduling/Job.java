@@ -1,0 +1,115 @@
+package io.varve.node.scheduling;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.varve.statemachine.LogClosedException;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** A repeating background task. An exception is logged, and the task runs again. Thread-safe. */
+public final class Job implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Job.class);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+
+  private final String name;
+  private final Scheduler.Clock clock;
+  private volatile @Nullable Thread thread;
+  private volatile boolean stopped;
+
+  Job(String name, Scheduler.Clock clock) {
+    this.name = name;
+    this.clock = clock;
+  }
+
+  /** Starts the job: runs a task now, and then with a fixed delay. */
+  public void every(Duration delay, Runnable task) {
+    repeat(
+        delay,
+        () -> {
+          task.run();
+          return delay;
+        });
+  }
+
+  /**
+   * Starts the job: runs a task now, and again after the delay that it returns.
+   *
+   * @param retryDelay the delay after an exception
+   */
+  public void repeat(Duration retryDelay, Supplier<Duration> task) {
+    Thread started = new Thread(() -> run(retryDelay, task), "varve-" + name);
+    started.setDaemon(true);
+    thread = started;
+    started.start();
+  }
+
+  private void run(Duration retryDelay, Supplier<Duration> task) {
+    for (Duration delay = Duration.ZERO; !stopped; ) {
+      try {
+        sleep(delay);
+        delay = task.get();
+      } catch (RuntimeException e) {
+        // The store is closed while a snapshot replaces it.
+        LOG.atLevel(stopped || e instanceof LogClosedException ? Level.DEBUG : Level.ERROR)
+            .setCause(e)
+            .log("background job {} failed", name);
+        delay = retryDelay;
+      }
+    }
+  }
+
+  /** The time on the scheduler's clock. */
+  public long nanoTime() {
+    return clock.nanoTime();
+  }
+
+  /**
+   * Pauses the task, which is the only one that may call this.
+   *
+   * @throws CancellationException if the job is stopped
+   */
+  public void sleep(Duration time) {
+    long deadline = nanoTime() + time.toNanos();
+    while (!stopped && deadline - nanoTime() > 0) {
+      // Only close() interrupts, after it has stopped the job; a stray flag would make this spin.
+      boolean unused = Thread.interrupted();
+      clock.parkUntil(deadline);
+    }
+    if (stopped) {
+      throw new CancellationException(name + " is stopped");
+    }
+  }
+
+  public boolean isStopped() {
+    return stopped;
+  }
+
+  /** Ends the job at its next sleep. Does not interrupt it, which would close its file channels. */
+  public void stop() {
+    stopped = true;
+    LockSupport.unpark(thread);
+  }
+
+  /** Waits up to 30 s for a stopped job to end. */
+  public void join() {
+    if (thread != null) {
+      Uninterruptibles.joinUninterruptibly(thread, JOIN_TIMEOUT);
+    }
+  }
+
+  /** Stops, interrupts and joins the job. */
+  @Override
+  public void close() {
+    stop();
+    if (thread != null) {
+      thread.interrupt();
+    }
+    join();
+  }
+}
