@@ -5,9 +5,8 @@ import io.varve.node.api.Admission;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
 import io.varve.node.api.BackupService;
-import io.varve.node.api.Changes;
 import io.varve.node.api.ClientAddresses;
-import io.varve.node.api.LogChanges;
+import io.varve.node.api.ClusterHeaders;
 import io.varve.node.api.LogGates;
 import io.varve.node.backup.BackupLog;
 import io.varve.node.backup.StoreCopies;
@@ -15,33 +14,33 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.DataFiles;
 import io.varve.node.config.HostAndPort;
 import io.varve.node.groups.GroupRecords;
-import io.varve.node.groups.GroupRequests;
 import io.varve.node.groups.Groups;
 import io.varve.node.leader.Leading;
 import io.varve.node.membership.NodeChannels;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.operations.ClusterAdministration;
+import io.varve.node.operations.Handlers;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.ops.LogMetrics;
 import io.varve.node.ops.StoreMetrics;
 import io.varve.node.pipeline.AppendPipeline;
+import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.purge.Purge;
 import io.varve.node.purge.PurgeStatus;
 import io.varve.node.read.LogReads;
-import io.varve.node.removal.Erasure;
-import io.varve.node.removal.RuleChanges;
 import io.varve.node.removal.RuleKeeper;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
-import io.varve.node.schemas.SchemaChanges;
 import io.varve.node.schemas.SchemaGuard;
-import io.varve.node.schemas.SchemaTrials;
 import io.varve.node.scrub.Scrub;
 import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
+import io.varve.proto.v1.NodeReport;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.validation.AppendValidator;
 import java.net.InetAddress;
@@ -51,6 +50,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,41 +63,56 @@ public final class VarveNode implements AutoCloseable {
   private static final Duration HEALTH_INTERVAL = Duration.ofMillis(100);
 
   private final NodeConfig config;
+  private final Scheduler scheduler;
+  private final Operations operations;
+  private final Metrics metrics;
   private final ClusterNode cluster;
+  private final AppendValidator validator;
+  private final LogGates gates;
+  private final SchemaCatalog schemas;
+  private final Leading leader;
   private final AppendPipeline pipeline;
   private final AppendRouter router;
   private final LogReads reads;
   private final Groups groups;
-
-  /** What works on the store beside the calls. */
-  private final List<AutoCloseable> background;
-
   private final HealthMonitor health;
   private final ApiServer api;
-  private final Operations operations;
-  private boolean closed;
+
+  /** All that is running, newest first. */
+  private final Deque<AutoCloseable> opened;
+
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   private VarveNode(
-      NodeConfig config,
-      ClusterNode cluster,
-      AppendPipeline pipeline,
-      AppendRouter router,
-      LogReads reads,
-      Groups groups,
-      List<AutoCloseable> background,
-      HealthMonitor health,
-      ApiServer api,
-      Operations operations) {
+      NodeConfig config, Halt halt, Scheduler scheduler, Deque<AutoCloseable> opened) {
     this.config = config;
-    this.cluster = cluster;
-    this.pipeline = pipeline;
-    this.router = router;
-    this.reads = reads;
-    this.groups = groups;
-    this.background = background;
-    this.health = health;
-    this.api = api;
-    this.operations = operations;
+    this.scheduler = scheduler;
+    this.opened = opened;
+    // First, so that probes are answered while the store opens.
+    operations = open(Operations.start(config));
+    metrics = operations.metrics();
+    cluster = open(ClusterNode.start(config.cluster(), halt, metrics, config.pipeline().clock()));
+    validator = new AppendValidator(config.limits());
+    gates = new LogGates(cluster.reader(), cluster.logs(), validator);
+    schemas = new SchemaCatalog(cluster.reader());
+    leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
+
+    open(startScrub()).measure(metrics);
+    open(RuleKeeper.start(leader, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
+    LogQuota quota = config.pipeline().logQuota();
+    Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
+    StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
+
+    pipeline = open(startPipeline());
+    router = open(newRouter());
+    reads = open(newReads());
+    groups = open(Groups.start(leader, scheduler, metrics));
+    cluster.onApplied(head -> reads.headMoved());
+    cluster.onApplied(head -> groups.headMoved());
+    health = open(HealthMonitor.start(cluster::ready, HEALTH_INTERVAL));
+    registerMetrics();
+    api = open(startApi(purge, copies));
+    reportServing();
   }
 
   /**
@@ -120,152 +136,99 @@ public final class VarveNode implements AutoCloseable {
 
   /** Starts a node whose retention, purges, scrubs and token checks run on the given scheduler. */
   public static VarveNode start(NodeConfig config, Halt halt, Scheduler scheduler) {
-    // First of all: probes are answered while the store opens, which may take a while.
-    Operations operations = Operations.start(config);
-    ClusterNode cluster;
-    try {
-      cluster =
-          ClusterNode.start(
-              config.cluster(), halt, operations.metrics(), config.pipeline().clock());
-    } catch (RuntimeException | Error e) {
-      operations.close();
-      throw e;
-    }
-    try {
-      return serve(config, cluster, operations, scheduler);
-    } catch (RuntimeException | Error e) {
-      cluster.close();
-      throw e;
-    }
-  }
-
-  /** Puts the API in front of a cluster node. */
-  private static VarveNode serve(
-      NodeConfig config, ClusterNode cluster, Operations operations, Scheduler scheduler) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
-    opened.push(operations);
     try {
-      AppendValidator validator = new AppendValidator(config.limits());
-      LogGates gates = new LogGates(cluster.reader(), cluster.logs(), validator);
-      SchemaCatalog schemas = new SchemaCatalog(cluster.reader());
-      PipelineOptions given = config.pipeline();
-      AppendPipeline pipeline =
-          AppendPipeline.start(
-              cluster,
-              new SchemaGuard(schemas, operations.metrics()),
-              given.withOutside(cluster.clock(), given.nanoTime(), given.saltSeeds()),
-              operations.metrics());
-      opened.push(pipeline);
-      AppendRouter router =
-          new AppendRouter(
-              config.nodeId(),
-              cluster,
-              pipeline::submit,
-              cluster::clientAddress,
-              gates::logIdentity,
-              address -> connect(address, config),
-              config.routing(),
-              RoutingClock.system());
-      opened.push(router);
-      router.measure(operations.metrics());
-      LogReads reads =
-          new LogReads(
-              cluster.reader(),
-              cluster.logs(),
-              cluster,
-              validator,
-              gates::logIdentity,
-              config.reads());
-      opened.push(reads);
-      reads.measure(operations.metrics());
-      StoreMetrics.register(operations.metrics(), cluster.reader(), config.dataDirectory());
-      LogMetrics.register(operations.metrics(), cluster.logs());
-      cluster.onApplied(head -> reads.headMoved());
-      // Not while the node catches up or is given a copy: both need the disk.
-      Scrub scrub =
-          Scrub.start(
-              DataFiles.of(cluster, config.cluster()),
-              config.scrubBytesPerSecond(),
-              config.dataDirectory().resolve("scrub"),
-              cluster::takesPart,
-              scheduler);
-      opened.push(scrub);
-      scrub.measure(operations.metrics());
-      StoreCopies copies = new StoreCopies(cluster, config.nodeId(), config.dataDirectory());
-      opened.push(copies);
-      BackupLog.measure(operations.metrics(), cluster.reader());
-      Leading leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
-      RuleKeeper rules =
-          RuleKeeper.start(
-              leader, GroupRecords.RULES, cluster::agreedTime, scheduler, operations.metrics());
-      opened.push(rules);
-      Groups groups = Groups.start(leader, scheduler, operations.metrics());
-      opened.push(groups);
-      cluster.onApplied(head -> groups.headMoved());
-      Purge purge =
-          Purge.start(
-              cluster, config.cluster(), given.logQuota(), leader, scheduler, operations.metrics());
-      opened.push(purge);
-      HealthMonitor health = HealthMonitor.start(cluster::ready, HEALTH_INTERVAL);
-      opened.push(health);
-      Optional<Admission> admission = admission(config, cluster, router, scheduler);
-      admission.ifPresent(opened::push);
-      ApiServer api =
-          ApiServer.start(
-              new InetSocketAddress(config.listen().host(), config.listen().port()),
-              gates,
-              new Changes(
-                  new LogChanges(leader, groups::forget),
-                  new Erasure(leader),
-                  new PurgeStatus(cluster, config.nodeId(), leader, purge)::get,
-                  new RuleChanges(leader),
-                  groups,
-                  new GroupRequests(validator),
-                  new SchemaChanges(leader),
-                  new SchemaTrials(leader, schemas)),
-              router,
-              reads,
-              cluster,
-              new ClientAddresses(
-                  config.api().clientDomain(),
-                  HostAndPort.parse(config.cluster().self().clientAddress()).host(),
-                  config.security().tls().map(NodeTls::own)),
-              () -> OwnReport.of(cluster, operations, config.dataDirectory()),
-              List.of(
-                  cluster.peerService(),
-                  BackupService.of(gates, router, copies, config.api().gateways())),
-              health.service(),
-              admission,
-              config.api(),
-              operations.metrics());
-      LOG.info("Node {} serves its API at {}", config.nodeId(), config.listen().text());
-      operations
-          .health()
-          .serves(
-              pipeline::running,
-              cluster::notReady,
-              cluster::standsAside,
-              cluster::configuredDifferently);
-      operations.status().follow(cluster::standing, cluster::absentMembers);
-      return new VarveNode(
-          config,
-          cluster,
-          pipeline,
-          router,
-          reads,
-          groups,
-          List.of(rules, purge, scrub, copies),
-          health,
-          api,
-          operations);
+      return new VarveNode(config, halt, scheduler, opened);
     } catch (RuntimeException | Error e) {
       opened.forEach(VarveNode::closeQuietly);
       throw e;
     }
   }
 
-  private static Optional<Admission> admission(
-      NodeConfig config, ClusterNode cluster, AppendRouter router, Scheduler scheduler) {
+  private <T extends AutoCloseable> T open(T part) {
+    opened.push(part);
+    return part;
+  }
+
+  /** The scrub pauses while the node catches up or receives a snapshot, which need the disk. */
+  private Scrub startScrub() {
+    return Scrub.start(
+        DataFiles.of(cluster, config.cluster()),
+        config.scrubBytesPerSecond(),
+        config.dataDirectory().resolve("scrub"),
+        cluster::takesPart,
+        scheduler);
+  }
+
+  private AppendPipeline startPipeline() {
+    PipelineOptions given = config.pipeline();
+    return AppendPipeline.start(
+        cluster,
+        new SchemaGuard(schemas, metrics),
+        given.withOutside(cluster.clock(), given.nanoTime(), given.saltSeeds()),
+        metrics);
+  }
+
+  private AppendRouter newRouter() {
+    return new AppendRouter(
+        config.nodeId(),
+        cluster,
+        pipeline::submit,
+        cluster::clientAddress,
+        gates::logIdentity,
+        address -> connect(address, config),
+        config.routing(),
+        RoutingClock.system());
+  }
+
+  private LogReads newReads() {
+    return new LogReads(
+        cluster.reader(), cluster.logs(), cluster, validator, gates::logIdentity, config.reads());
+  }
+
+  private void registerMetrics() {
+    router.measure(metrics);
+    reads.measure(metrics);
+    StoreMetrics.register(metrics, cluster.reader(), config.dataDirectory());
+    LogMetrics.register(metrics, cluster.logs());
+    BackupLog.measure(metrics, cluster.reader());
+  }
+
+  private ApiServer startApi(Purge purge, StoreCopies copies) {
+    ClientAddresses addresses =
+        new ClientAddresses(
+            config.api().clientDomain(),
+            HostAndPort.parse(config.cluster().self().clientAddress()).host(),
+            config.security().tls().map(NodeTls::own));
+    Supplier<NodeReport> report = () -> OwnReport.of(cluster, operations, config.dataDirectory());
+    var administration = new ClusterAdministration(cluster, addresses::told, report);
+    var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
+    var services =
+        new ApiServer.Services(
+            gates,
+            router,
+            reads,
+            Handlers.of(leader, administration, purgeStatus::get, groups, schemas, validator),
+            new ClusterHeaders(router, cluster, addresses),
+            List.of(cluster.peerService(), new BackupService(gates, router, copies)),
+            health.service());
+    var listen = new InetSocketAddress(config.listen().host(), config.listen().port());
+    return ApiServer.start(listen, services, admission().map(this::open), config.api(), metrics);
+  }
+
+  private void reportServing() {
+    LOG.info("Node {} serves its API at {}", config.nodeId(), config.listen().text());
+    operations
+        .health()
+        .serves(
+            pipeline::running,
+            cluster::notReady,
+            cluster::standsAside,
+            cluster::configuredDifferently);
+    operations.status().follow(cluster::standing, cluster::absentMembers);
+  }
+
+  private Optional<Admission> admission() {
     Security security = config.security();
     InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
     if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
@@ -327,11 +290,8 @@ public final class VarveNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    synchronized (this) {
-      if (closed) {
-        return;
-      }
-      closed = true;
+    if (closed.getAndSet(true)) {
+      return;
     }
     LOG.info("Node {} stops", config.nodeId());
     cluster.closeSoon();
@@ -344,8 +304,8 @@ public final class VarveNode implements AutoCloseable {
     pipeline.close(config.api().drain());
     router.stop();
     api.close();
-    router.close();
-    background.forEach(VarveNode::closeQuietly);
+    opened.removeAll(List.of(health, reads, groups, pipeline, api, cluster, operations));
+    opened.forEach(VarveNode::closeQuietly);
     cluster.close();
     operations.close();
     LOG.info("Node {} has stopped", config.nodeId());

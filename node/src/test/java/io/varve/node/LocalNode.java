@@ -5,32 +5,28 @@ import io.grpc.Metadata;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
-import io.varve.node.api.Changes;
 import io.varve.node.api.ClientAddresses;
-import io.varve.node.api.LogChanges;
+import io.varve.node.api.ClusterHeaders;
 import io.varve.node.api.LogGates;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.groups.GroupRequests;
 import io.varve.node.groups.Groups;
 import io.varve.node.leader.Leading;
 import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.operations.ClusterAdministration;
+import io.varve.node.operations.Handlers;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.LogReads;
 import io.varve.node.read.ReadOptions;
-import io.varve.node.removal.Erasure;
-import io.varve.node.removal.RuleChanges;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.schemas.SchemaCatalog;
-import io.varve.node.schemas.SchemaChanges;
 import io.varve.node.schemas.SchemaGuard;
-import io.varve.node.schemas.SchemaTrials;
 import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -124,26 +120,26 @@ public final class LocalNode implements AutoCloseable {
     Leading leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
     groups = Groups.start(leader, Scheduler.SYSTEM, metrics);
     raft.onHeadMoved(groups::headMoved);
+    var cluster =
+        new ClusterAdministration(new Alone(), address -> address, NodeReport::getDefaultInstance);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            gate,
-            new Changes(
-                new LogChanges(leader, groups::forget),
-                new Erasure(leader),
-                request -> GetErasureStatusResponse.getDefaultInstance(),
-                new RuleChanges(leader),
-                groups,
-                new GroupRequests(validator),
-                new SchemaChanges(leader),
-                new SchemaTrials(leader, schemas)),
-            router,
-            reads,
-            new Alone(),
-            new ClientAddresses("", "", Optional.empty()),
-            NodeReport::getDefaultInstance,
-            List.of(),
-            health.service(),
+            new ApiServer.Services(
+                gate,
+                router,
+                reads,
+                Handlers.of(
+                    leader,
+                    cluster,
+                    request -> GetErasureStatusResponse.getDefaultInstance(),
+                    groups,
+                    schemas,
+                    validator),
+                new ClusterHeaders(
+                    router, new Alone(), new ClientAddresses("", "", Optional.empty())),
+                List.of(),
+                health.service()),
             Optional.empty(),
             bounds.api(),
             metrics);

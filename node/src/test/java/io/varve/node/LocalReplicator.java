@@ -2,8 +2,10 @@ package io.varve.node;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.membership.Replicator;
+import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
@@ -198,5 +200,15 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     return log.isEmpty()
         ? Optional.of(reader())
         : logs().find(log).filter(found -> !found.dropped()).map(logs()::reader);
+  }
+
+  /** Activates the newest format level. */
+  public void activate() {
+    replicate(
+            Command.newBuilder()
+                .setFormat(FormatLevel.NEWEST)
+                .setActivation(Activation.getDefaultInstance())
+                .build())
+        .join();
   }
 }

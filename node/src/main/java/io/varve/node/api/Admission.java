@@ -12,6 +12,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.varve.node.operations.RpcTable;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.scheduling.Job;
@@ -20,7 +21,6 @@ import io.varve.node.security.AccessTokens;
 import io.varve.node.security.BearerHeader;
 import io.varve.node.security.Grant;
 import io.varve.node.security.NodeTls;
-import io.varve.proto.peer.v1.PeerServiceGrpc;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -95,7 +95,7 @@ public final class Admission extends ServerTransportFilter
       now = grant.map(Supplier::get);
     } catch (StatusRuntimeException e) {
       LOG.warn(
-          "Refused a call from {}: {}", CallerNames.address(call), e.getStatus().getDescription());
+          "Refused a call from {}: {}", CallContext.address(call), e.getStatus().getDescription());
       call.close(e.getStatus(), new Metadata());
       return new ServerCall.Listener<>() {};
     }
@@ -114,15 +114,17 @@ public final class Admission extends ServerTransportFilter
   private Optional<Supplier<Grant>> admit(ServerCall<?, ?> call, Metadata headers) {
 
     Optional<String> notANode = requireCertificate(call.getAttributes()).notANode();
-    String service = call.getMethodDescriptor().getServiceName();
-    boolean forNodes = PeerServiceGrpc.SERVICE_NAME.equals(service);
+    if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return Optional.empty();
+    }
+    boolean forNodes = RpcTable.of(call.getMethodDescriptor()).isForNodes();
     if (forNodes && notANode.isPresent()) {
       throw Status.PERMISSION_DENIED
           .withDescription("only nodes may call the peer service, and " + notANode.get())
           .asRuntimeException();
     }
     return tokens
-        .filter(any -> !forNodes && !HealthGrpc.SERVICE_NAME.equals(service))
+        .filter(any -> !forNodes)
         .map(known -> notANode.isEmpty() ? () -> Grant.NODE : known.grantOf(secret(headers)));
   }
 

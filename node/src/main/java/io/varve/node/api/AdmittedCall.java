@@ -8,6 +8,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.varve.node.operations.Rpc;
+import io.varve.node.operations.RpcTable;
 import io.varve.node.security.Grant;
 import io.varve.node.security.Permissions;
 import io.varve.node.wire.Errors;
@@ -85,20 +87,19 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   }
 
   private Q permitted(Q request) {
-    Optional<Error> denied = Permissions.check(grant.get(), request);
+    Rpc<Q, A> rpc = RpcTable.of(getMethodDescriptor());
+    Optional<Error> denied = rpc.checkPermission(grant.get(), request);
     if (denied.isPresent()) {
       throw Statuses.of(denied.get());
     }
-    if (AdministrativeActs.changesCluster(request)) {
-      act = (Message) request;
-    }
+    rpc.auditRecord(request).ifPresent(redacted -> act = (Message) redacted);
     return request;
   }
 
   /** Why one append of a stream is refused, if it is. */
   Optional<Error> check(String log, Append append) {
     try {
-      return Permissions.check(grant.get(), log, append);
+      return Permissions.append(grant.get(), log, append);
     } catch (StatusRuntimeException e) {
       return Optional.of(
           Errors.of(

@@ -3,25 +3,22 @@ package io.varve.node.api;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
-import io.varve.node.membership.Administration;
 import io.varve.node.metrics.Metrics;
+import io.varve.node.operations.Handlers;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
-import io.varve.proto.v1.NodeReport;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.SchemaServiceGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /**
  * The one gRPC server of a node: the log, groups, schemas, the cluster, its peers' calls, health
@@ -29,67 +26,66 @@ import java.util.function.Supplier;
  */
 public final class ApiServer implements AutoCloseable {
 
-  private static final int MAX_WAITING_BLOCKING_CALLS = 256;
-
-  /** How long a connection may take to begin to speak. */
+  /** How long a connection may take for its TLS and HTTP/2 handshakes. */
   private static final long HANDSHAKE_SECONDS = 10;
 
-  private final Server server;
-  private final ExecutorService blocking;
-  private final ForwardedConsumers consumers;
-  private final ApiOptions options;
-  private final Optional<Admission> admission;
+  /**
+   * The parts of a node that the server exposes.
+   *
+   * @param internal the services for peers and backups, whose responses get no cluster headers
+   */
+  public record Services(
+      LogGates gates,
+      AppendRouter router,
+      LogReads reads,
+      Handlers handlers,
+      ClusterHeaders headers,
+      List<BindableService> internal,
+      BindableService health) {}
 
-  private ApiServer(
-      Server server,
-      ExecutorService blocking,
-      ForwardedConsumers consumers,
-      ApiOptions options,
-      Optional<Admission> admission) {
-    this.consumers = consumers;
-    this.admission = admission;
-    this.server = server;
-    this.blocking = blocking;
+  private final ForwardedConsumers consumers = new ForwardedConsumers();
+  private final ApiOptions options;
+  private final ToLeader leader;
+  private final Dispatcher dispatcher;
+  private final Server server;
+
+  private ApiServer(NettyServerBuilder transport, Services services, ApiOptions options)
+      throws IOException {
     this.options = options;
+    this.leader = new ToLeader(services.router());
+    this.dispatcher = new Dispatcher(services.handlers(), leader, options.blockingThreads());
+    addServices(transport, services);
+    this.server = transport.build().start();
   }
 
   /**
    * Starts serving.
    *
-   * @param listen where; port 0 = any free one
-   * @param cluster tells about the cluster, and changes it
-   * @param addresses how clients are told where the members are
-   * @param self how this node is itself, for its operators; cheap
-   * @param peerServices what peers call; may block a bounded time
-   * @param health the health service
-   * @param admission closed with the server; empty = it speaks in the clear, with everybody
-   * @param metrics where calls are counted
+   * @param listen port 0 = any free one
+   * @param admission empty = plaintext, open to everybody
    * @throws UncheckedIOException if the address cannot be bound
    */
   public static ApiServer start(
       InetSocketAddress listen,
-      LogGates gates,
-      Changes changes,
-      AppendRouter router,
-      LogReads reads,
-      Administration cluster,
-      ClientAddresses addresses,
-      Supplier<NodeReport> self,
-      List<BindableService> peerServices,
-      BindableService health,
+      Services services,
       Optional<Admission> admission,
       ApiOptions options,
       Metrics metrics) {
-    ExecutorService blocking = newBlockingThreads(options.blockingThreads());
     Statuses.load();
-    Offload offload = new Offload(blocking);
-    ClusterHeaders headers = new ClusterHeaders(router, cluster, addresses);
+    NettyServerBuilder transport = NettyServerBuilder.forAddress(listen);
+    admission.ifPresent(present -> present.guard(transport));
+    configure(transport, options, metrics);
+    try {
+      return new ApiServer(transport, services, options);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot listen on " + listen + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static void configure(NettyServerBuilder transport, ApiOptions options, Metrics metrics) {
     ConnectionOptions connections = options.connections();
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
-    ForwardedConsumers consumers = new ForwardedConsumers();
-    NettyServerBuilder builder = NettyServerBuilder.forAddress(listen);
-    admission.ifPresent(present -> present.guard(builder));
-    builder
+    transport
         .directExecutor()
         // When all come back at once, the kernel would turn away what is past gRPC's 128, and
         // they would try again after a second, three, seven.
@@ -104,61 +100,28 @@ public final class ApiServer implements AutoCloseable {
         .keepAliveTimeout(connections.keepAliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
         .maxConnectionIdle(connections.connectionIdle().toMillis(), TimeUnit.MILLISECONDS)
         .permitKeepAliveTime(connections.minClientKeepAlive().toMillis(), TimeUnit.MILLISECONDS)
-        .permitKeepAliveWithoutCalls(true)
-        .addService(
-            ServerInterceptors.intercept(
-                WellFormed.of(new LogService(gates, router, reads).definition()),
-                headers,
-                new CallerNames(),
-                new GatewayCallers(options.gateways())))
-        .addService(
-            ServerInterceptors.intercept(
-                WellFormed.of(
-                    new ClusterService(
-                            cluster, changes, addresses, self, new ToLeader(router, cluster))
-                        .bindService()),
-                offload,
-                headers,
-                new GatewayCallers(options.gateways()),
-                new ForwardedCalls()))
-        .addService(
-            ServerInterceptors.intercept(
-                WellFormed.of(
-                    new GroupService(
-                            changes.groups(),
-                            changes.groupRequests(),
-                            new ToLeader(router, cluster),
-                            consumers)
-                        .bindService()),
-                GroupService.offloading(offload),
-                headers,
-                new GatewayCallers(options.gateways()),
-                new ForwardedCalls(),
-                new VisibleLogs()))
-        .addService(
-            ServerInterceptors.intercept(
-                WellFormed.of(
-                    new SchemaService(
-                            changes.schemas(),
-                            changes.schemaTrials(),
-                            new ToLeader(router, cluster))
-                        .bindService()),
-                offload,
-                headers,
-                new GatewayCallers(options.gateways()),
-                new ForwardedCalls()))
-        .addService(health)
-        .addService(ProtoReflectionServiceV1.newInstance());
-    for (BindableService service : peerServices) {
-      builder.addService(
-          ServerInterceptors.intercept(WellFormed.of(service.bindService()), offload));
+        .permitKeepAliveWithoutCalls(true);
+  }
+
+  private void addServices(NettyServerBuilder transport, Services services) {
+    CallContext context = new CallContext(options.gateways());
+    Handlers handlers = services.handlers();
+    List<ServerServiceDefinition> forClients =
+        List.of(
+            new LogService(services.gates(), services.router(), services.reads()).definition(),
+            new GroupService(handlers.groups(), handlers.groupRequests(), leader, consumers)
+                .bindService(),
+            new ClusterServiceGrpc.ClusterServiceImplBase() {}.bindService(),
+            new SchemaServiceGrpc.SchemaServiceImplBase() {}.bindService());
+    for (ServerServiceDefinition service : forClients) {
+      transport.addService(
+          ServerInterceptors.intercept(dispatcher.bind(service), services.headers(), context));
     }
-    try {
-      return new ApiServer(builder.build().start(), blocking, consumers, options, admission);
-    } catch (IOException e) {
-      blocking.shutdownNow();
-      throw new UncheckedIOException("cannot listen on " + listen + ": " + e.getMessage(), e);
+    for (BindableService service : services.internal()) {
+      transport.addService(
+          ServerInterceptors.intercept(dispatcher.bind(service.bindService()), context));
     }
+    transport.addService(services.health()).addService(ProtoReflectionServiceV1.newInstance());
   }
 
   /** The port it listens on. */
@@ -184,25 +147,6 @@ public final class ApiServer implements AutoCloseable {
       server.shutdownNow();
       Thread.currentThread().interrupt();
     }
-    blocking.shutdownNow();
-    admission.ifPresent(Admission::close);
-  }
-
-  private static ExecutorService newBlockingThreads(int threads) {
-    AtomicInteger number = new AtomicInteger();
-    ThreadPoolExecutor executor =
-        new ThreadPoolExecutor(
-            threads,
-            threads,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING_BLOCKING_CALLS),
-            task -> {
-              Thread thread = new Thread(task, "varve-cluster-call-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
+    dispatcher.close();
   }
 }

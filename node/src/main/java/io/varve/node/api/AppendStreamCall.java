@@ -39,7 +39,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
   private final LogGates gates;
-  private final boolean fromGateway = GatewayCallers.isGateway();
+  private final boolean fromGateway = CallContext.isGateway();
   private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
   private final InboundWindow window;
   private final AppendSession session;
@@ -185,8 +185,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   private void close(StatusRuntimeException end) {
     if (!call.isCancelled()) {
-      Metadata trailers = end.getTrailers();
-      call.close(end.getStatus(), trailers == null ? new Metadata() : trailers);
+      Statuses.close(call, end);
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.varve.node.api;
 
-import io.grpc.BindableService;
-import io.grpc.ServerInterceptors;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.varve.node.backup.BackupLog;
@@ -9,7 +7,6 @@ import io.varve.node.backup.CopyCall;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Destination;
-import io.varve.node.security.GatewayTokens;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.BackupServiceGrpc;
@@ -30,21 +27,10 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
   private final AppendRouter router;
   private final StoreCopies copies;
 
-  private BackupService(LogGate gate, AppendRouter router, StoreCopies copies) {
-    this.gate = gate;
+  public BackupService(LogGates gates, AppendRouter router, StoreCopies copies) {
+    this.gate = gates.defaultGate();
     this.router = router;
     this.copies = copies;
-  }
-
-  /**
-   * The service, to be served beside the others.
-   *
-   * @param tokens what gateways show
-   */
-  public static BindableService of(
-      LogGates gates, AppendRouter router, StoreCopies copies, GatewayTokens tokens) {
-    BackupService service = new BackupService(gates.defaultGate(), router, copies);
-    return () -> ServerInterceptors.intercept(service.bindService(), new GatewayCallers(tokens));
   }
 
   /** A lone node may have applied nothing since its start, and have everything in its Raft log. */
@@ -117,7 +103,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
   }
 
   private static Optional<Error> checkRights() {
-    return GatewayCallers.isGateway()
+    return CallContext.isGateway()
         ? Optional.empty()
         : Optional.of(
             Errors.of(

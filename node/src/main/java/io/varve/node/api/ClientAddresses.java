@@ -54,7 +54,7 @@ public final class ClientAddresses {
   }
 
   /** A text with each HOST:PORT in it as clients are told it; blanks or commas stand between. */
-  String told(String addresses) {
+  public String told(String addresses) {
     return domain.isEmpty() || !certificateFits() ? addresses : lengthened.getUnchecked(addresses);
   }
 

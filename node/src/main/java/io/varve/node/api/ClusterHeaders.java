@@ -15,7 +15,7 @@ import io.varve.proto.features.Feature;
  * and in its headers which features this node has. On one connection, HTTP/2 sends what stays the
  * same as one byte.
  */
-final class ClusterHeaders implements ServerInterceptor {
+public final class ClusterHeaders implements ServerInterceptor {
 
   /**
    * Where the leader's API is, HOST:PORT, as the answering node knows it; absent while it knows no
@@ -35,7 +35,7 @@ final class ClusterHeaders implements ServerInterceptor {
   private final Administration cluster;
   private final ClientAddresses addresses;
 
-  ClusterHeaders(AppendRouter router, Administration cluster, ClientAddresses addresses) {
+  public ClusterHeaders(AppendRouter router, Administration cluster, ClientAddresses addresses) {
     this.addresses = addresses;
     this.router = router;
     this.cluster = cluster;

@@ -6,7 +6,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.wire.Errors;
@@ -64,9 +63,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
             Errors.of(
                 ErrorCode.ERROR_CODE_OVERLOADED,
                 "this node serves at most " + maxConnections + " connections"));
-    Status status = refused.getStatus();
-    Metadata trailers = refused.getTrailers();
-    call.close(status, trailers == null ? new Metadata() : trailers);
+    Statuses.close(call, refused);
     return new ServerCall.Listener<>() {};
   }
 

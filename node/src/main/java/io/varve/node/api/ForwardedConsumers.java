@@ -165,7 +165,7 @@ final class ForwardedConsumers implements AutoCloseable {
       } else if (status.isOk()) {
         caller.completed();
       } else {
-        caller.failed(UnaryAnswers.passedOn(status.asRuntimeException(trailers)));
+        caller.failed(Statuses.passedOn(status.asRuntimeException(trailers)));
       }
     }
   }

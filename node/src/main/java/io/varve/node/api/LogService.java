@@ -97,7 +97,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
             request.getLog(),
             request.getLogIdentity(),
             request.getAppend(),
-            GatewayCallers.isGateway());
+            CallContext.isGateway());
     if (admitted.refusal().isPresent()) {
       responses.onError(Statuses.of(admitted.refusal().get()));
     } else {
@@ -154,7 +154,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void listLogs(ListLogsRequest request, StreamObserver<ListLogsResponse> responses) {
-    List<String> visible = VisibleLogs.ofToken();
+    List<String> visible = CallContext.visibleLogs().ofToken();
     answer(
         "",
         gate -> gate.checkRead(ByteString.EMPTY),
@@ -164,7 +164,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void watchLogs(WatchLogsRequest request, StreamObserver<WatchLogsResponse> responses) {
-    List<String> visible = VisibleLogs.ofToken();
+    List<String> visible = CallContext.visibleLogs().ofToken();
     stream(
         "",
         ByteString.EMPTY,

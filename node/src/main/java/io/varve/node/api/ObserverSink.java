@@ -8,7 +8,7 @@ import io.varve.proto.v1.Error;
 final class ObserverSink<T> implements MessageSink<T> {
 
   private final ServerCallStreamObserver<T> observer;
-  private final String caller = CallerNames.ofSubscriber();
+  private final String caller = CallContext.subscriberName();
   private volatile Runnable onReady = () -> {};
   private volatile Runnable onCancel = () -> {};
   private volatile boolean cancelled;

@@ -22,8 +22,7 @@ class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
     if (!closed) {
       closed = true;
       refused = true;
-      Metadata trailers = why.getTrailers();
-      super.close(why.getStatus(), trailers == null ? new Metadata() : trailers);
+      Statuses.close(delegate(), why);
     }
   }
 

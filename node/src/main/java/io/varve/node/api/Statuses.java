@@ -3,6 +3,8 @@ package io.varve.node.api;
 import com.google.protobuf.Any;
 import com.google.rpc.Code;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.varve.node.wire.Errors;
@@ -58,5 +60,32 @@ final class Statuses {
       case ERROR_CODE_PERMISSION_DENIED -> Code.PERMISSION_DENIED;
       case ERROR_CODE_INTERNAL, ERROR_CODE_UNSPECIFIED, UNRECOGNIZED -> Code.INTERNAL;
     };
+  }
+
+  /** What to tell the caller of a refusal here, or of the end of a call to the leader. */
+  static StatusRuntimeException passedOn(StatusRuntimeException e) {
+    return isAnswer(e) ? e : of(error(e.getStatus()));
+  }
+
+  /** Whether the leader has answered it, details and all. */
+  private static boolean isAnswer(StatusRuntimeException e) {
+    return e.getTrailers() != null && e.getTrailers().containsKey(DETAILS);
+  }
+
+  private static Error error(Status status) {
+    String why = String.valueOf(status.getDescription());
+    return switch (status.getCode()) {
+      case FAILED_PRECONDITION -> Errors.of(ErrorCode.ERROR_CODE_FAILED_PRECONDITION, why);
+      case UNIMPLEMENTED ->
+          Errors.of(
+              ErrorCode.ERROR_CODE_UNIMPLEMENTED,
+              "the leader runs an older release, which cannot change the cluster");
+      case DEADLINE_EXCEEDED -> Errors.of(ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, why);
+      default -> Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, why);
+    };
+  }
+
+  static void close(ServerCall<?, ?> call, StatusRuntimeException end) {
+    call.close(end.getStatus(), end.getTrailers() == null ? new Metadata() : end.getTrailers());
   }
 }

@@ -1,28 +1,20 @@
 package io.varve.node.api;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Context;
-import io.grpc.Metadata;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import io.varve.node.membership.Administration;
-import io.varve.node.membership.MembershipChanges;
 import io.varve.node.routing.AppendRouter;
-import io.varve.node.routing.Forwarding;
-import io.varve.node.wire.ErrorException;
-import io.varve.proto.v1.ClusterServiceGrpc;
-import io.varve.proto.v1.ClusterServiceGrpc.ClusterServiceBlockingStub;
-import io.varve.proto.v1.ErrorCode;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,87 +29,47 @@ final class ToLeader {
 
   private static final long PAUSE_MILLIS = 50;
 
-  /** Few threads serve what blocks, and other nodes' questions need them, too. */
-  private static final int CHANGES_AT_A_TIME = 2;
-
   private final AppendRouter router;
-  private final Administration cluster;
-  private final Semaphore room = new Semaphore(CHANGES_AT_A_TIME);
 
-  ToLeader(AppendRouter router, Administration cluster) {
+  ToLeader(AppendRouter router) {
     this.router = router;
-    this.cluster = cluster;
   }
 
   /**
-   * Makes a change.
-   *
-   * @param here makes it if this node leads
-   * @param there asks the leader
+   * Forwards a unary call to the leader, or runs {@code here}, which refuses unless this node
+   * leads.
    */
-  <A> A change(Function<MembershipChanges, A> here, Function<ClusterServiceBlockingStub, A> there) {
-    return call(
-        () -> here.apply(cluster.membership()),
-        channel -> there.apply(ClusterServiceGrpc.newBlockingStub(channel)));
-  }
-
-  /** The same for a call of any service. */
-  <A> A call(Supplier<A> here, Function<Channel, A> there) {
-    if (!room.tryAcquire()) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_OVERLOADED, "other changes of the cluster are under way");
-    }
-    try {
-      long deadline = System.nanoTime() + PATIENCE_NANOS;
-      while (true) {
-        try {
-          // Refused by name where this node does not lead.
-          return elsewhere().map(leader -> there.apply(until(deadline, leader))).orElseGet(here);
-        } catch (StatusRuntimeException e) {
-          if (e.getStatus().getCode() != Status.Code.UNAVAILABLE
-              || ForwardedCalls.isForwarded()
-              || Context.current().isCancelled()
-              || System.nanoTime() - deadline > 0) {
-            throw e;
-          }
+  <Q, A> A call(MethodDescriptor<Q, A> method, Q request, Supplier<A> here) {
+    Deadline deadline = Deadline.after(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    CallOptions options = CallOptions.DEFAULT.withDeadline(deadline);
+    while (true) {
+      try {
+        return elsewhere()
+            .map(leader -> ClientCalls.blockingUnaryCall(leader, method, options, request))
+            .orElseGet(here);
+      } catch (StatusRuntimeException e) {
+        if (e.getStatus().getCode() != Status.Code.UNAVAILABLE
+            || CallContext.isForwarded()
+            || Context.current().isCancelled()
+            || Thread.currentThread().isInterrupted()
+            || deadline.isExpired()) {
+          throw e;
         }
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ErrorException(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
-    } finally {
-      room.release();
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(PAUSE_MILLIS));
     }
   }
 
-  /** Where the call that is being handled on this thread is forwarded, if it is. Never blocks. */
+  /** The channel on which the current call is forwarded; empty if it stays here. Never blocks. */
   Optional<Channel> elsewhere() {
     return router
         .leader()
-        .filter(leader -> !leader.id().equals(router.nodeId()) && !ForwardedCalls.isForwarded())
+        .filter(leader -> !leader.id().equals(router.nodeId()) && !CallContext.isForwarded())
         .map(
-            leader -> {
-              Metadata headers = new Metadata();
-              headers.put(Forwarding.FORWARDED, router.nodeId());
-              VisibleLogs.tell(headers);
-              return ClientInterceptors.intercept(
-                  router.channelTo(leader), MetadataUtils.newAttachHeadersInterceptor(headers));
-            });
-  }
-
-  private static Channel until(long deadlineNanos, Channel channel) {
-    return ClientInterceptors.intercept(
-        channel,
-        new ClientInterceptor() {
-          @Override
-          public <Q, A> ClientCall<Q, A> interceptCall(
-              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-            return next.newCall(
-                method,
-                options.withDeadlineAfter(
-                    Math.max(deadlineNanos - System.nanoTime(), 1), TimeUnit.NANOSECONDS));
-          }
-        });
+            leader ->
+                ClientInterceptors.intercept(
+                    router.channelTo(leader),
+                    MetadataUtils.newAttachHeadersInterceptor(
+                        CallContext.forwardingHeaders(router.nodeId()))));
   }
 }

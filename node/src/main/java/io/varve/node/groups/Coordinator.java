@@ -10,6 +10,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.FormatLevel;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -106,7 +107,7 @@ final class Coordinator {
   /** The definition of a group, as new as anything that was acknowledged. Writes nothing. */
   Optional<Group> find(GroupKey key) {
     leader.requireLead();
-    leader.requireLevel();
+    leader.requireLevel(FormatLevel.LOGS);
     return GroupRecords.of(leader.defaultLog(), leader.logs())
         .flatMap(records -> records.find(key));
   }

@@ -1,6 +1,5 @@
 package io.varve.node.groups;
 
-import com.google.protobuf.Message;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -49,48 +48,63 @@ public final class GroupRequests {
     this.validator = validator;
   }
 
-  /** Throws an {@link ErrorException} unless a request of the group service is well-formed. */
-  public void check(Message request) {
-    if (request instanceof CreateGroupRequest create) {
-      check(create.getGroup());
-      check(create.getStart(), create.getGroup().getName());
-    } else if (request instanceof ListGroupsRequest list) {
-      checkLog("of_log", list.getOfLog());
-      Fields.requireAtMost("after", list.getAfterBytes().size(), 512, "bytes");
-    } else if (request instanceof DescribeGroupRequest describe) {
-      check("group", describe.getGroup());
-      requireRange("parked_offset", describe.getParkedOffset(), Integer.MAX_VALUE);
-    } else if (request instanceof RewindGroupRequest rewind) {
-      check("group", rewind.getGroup());
-      check(rewind.getStart(), rewind.getGroup());
-    } else if (request instanceof ResumeSourcesRequest resume) {
-      check("group", resume.getGroup());
-      checkSource(resume.getSource());
-    } else if (request instanceof SkipEventsRequest skip) {
-      check("group", skip.getGroup());
-      requireOneLog("group.log", skip.getGroup());
-      checkSource(skip.getSource());
-      if (skip.getUpToVersion() < 1) {
-        throw Fields.invalid(
-            "up_to_version",
-            "is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(skip.getUpToVersion()));
-      }
-    } else if (request instanceof DeleteGroupRequest delete) {
-      checkWhole("group", delete.getGroup());
-    } else if (request instanceof ConsumeRequest consume) {
-      if (consume.hasJoin()) {
-        check(consume.getJoin());
-      }
-      requireRange("credit", consume.getCredit(), MOST_CREDIT);
-      check(consume.getAnswersList());
-    } else if (request instanceof FetchRequest fetch) {
-      check(fetch.getJoin());
-      requireRange("limit", fetch.getLimit(), MOST_CREDIT);
-      requireRange("wait", fetch.getWait(), Duration.ZERO, Duration.ofMinutes(1));
-    } else if (request instanceof AnswerDeliveriesRequest answers) {
-      check("group", answers.getGroup());
-      check(answers.getAnswersList());
+  public void check(CreateGroupRequest create) {
+    check(create.getGroup());
+    check(create.getStart(), create.getGroup().getName());
+  }
+
+  public void check(ListGroupsRequest list) {
+    checkLog("of_log", list.getOfLog());
+    Fields.requireAtMost("after", list.getAfterBytes().size(), 512, "bytes");
+  }
+
+  public void check(DescribeGroupRequest describe) {
+    check("group", describe.getGroup());
+    requireRange("parked_offset", describe.getParkedOffset(), Integer.MAX_VALUE);
+  }
+
+  public void check(RewindGroupRequest rewind) {
+    check("group", rewind.getGroup());
+    check(rewind.getStart(), rewind.getGroup());
+  }
+
+  public void check(ResumeSourcesRequest resume) {
+    check("group", resume.getGroup());
+    checkSource(resume.getSource());
+  }
+
+  public void check(SkipEventsRequest skip) {
+    check("group", skip.getGroup());
+    requireOneLog("group.log", skip.getGroup());
+    checkSource(skip.getSource());
+    if (skip.getUpToVersion() < 1) {
+      throw Fields.invalid(
+          "up_to_version",
+          "is 1 to " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(skip.getUpToVersion()));
     }
+  }
+
+  public void check(DeleteGroupRequest delete) {
+    checkWhole("group", delete.getGroup());
+  }
+
+  public void check(ConsumeRequest consume) {
+    if (consume.hasJoin()) {
+      check(consume.getJoin());
+    }
+    requireRange("credit", consume.getCredit(), MOST_CREDIT);
+    check(consume.getAnswersList());
+  }
+
+  public void check(FetchRequest fetch) {
+    check(fetch.getJoin());
+    requireRange("limit", fetch.getLimit(), MOST_CREDIT);
+    requireRange("wait", fetch.getWait(), Duration.ZERO, Duration.ofMinutes(1));
+  }
+
+  public void check(AnswerDeliveriesRequest answers) {
+    check("group", answers.getGroup());
+    check(answers.getAnswersList());
   }
 
   /** A checked group with every setting, under the name by which it is listed. */

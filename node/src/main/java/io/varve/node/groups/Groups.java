@@ -194,7 +194,7 @@ public final class Groups implements AutoCloseable {
   public DescribeGroupResponse describe(DescribeGroupRequest request, Predicate<String> mayUse) {
     Reach reach = Reach.of(request.getGroup(), mayUse);
     leader.requireLead();
-    leader.requireLevel();
+
     GroupRecords records =
         GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow(reach.key()::notFound);
     Group group = records.find(reach.key()).orElseThrow(reach.key()::notFound);

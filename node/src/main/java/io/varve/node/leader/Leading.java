@@ -71,12 +71,14 @@ public final class Leading {
     await(raft.readBarrier());
   }
 
-  /** Refuses by name until format level 4 is active. */
-  public void requireLevel() {
-    if (!FormatLevel.LOGS.isIn(defaultLog.formatLevel())) {
+  /** Throws FAILED_PRECONDITION unless a format level is active in the cluster. */
+  public void requireLevel(FormatLevel level) {
+    if (!level.isIn(defaultLog.formatLevel())) {
+      catchUp();
+    }
+    if (!level.isIn(defaultLog.formatLevel())) {
       throw new ErrorException(
-          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          FormatLevel.LOGS.lackedAt(defaultLog.formatLevel()));
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION, level.lackedAt(defaultLog.formatLevel()));
     }
   }
 
@@ -116,6 +118,8 @@ public final class Leading {
 
   /** The same for a command of another level, which must be active. */
   public List<Outcome> replicate(Command.Builder command, FormatLevel level) {
+    // A command of an inactive level would halt every node.
+    requireLevel(level);
     return await(raft.replicate(command.setFormat(level.number()).build()));
   }
 

@@ -74,7 +74,7 @@ public final class Erasure {
     for (int i = 0; i < request.getPositionsCount(); i++) {
       requireErasable(log, request.getPositions(i), "positions[" + i + "]");
     }
-    leader.requireLevel();
+
     Erasures.Plan plan = Erasures.plan(log, request.getPositionsList());
     boolean coversExpired = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
     if (!request.getDryRun()) {
@@ -138,5 +138,12 @@ public final class Erasure {
       throw Fields.invalid(
           field, "is " + position + ", a record of Varve's own, which cannot be erased");
     }
+  }
+
+  /** Names the caller's token in the notices. Only the node that the client called knows it. */
+  public static EraseRequest attributed(EraseRequest request, String token) {
+    return request.toBuilder()
+        .setBy(request.getBy().isEmpty() ? token : token + " for " + request.getBy())
+        .build();
   }
 }

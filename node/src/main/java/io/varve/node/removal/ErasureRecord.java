@@ -108,7 +108,8 @@ public record ErasureRecord(
     return !sources.isEmpty() || !repeatReason.isEmpty();
   }
 
-  static String digest(String log, String source) {
+  /** Identifies a source in the default log, whose readers may not know its name. */
+  public static String digest(String log, String source) {
     return Hashing.sha256().hashString(log + " " + source, StandardCharsets.UTF_8).toString();
   }
 

@@ -70,6 +70,13 @@ public final class RuleChanges {
     }
   }
 
+  /** Refuses a malformed request. */
+  public static void check(TrimRequest request) {
+    if (request.getSource().isEmpty() || !OwnSource.mayExpire(request.getSource())) {
+      throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
+    }
+  }
+
   /** On any node. */
   public ListRulesResponse list(ListRulesRequest request) {
     leader.catchUp();
@@ -80,9 +87,9 @@ public final class RuleChanges {
   }
 
   /** Counts for a dry run, on any node, for as long as the caller waits. */
-  public SetRuleResponse count(SetRuleRequest request) {
+  private SetRuleResponse dryRun(SetRuleRequest request) {
     leader.catchUp();
-    leader.requireLevel();
+
     ExpiryPass pass =
         new ExpiryPass(
             leader.log(request.getLog()),
@@ -94,11 +101,14 @@ public final class RuleChanges {
         .build();
   }
 
-  /** On the leader. */
+  /** On the leader; a dry run on any node. */
   public SetRuleResponse set(SetRuleRequest request) {
+    if (request.getDryRun()) {
+      return dryRun(request);
+    }
     leader.requireLead();
     LogReader unused = leader.log(request.getLog());
-    leader.requireLevel();
+
     write(request);
     return SetRuleResponse.getDefaultInstance();
   }
@@ -130,9 +140,6 @@ public final class RuleChanges {
 
   /** On the leader; a dry run on any node. */
   public TrimResponse trim(TrimRequest request) {
-    if (request.getSource().isEmpty() || !OwnSource.mayExpire(request.getSource())) {
-      throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
-    }
     if (request.getDryRun()) {
       leader.catchUp();
     } else {
@@ -150,7 +157,7 @@ public final class RuleChanges {
                   + "; the source has 1 to "
                   + version));
     }
-    leader.requireLevel();
+
     long decided = ExpiryPass.mayExpireUpTo(log, request.getSource());
     if (request.getUpToVersion() > decided) {
       throw new ErrorException(

@@ -84,14 +84,12 @@ public final class SchemaChanges {
 
   private String scopeToChange(SchemaScope requested) {
     leader.requireLead();
-    String scope = SchemaRequests.scope(leader, requested);
-    leader.requireLevel();
-    return scope;
+    return SchemaRequests.scope(leader, requested);
   }
 
   /** On any node. */
   public ListSchemasResponse list(ListSchemasRequest request) {
-    SchemaRequests.check(request);
+
     leader.catchUp();
     String wanted = SchemaRequests.scope(leader, request.getScope());
     ListSchemasResponse.Builder response =

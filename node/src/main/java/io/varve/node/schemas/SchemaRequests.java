@@ -45,7 +45,7 @@ public final class SchemaRequests {
     }
   }
 
-  static void check(ListSchemasRequest request) {
+  public static void check(ListSchemasRequest request) {
     check(request.getScope());
     Fields.requireAtMost("after", request.getAfterBytes().size(), MOST_AFTER_BYTES, "bytes");
   }

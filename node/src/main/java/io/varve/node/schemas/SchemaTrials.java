@@ -2,11 +2,9 @@ package io.varve.node.schemas;
 
 import io.varve.node.leader.Leading;
 import io.varve.node.schemas.SchemaRequests.Offered;
-import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.CheckSchemasRequest;
 import io.varve.proto.v1.CheckSchemasResponse;
-import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.InvalidEvent;
@@ -16,7 +14,6 @@ import io.varve.statemachine.StoredEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
 
 /** Tries schemas on stored events, on any node. Thread-safe; blocks its caller for a short time. */
 public final class SchemaTrials {
@@ -24,13 +21,9 @@ public final class SchemaTrials {
   private static final Duration TIME_OF_A_CALL = Duration.ofMillis(500);
   private static final int MOST_EXAMPLES = 100;
 
-  /** Few threads serve what blocks, and other nodes' questions need them, too. */
-  private static final int CALLS_AT_A_TIME = 2;
-
   private final Leading node;
   private final SchemaCatalog catalog;
   private final Duration timeOfACall;
-  private final Semaphore room = new Semaphore(CALLS_AT_A_TIME);
 
   /** Reads nothing yet. */
   public SchemaTrials(Leading node, SchemaCatalog catalog) {
@@ -53,20 +46,12 @@ public final class SchemaTrials {
               + "; the limit is "
               + Long.MAX_VALUE);
     }
-    if (!room.tryAcquire()) {
-      throw new ErrorException(
-          ErrorCode.ERROR_CODE_OVERLOADED, "other checks of schemas are under way");
-    }
-    try {
-      Optional<Offered> offered =
-          request.hasSchema()
-              ? Optional.of(SchemaRequests.read(request.getSchema()))
-              : Optional.empty();
-      node.catchUp();
-      return walk(SchemaRequests.log(node, "log", request.getLog()), request, offered);
-    } finally {
-      room.release();
-    }
+    Optional<Offered> offered =
+        request.hasSchema()
+            ? Optional.of(SchemaRequests.read(request.getSchema()))
+            : Optional.empty();
+    node.catchUp();
+    return walk(SchemaRequests.log(node, "log", request.getLog()), request, offered);
   }
 
   private CheckSchemasResponse walk(

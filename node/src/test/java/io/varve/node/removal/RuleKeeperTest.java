@@ -8,8 +8,6 @@ import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.scheduling.ManualClock;
 import io.varve.node.scheduling.Scheduler;
-import io.varve.proto.replicated.v1.Activation;
-import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Rule;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +29,7 @@ class RuleKeeperTest {
   RuleKeeperTest(@TempDir Path directory) {
     raft = new LocalReplicator(directory, 1_000);
     leader = new Leading(raft, raft.reader(), raft.logs(), clock);
-    leader.replicate(Command.newBuilder().setActivation(Activation.getDefaultInstance()));
+    raft.activate();
     Rule.Builder rule = Rule.newBuilder().setPrefix("beat");
     rule.getMaxAgeBuilder().setSeconds(600);
     leader.append(RuleLog.set("", rule.build()));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
-import io.varve.proto.v1.AppendStreamRequest;
+import io.varve.node.operations.RpcTableTest;
 import io.varve.proto.v1.ReadRequest;
 import java.time.Duration;
 import java.util.List;
@@ -82,9 +82,7 @@ class PermissionsTest {
             text, Class.forName("io.varve.proto.v1." + call + "Request").asSubclass(Message.class));
 
     assertThat(
-            (request instanceof AppendStreamRequest streamed
-                    ? Permissions.check(grant, streamed.getLog(), streamed.getAppend())
-                    : Permissions.check(grant, request))
+            RpcTableTest.check(grant, request)
                 .map(error -> error.getField().isEmpty() ? "-" : error.getField()))
         .isEqualTo(Optional.ofNullable(refused));
   }
@@ -108,7 +106,7 @@ class PermissionsTest {
     Grant grant =
         new Grant("t", Set.of(Right.of(right)), List.of(), Stream.ofNullable(named).toList());
 
-    assertThat(Permissions.check(grant, ReadRequest.newBuilder().setLog(log).build()).isEmpty())
+    assertThat(RpcTableTest.check(grant, ReadRequest.newBuilder().setLog(log).build()).isEmpty())
         .isEqualTo(may);
   }
 

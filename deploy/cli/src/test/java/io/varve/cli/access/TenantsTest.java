@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
+import io.varve.client.EventStream;
 import io.varve.client.Group;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
@@ -39,6 +40,7 @@ import io.varve.client.internal.NodeCalls;
 import io.varve.client.projections.MemoryCheckpointStore;
 import io.varve.client.projections.Projection;
 import io.varve.client.projections.ProjectionRunner;
+import io.varve.node.removal.ErasureRecord;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.LogServiceGrpc;
@@ -102,6 +104,40 @@ class TenantsTest {
 
   private static NewEvent event(String source) {
     return NewEvent.builder(source, "Written").build();
+  }
+
+  @Test
+  void callsThatDestroyDataAreAuditedWithoutTheTenantsSourceNames() throws IOException {
+    String log = "audited";
+    cluster.administer("log create " + log);
+    try (VarveClient client =
+        holder("auditee --rights read,append,erase,rules,groups --log " + log)) {
+      VarveClient own = client.log(log);
+      own.append(event("person-7"));
+      own.append(event("person-7"));
+      assertThat(own.rules().previewTrim("person-7", 1)).isOne();
+      own.rules().trim("person-7", 1);
+      own.erasures().erase(new Erasures.Selection.Source("person-7"), "asked");
+    }
+
+    List<Event> audit =
+        Eventually.value(
+            () -> {
+              try (EventStream events =
+                  administrator.read(
+                      ReadOptions.builder().source("_varve/administration").build())) {
+                return events.stream()
+                    .filter(event -> event.metadata().toUtf8().contains("auditee"))
+                    .toList();
+              }
+            },
+            events -> events.stream().map(Event::type).distinct().count() == 2);
+
+    assertThat(audit).map(Event::type).containsOnly("Trim", "Erase").containsOnlyOnce("Trim");
+    assertThat(audit)
+        .map(event -> event.data().toUtf8())
+        .noneMatch(data -> data.contains("person-7") || data.contains("dry_run"))
+        .anyMatch(data -> data.contains("sha256:" + ErasureRecord.digest(log, "person-7")));
   }
 
   static Stream<MethodDescriptor<?, ?>> calls() {

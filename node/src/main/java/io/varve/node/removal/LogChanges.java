@@ -1,10 +1,10 @@
-package io.varve.node.api;
+package io.varve.node.removal;
 
 import io.varve.node.leader.Leading;
 import io.varve.node.records.Stamps;
-import io.varve.node.removal.ErasureRecord;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
+import io.varve.node.wire.Fields;
 import io.varve.proto.v1.CreateLogsRequest;
 import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.DropLogRequest;
@@ -37,9 +37,9 @@ public final class LogChanges {
   }
 
   /** Refuses names that no log can be given. */
-  static void check(CreateLogsRequest request) {
+  public static void check(CreateLogsRequest request) {
     if (request.getNamesCount() < 1 || request.getNamesCount() > MOST_AT_A_TIME) {
-      throw invalid(
+      throw Fields.invalid(
           "names", "has " + request.getNamesCount() + " names; it takes 1 to " + MOST_AT_A_TIME);
     }
     for (int i = 0; i < request.getNamesCount(); i++) {
@@ -48,27 +48,24 @@ public final class LogChanges {
   }
 
   /** Refuses a name whose log cannot be dropped. */
-  static void check(DropLogRequest request) {
+  public static void check(DropLogRequest request) {
     requireName("name", request.getName());
     if (LogNames.isDefault(request.getName())) {
-      throw invalid(
+      throw Fields.invalid(
           "name", "is \"default\", which keeps the cluster's records and cannot be dropped");
     }
   }
 
   private static void requireName(String field, String name) {
     if (!LogNames.isName(name) || LogNames.isOwn(name)) {
-      throw invalid(field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
+      throw Fields.invalid(
+          field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
     }
   }
 
-  private static ErrorException invalid(String field, String why) {
-    return new ErrorException(Errors.invalid(field, field + " " + why));
-  }
-
-  CreateLogsResponse create(CreateLogsRequest request) {
+  public CreateLogsResponse create(CreateLogsRequest request) {
     leader.requireLead();
-    leader.requireLevel();
+
     List<String> names =
         request.getNamesList().stream()
             .distinct()
@@ -100,7 +97,7 @@ public final class LogChanges {
     return log;
   }
 
-  DropLogResponse drop(DropLogRequest request) {
+  public DropLogResponse drop(DropLogRequest request) {
     leader.requireLead();
     LogEntry log =
         logs.find(request.getName())

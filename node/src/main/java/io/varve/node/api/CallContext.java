@@ -1,0 +1,104 @@
+package io.varve.node.api;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.varve.node.routing.Forwarding;
+import io.varve.node.security.BearerHeader;
+import io.varve.node.security.GatewayTokens;
+import io.varve.node.security.Grant;
+import io.varve.node.security.VisibleLogs;
+import io.varve.proto.v1.LogServiceGrpc;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps what a call's headers say about its caller, for the thread that handles the call. */
+final class CallContext implements ServerInterceptor {
+
+  /**
+   * The leader does not see the token of a forwarded call, so the forwarding node names its logs.
+   */
+  private static final Metadata.Key<String> VISIBLE_LOGS =
+      Metadata.Key.of("varve-visible-logs", Metadata.ASCII_STRING_MARSHALLER);
+
+  private record Caller(
+      boolean isGateway, boolean isForwarded, List<String> logs, String address) {}
+
+  /** Most calls are like this, and need no context of their own. */
+  private static final Caller USUAL = new Caller(true, false, Grant.EVERY_LOG, "");
+
+  private static final Context.Key<Caller> CALLER = Context.keyWithDefault("varve-caller", USUAL);
+
+  private final GatewayTokens tokens;
+
+  CallContext(GatewayTokens tokens) {
+    this.tokens = tokens;
+  }
+
+  /** Whether the caller may do what only gateways may. */
+  static boolean isGateway() {
+    return CALLER.get().isGateway();
+  }
+
+  static boolean isForwarded() {
+    return CALLER.get().isForwarded();
+  }
+
+  static VisibleLogs visibleLogs() {
+    return new VisibleLogs(
+        AdmittedCall.current().map(call -> call.grant().visibleLogs()).orElse(Grant.EVERY_LOG),
+        CALLER.get().logs());
+  }
+
+  static Optional<String> tokenName() {
+    return AdmittedCall.current().flatMap(AdmittedCall::tokenName);
+  }
+
+  /** A subscriber's name in logs and metrics: its token's, or else its address. */
+  static String subscriberName() {
+    return tokenName().orElse(CALLER.get().address());
+  }
+
+  /** The headers with which a node forwards the current call. */
+  static Metadata forwardingHeaders(String nodeId) {
+    Metadata headers = new Metadata();
+    headers.put(Forwarding.FORWARDED, nodeId);
+    headers.put(VISIBLE_LOGS, String.join(",", visibleLogs().ofToken()));
+    return headers;
+  }
+
+  /** The caller's IP address. */
+  static String address(ServerCall<?, ?> call) {
+    return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress at
+        ? at.getHostString()
+        : "";
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    // Where access tokens are checked, their rights decide.
+    boolean isGateway =
+        !tokens.required()
+            || AdmittedCall.current().isPresent()
+            || BearerHeader.token(headers).filter(tokens::include).isPresent();
+    String logs = headers.get(VISIBLE_LOGS);
+    String method = call.getMethodDescriptor().getFullMethodName();
+    Caller caller =
+        new Caller(
+            isGateway,
+            headers.containsKey(Forwarding.FORWARDED),
+            logs == null ? Grant.EVERY_LOG : List.of(logs.split(",", -1)),
+            method.equals(LogServiceGrpc.getSubscribeMethod().getFullMethodName())
+                ? address(call)
+                : "");
+    return caller.equals(USUAL)
+        ? next.startCall(call, headers)
+        : Contexts.interceptCall(Context.current().withValue(CALLER, caller), call, headers, next);
+  }
+}

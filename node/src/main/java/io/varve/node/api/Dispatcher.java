@@ -1,0 +1,124 @@
+package io.varve.node.api;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCalls;
+import io.varve.node.operations.Handlers;
+import io.varve.node.operations.Rpc;
+import io.varve.node.operations.RpcTable;
+import io.varve.node.scheduling.ThreadPools;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.ErrorCode;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+
+/** Serves each RPC as its row in the {@link RpcTable} says. Thread-safe. */
+final class Dispatcher implements AutoCloseable {
+
+  private static final int MAX_QUEUED_CALLS = 256;
+
+  private final Handlers handlers;
+  private final ToLeader leader;
+  private final ExecutorService priority;
+  private final ExecutorService direct;
+
+  /**
+   * In a shared pool, two nodes that forward to each other during a leader change would deadlock.
+   */
+  private final ExecutorService forwarded;
+
+  Dispatcher(Handlers handlers, ToLeader leader, int threads) {
+    this.handlers = handlers;
+    this.leader = leader;
+    this.priority = ThreadPools.bounded("cluster-call", threads, MAX_QUEUED_CALLS);
+    this.direct = ThreadPools.bounded("admin-call", threads, MAX_QUEUED_CALLS);
+    this.forwarded = ThreadPools.bounded("forwarded-call", threads, MAX_QUEUED_CALLS);
+  }
+
+  /** Completes a service with the handlers of the table. */
+  ServerServiceDefinition bind(ServerServiceDefinition service) {
+    var bound = ServerServiceDefinition.builder(service.getServiceDescriptor());
+    service.getMethods().forEach(method -> bound.addMethod(bind(method)));
+    return WellFormed.of(bound.build());
+  }
+
+  private <Q, A> ServerMethodDefinition<Q, A> bind(ServerMethodDefinition<Q, A> method) {
+    Rpc<Q, A> rpc = RpcTable.of(method.getMethodDescriptor());
+    if (rpc.route() == Rpc.Route.SERVICE) {
+      return method;
+    }
+    ServerCallHandler<Q, A> handler =
+        rpc.hasHandler()
+            ? ServerCalls.asyncUnaryCall(
+                (request, responses) -> {
+                  responses.onNext(handle(rpc, method.getMethodDescriptor(), request));
+                  responses.onCompleted();
+                })
+            : method.getServerCallHandler();
+    return method.withServerCallHandler(
+        (call, headers) -> offload(call, handler.startCall(call, headers), pool(rpc)));
+  }
+
+  private Executor pool(Rpc<?, ?> rpc) {
+    return rpc.route() == Rpc.Route.PRIORITY
+        ? priority
+        : CallContext.isForwarded() ? forwarded : direct;
+  }
+
+  private <Q, A> A handle(Rpc<Q, A> rpc, MethodDescriptor<Q, A> method, Q sent) {
+    if (Context.current().isCancelled()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, "the caller gave up while the call was queued");
+    }
+    if (rpc.isPrivileged() && !CallContext.isGateway()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_PERMISSION_DENIED,
+          "with gateway tokens on, only who shows one may change the cluster, and this call carries"
+              + " none of this node's tokens");
+    }
+    Q request = rpc.prepare(handlers, sent, CallContext.tokenName());
+    Supplier<A> here = () -> rpc.handle(handlers, request, CallContext.visibleLogs());
+    return rpc.needsLeader(request) ? leader.call(method, request, here) : here.get();
+  }
+
+  /** The transport's threads must never block. A unary method runs when its request is complete. */
+  private static <Q> ServerCall.Listener<Q> offload(
+      ServerCall<Q, ?> call, ServerCall.Listener<Q> listener, Executor pool) {
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onHalfClose() {
+        try {
+          pool.execute(Context.current().wrap(this::serve));
+        } catch (RejectedExecutionException e) {
+          String why = "this node has as many calls about the cluster as it takes";
+          Statuses.close(call, Statuses.of(Errors.of(ErrorCode.ERROR_CODE_OVERLOADED, why)));
+        }
+      }
+
+      private void serve() {
+        try {
+          listener.onHalfClose();
+        } catch (StatusRuntimeException e) {
+          Statuses.close(call, Statuses.passedOn(e));
+        } catch (RuntimeException e) {
+          Statuses.close(call, Statuses.of(Errors.of(e)));
+        }
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    List.of(priority, direct, forwarded).forEach(ExecutorService::shutdownNow);
+  }
+}

@@ -1,0 +1,188 @@
+package io.varve.node.operations;
+
+import io.varve.node.security.Grant;
+import io.varve.node.security.GroupPermissions;
+import io.varve.node.security.Permissions;
+import io.varve.node.security.Right;
+import io.varve.node.security.VisibleLogs;
+import io.varve.node.wire.ErrorException;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.GroupName;
+import io.varve.statemachine.FormatLevel;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/**
+ * One row of the {@link RpcTable}. Only the table's initializer changes it; after that it is
+ * thread-safe.
+ *
+ * @param <Q> the request
+ * @param <A> the response
+ */
+public final class Rpc<Q, A> {
+
+  /** Where an RPC runs. */
+  public enum Route {
+    /** In its service class, on the transport's thread. The service validates and forwards it. */
+    SERVICE,
+    /** On the called node, in a pool that administrative calls cannot fill. */
+    PRIORITY,
+    /** On the called node. */
+    ANY_NODE,
+    /** On the leader, to which other nodes forward it. */
+    LEADER,
+    /**
+     * Like {@link #LEADER}, but a dry run stays on the called node, and may take as long as its
+     * caller waits.
+     */
+    LEADER_UNLESS_DRY_RUN
+  }
+
+  /** Carries out a valid, permitted request. May block. */
+  interface Handler<Q, A> {
+    A handle(Handlers node, Q request, VisibleLogs logs);
+  }
+
+  private final List<BiFunction<Grant, Q, Optional<Error>>> permissions = new ArrayList<>();
+  private boolean forNodes;
+  private boolean privileged;
+  private BiConsumer<Handlers, Q> validation = (node, request) -> {};
+  private FormatLevel level = FormatLevel.FIRST;
+  private Predicate<Q> dryRun = request -> false;
+  private BiFunction<Q, String, Q> attribution = (request, token) -> request;
+  private Optional<UnaryOperator<Q>> audit = Optional.empty();
+  private Route route = Route.SERVICE;
+  private Optional<Handler<Q, A>> handler = Optional.empty();
+
+  Rpc() {}
+
+  /** Adds a check of the token. They run in order; a row without any is for administrators. */
+  Rpc<Q, A> permit(BiFunction<Grant, Q, Optional<Error>> check) {
+    permissions.add(check);
+    return this;
+  }
+
+  Rpc<Q, A> anyToken() {
+    return permit((grant, request) -> Optional.empty());
+  }
+
+  Rpc<Q, A> right(Right right) {
+    return permit((grant, request) -> Permissions.right(grant, right, ""));
+  }
+
+  /** The token must be for the log that the request names. */
+  Rpc<Q, A> log(Function<Q, String> log) {
+    return permit((grant, request) -> Permissions.log(grant, log.apply(request)));
+  }
+
+  /** The token must have a right in one of the logs of the group that the request names. */
+  Rpc<Q, A> group(Right right, Function<Q, GroupName> group) {
+    return permit((grant, request) -> GroupPermissions.some(grant, right, group.apply(request)));
+  }
+
+  /** With TLS, the caller needs a node's certificate instead of a token. */
+  Rpc<Q, A> forNodes() {
+    forNodes = true;
+    return priority();
+  }
+
+  /** A cluster that has gateway tokens but no access tokens requires a gateway token. */
+  Rpc<Q, A> privileged() {
+    privileged = true;
+    return this;
+  }
+
+  /** The check throws an {@link ErrorException}. It runs before the request is forwarded. */
+  Rpc<Q, A> validate(BiConsumer<Handlers, Q> check) {
+    validation = check;
+    return this;
+  }
+
+  Rpc<Q, A> level(FormatLevel required) {
+    level = required;
+    return this;
+  }
+
+  /** Dry runs are not audited. */
+  Rpc<Q, A> dryRun(Predicate<Q> isDryRun) {
+    dryRun = isDryRun;
+    return this;
+  }
+
+  /** Puts the name of the caller's token into the request, before it is forwarded. */
+  Rpc<Q, A> attribute(BiFunction<Q, String, Q> withToken) {
+    attribution = withToken;
+    return this;
+  }
+
+  /** Records each call in the audit log. Implies {@link #privileged}. */
+  Rpc<Q, A> audit() {
+    return audit(request -> request);
+  }
+
+  Rpc<Q, A> audit(UnaryOperator<Q> redact) {
+    audit = Optional.of(redact);
+    return privileged();
+  }
+
+  Rpc<Q, A> priority() {
+    route = Route.PRIORITY;
+    return this;
+  }
+
+  void run(Route where, Handler<Q, A> how) {
+    route = where;
+    handler = Optional.of(how);
+  }
+
+  /** Why a token may not make this request, if it may not. */
+  public Optional<Error> checkPermission(Grant grant, Q request) {
+    return permissions.isEmpty()
+        ? Permissions.right(grant, Right.ADMINISTER, "")
+        : permissions.stream().flatMap(check -> check.apply(grant, request).stream()).findFirst();
+  }
+
+  /** The request as the audit log records it; empty if it does not. */
+  public Optional<Q> auditRecord(Q request) {
+    return audit.filter(any -> !dryRun.test(request)).map(redact -> redact.apply(request));
+  }
+
+  /** Validates a request, and returns it as it is handled or forwarded. */
+  public Q prepare(Handlers node, Q request, Optional<String> tokenName) {
+    validation.accept(node, request);
+    return tokenName.map(name -> attribution.apply(request, name)).orElse(request);
+  }
+
+  /** Checks the format level, and runs the handler on this node. */
+  public A handle(Handlers node, Q request, VisibleLogs logs) {
+    node.leader().requireLevel(level);
+    return handler.orElseThrow().handle(node, request, logs);
+  }
+
+  public boolean needsLeader(Q request) {
+    return route == Route.LEADER || (route == Route.LEADER_UNLESS_DRY_RUN && !dryRun.test(request));
+  }
+
+  public Route route() {
+    return route;
+  }
+
+  /** False if its service class implements it. */
+  public boolean hasHandler() {
+    return handler.isPresent();
+  }
+
+  public boolean isForNodes() {
+    return forNodes;
+  }
+
+  public boolean isPrivileged() {
+    return privileged;
+  }
+}
