@@ -12,25 +12,25 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A complete backup: the store of one node as it was at one position.
+ * A complete backup: one node's store at one position.
  *
- * @param name that of its manifest
- * @param sequence counts the backups that were written to its target; 0 if it was not counted
- * @param taken when it was begun, by the clock of who made it
- * @param nodeClock the same by the node's clock; empty if the node did not tell
- * @param madeBy the program that made it, and its release
- * @param node the id of the node that it is of
+ * @param name the manifest's name
+ * @param sequence the backup's sequence number in its target, or 0 if it has none
+ * @param taken the start time, by the backup process's clock
+ * @param nodeClock the start time by the node's clock, if the node reported it
+ * @param madeBy the name and version of the backup program
+ * @param node the id of the copied node
  * @param clusterId the cluster's id
- * @param logIdentity the identity of the log
+ * @param logIdentity the log's identity
  * @param log the log's name
- * @param head the newest position in it; 0 = the log was empty
+ * @param head the newest position, or 0 if the log was empty
  * @param chainHash the chain hash at the head, 64 hexadecimal digits
  * @param recorded the recorded time of the event at the head; empty if the log was empty
- * @param storeFormat the format of the store
- * @param unconfirmedFrom from this position on, events may not have been acknowledged; 0 = all were
+ * @param storeFormat the store's format version
+ * @param unconfirmedFrom the first position that may be unacknowledged, or 0 if all events were
  *     committed
- * @param unconfirmedLogs the same for the other logs that have such events, by name
- * @param bytes the size of the store's files
+ * @param unconfirmedLogs {@code unconfirmedFrom} of each other log that has such events, by name
+ * @param bytes the total size of the store's files
  */
 public record Backup(
     String name,
@@ -53,26 +53,23 @@ public record Backup(
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** The name of a new one: when it was taken, and its head. */
   static String name(Instant taken, long head) {
     return TIME.format(taken) + "-" + head;
   }
 
-  /**
-   * From which position on a log's events may not have been acknowledged; 0 = all were committed.
-   */
+  /** Returns the log's first possibly unacknowledged position, or 0 if all were committed. */
   public long unconfirmedFromIn(String logName) {
     return LogNames.isDefault(logName)
         ? unconfirmedFrom
         : unconfirmedLogs.getOrDefault(logName, 0L);
   }
 
-  /** When it was begun, by each clock that told. One of them may be wrong. */
+  /** Returns the start time according to each available clock; one may be wrong. */
   Stream<Instant> times() {
     return Stream.concat(Stream.of(taken), nodeClock.stream());
   }
 
-  /** When it was begun, by the clock that says the earlier time. */
+  /** Returns the earlier of {@link #taken} and {@link #nodeClock}. */
   public Instant takenAtTheEarliest() {
     return times().min(Comparator.naturalOrder()).orElseThrow();
   }

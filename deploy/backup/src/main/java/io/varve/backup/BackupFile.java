@@ -3,26 +3,26 @@ package io.varve.backup;
 import java.util.List;
 
 /**
- * A file of the store that was backed up.
+ * A store file in a backup.
  *
- * @param name its name, without a directory
- * @param bytes its length
- * @param crc32c the CRC-32C of its content, unsigned, as the node knew it
- * @param written when the node last wrote to it, nanoseconds since 1970: with name, length and
- *     checksum it tells the next backup from the same node that it is the same file
- * @param pieces the SHA-256 of each of its pieces in order, 64 hexadecimal digits; all but the last
- *     have {@link #PIECE_BYTES}
+ * @param name the file name, without a directory
+ * @param bytes the length
+ * @param crc32c the unsigned CRC-32C reported by the node
+ * @param written the modification time in nanoseconds since 1970; the node's next backup uses it,
+ *     with name, length and checksum, to recognize an unchanged file
+ * @param pieces the SHA-256 of each chunk in order, 64 hexadecimal digits; all chunks but the last
+ *     are {@link #PIECE_BYTES} long
  */
 public record BackupFile(String name, long bytes, long crc32c, long written, List<String> pieces) {
 
-  /** How long a piece is at most. */
+  /** The maximum chunk size. */
   public static final int PIECE_BYTES = 16 << 20;
 
   public BackupFile {
     pieces = List.copyOf(pieces);
   }
 
-  /** How long the piece with this number is, counted from 0. */
+  /** Returns the length of the chunk at a zero-based index. */
   long pieceBytes(int number) {
     return Math.min(PIECE_BYTES, bytes - (long) number * PIECE_BYTES);
   }

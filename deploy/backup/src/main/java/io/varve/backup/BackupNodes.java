@@ -6,15 +6,16 @@ import io.varve.client.ClusterDescription.Role;
 import java.util.Comparator;
 import java.util.List;
 
-/** Which node to copy the store of. */
+/** Chooses the node to back up. */
 public final class BackupNodes {
   private BackupNodes() {}
 
   /**
-   * The members that can be asked, best first: the one that the last backup is of, since its files
-   * are there already (no two nodes have the same); then followers, which have the least to do.
+   * Returns the available members in order of preference. The last backup's node comes first,
+   * because the target already has its files (files differ between nodes). Followers come next,
+   * because they are least loaded.
    *
-   * @param last the id of the node that the last backup is of; empty = there is none
+   * @param last the last backup's node id; empty if there is none
    */
   public static List<Member> order(ClusterDescription cluster, String last) {
     return cluster.members().stream()

@@ -7,40 +7,40 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Where backups lie: small files in folders, one level deep. Thread-safe.
+ * Storage for backups: small files in one level of folders. Thread-safe.
  *
- * <p>What was written is seen by everybody from then on, whole or not at all.
+ * <p>Writes are atomic and immediately visible to all readers.
  */
 public interface BackupTarget extends AutoCloseable {
 
   /**
-   * A file of a target.
+   * A file in a target.
    *
-   * @param name its folder and name, {@code FOLDER/NAME}
-   * @param bytes its length
-   * @param modified when it was last written, by the target's clock
-   * @param archived whether it is in a storage class from which it cannot be read at once
+   * @param name the path, {@code FOLDER/NAME}
+   * @param bytes the length
+   * @param modified the modification time, by the target's clock
+   * @param archived whether the file's storage class prevents immediate reads
    */
   record Item(String name, long bytes, Instant modified, boolean archived) {}
 
-  /** The files of a folder, by name; none if there is no such folder. */
+  /** Lists a folder's files, sorted by name. A missing folder counts as empty. */
   List<Item> list(String folder) throws IOException;
 
   /**
    * Reads a file.
    *
-   * @throws NoSuchFileException if there is none of that name
-   * @throws BrokenBackupException if it is archived
+   * @throws NoSuchFileException if the file does not exist
+   * @throws BrokenBackupException if the file is archived
    */
   byte[] read(String name) throws IOException;
 
-  /** Writes a file, or replaces it. It is durable when this returns. */
+  /** Creates or replaces a file, which is durable on return. */
   void write(String name, byte[] content) throws IOException;
 
-  /** Deletes files; one that is not there is as good as deleted. */
+  /** Deletes files, ignoring missing ones. */
   void delete(Collection<String> names) throws IOException;
 
-  /** What people call it. */
+  /** Returns the target's display name. */
   @Override
   String toString();
 

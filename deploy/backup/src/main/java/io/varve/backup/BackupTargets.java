@@ -4,20 +4,20 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Finds the target that a name means. */
+/** Opens backup targets by name. */
 public final class BackupTargets {
 
-  /** With one letter it is a drive. */
+  /** Needs two characters, since a single letter is a Windows drive. */
   private static final Pattern SCHEME = Pattern.compile("([a-zA-Z][a-zA-Z0-9+.-]+):/.*");
 
   private BackupTargets() {}
 
   /**
-   * Opens a target. Nothing is read or written yet.
+   * Opens a target without accessing it.
    *
    * @param name a directory, or {@code s3://BUCKET/PREFIX}
-   * @param environment the environment variables, which have the keys of stores
-   * @throws IllegalArgumentException if it is neither, or the environment says too little
+   * @param environment the environment variables, which hold the S3 credentials
+   * @throws IllegalArgumentException if the name is invalid or a required variable is missing
    */
   public static BackupTarget open(String name, Map<String, String> environment, S3Options s3) {
     if (!SCHEME.matcher(name).matches()) {

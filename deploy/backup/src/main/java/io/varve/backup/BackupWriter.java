@@ -22,14 +22,14 @@ import java.util.concurrent.Future;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
-/** Makes backups in a target: copies what it does not hold, and writes the manifest last. */
+/** Writes incremental backups: first the chunks that the target lacks, then the manifest. */
 public final class BackupWriter {
 
   private final BackupTarget target;
   private final String madeBy;
 
   /**
-   * @param madeBy the program that makes backups, and its release
+   * @param madeBy the name and version of the backup program
    */
   public BackupWriter(BackupTarget target, String madeBy) {
     this.target = target;
@@ -37,28 +37,26 @@ public final class BackupWriter {
   }
 
   /**
-   * What a backup became.
+   * The result of writing a backup.
    *
-   * @param backup the backup
-   * @param copied how many bytes of it the target did not hold before
+   * @param copied the number of bytes that were new to the target
    */
   public record Written(Backup backup, long copied) {}
 
   /**
-   * Makes a backup.
+   * Writes a backup.
    *
-   * @param before the backups that the target has
-   * @param taken when the copy was begun
-   * @param onBytes told how many bytes were dealt with, again and again, out of all that the copy
-   *     has
-   * @throws IOException if the copy cannot be read or the target not written; there is no backup
-   *     then, and the next one need not copy again what was copied
+   * @param before the target's existing backups
+   * @param taken the start time of the copy
+   * @param onBytes called with each increment of bytes copied or skipped
+   * @throws IOException if reading the copy or writing the target fails; no backup is created, but
+   *     the next attempt reuses the chunks already written
    */
   public Written write(CopiedStore store, Catalog before, Instant taken, LongConsumer onBytes)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
     List<BackupFile> files = new ArrayList<>();
-    // First, so that no backup is newer than what stands beside it.
+    // Written first, so that no backup is newer than the target's revocations and lineage.
     writeKeptBeside(store, Ids.of(copy.getLogIdentity()));
     try (Mark mark = Mark.writing(target);
         PieceWriter pieces = new PieceWriter(target)) {
@@ -104,7 +102,7 @@ public final class BackupWriter {
         pieces);
   }
 
-  /** The files of the same node's last backup, each by itself without its pieces. */
+  /** Returns the files of the node's last backup, keyed by their metadata without chunks. */
   private Map<BackupFile, BackupFile> known(StoreCopy copy, Catalog before) throws IOException {
     Optional<Backup> last =
         before.lastWritten(
@@ -120,7 +118,7 @@ public final class BackupWriter {
             file);
       }
     } catch (NoSuchFileException e) {
-      // It was deleted meanwhile: every file is read from the node again.
+      // The backup was deleted concurrently, so read every file from the node.
     }
     return known;
   }

@@ -22,17 +22,17 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
- * Reads the backups of a target. Thread-safe.
+ * Reads the backups in a target. Thread-safe.
  *
- * <p>A target may hold backups of several logs, as after a restore, which makes a new one: compare
- * {@link Backup#logIdentity()}.
+ * <p>A target may hold backups of several logs, for example because a restore creates a new log.
+ * {@link Backup#logIdentity()} distinguishes them.
  */
 public final class Backups {
 
-  /** Where manifests lie. */
+  /** The folder of manifests. */
   static final String MANIFESTS = "backups";
 
-  /** Where pieces of files lie. */
+  /** The folder of chunks. */
   static final String PIECES = "files";
 
   private static final String SUFFIX = ".json";
@@ -44,9 +44,9 @@ public final class Backups {
   }
 
   /**
-   * Every backup. Reads all manifests, and keeps none of their lists of files.
+   * Lists all backups. Reads every manifest but does not retain the file lists.
    *
-   * @param onBroken told of each manifest that cannot be understood, which is left out
+   * @param onBroken called for each invalid manifest, which is skipped
    */
   public Catalog list(Consumer<BrokenBackupException> onBroken) throws IOException {
     List<Backup> backups = new ArrayList<>();
@@ -56,13 +56,13 @@ public final class Backups {
       } catch (BrokenBackupException e) {
         onBroken.accept(e);
       } catch (NoSuchFileException e) {
-        // Deleted meanwhile.
+        // Deleted concurrently.
       }
     }
     return new Catalog(backups, Lineage.read(target));
   }
 
-  /** The names of all backups, whether or not their manifests can be understood. */
+  /** Returns the names of all backups, including those with invalid manifests. */
   public List<String> names() throws IOException {
     return target.list(MANIFESTS).stream()
         .map(BackupTarget.Item::name)
@@ -72,10 +72,10 @@ public final class Backups {
   }
 
   /**
-   * One backup by its name.
+   * Reads a backup's description.
    *
-   * @throws NoSuchFileException if there is none of that name
-   * @throws BrokenBackupException if its manifest cannot be understood
+   * @throws NoSuchFileException if the backup does not exist
+   * @throws BrokenBackupException if its manifest is invalid
    */
   public Backup read(String name) throws IOException {
     return Manifest.read(name, target.read(manifest(name))).backup();
@@ -87,14 +87,14 @@ public final class Backups {
   }
 
   /**
-   * Brings the store of a backup back, compares each file with its checksums, and the store with
-   * the head, chain hash and log identity that the manifest names. All is durable when this
-   * returns. After a failure, {@link #resume} goes on with what there is.
+   * Downloads a backup's store and verifies its file checksums, head, chain hash and log identity
+   * against the manifest. The files are durable on return. After a failure, {@link #resume}
+   * continues the download.
    *
-   * @param directory where to; created if it does not exist
-   * @param onBytes told how many bytes were written, again and again
-   * @throws BrokenBackupException if a piece is missing or is not what was written; names it
-   * @throws IOException if the directory is not empty or cannot be written, or the target not read
+   * @param directory the destination; created if missing
+   * @param onBytes called with each increment of bytes written
+   * @throws BrokenBackupException naming a missing or corrupt chunk
+   * @throws IOException if the directory is not empty or not writable, or the target is unreadable
    */
   public void materialise(Backup backup, Path directory, LongConsumer onBytes) throws IOException {
     if (Files.isDirectory(directory) && !FileTrees.children(directory).isEmpty()) {
@@ -104,8 +104,8 @@ public final class Backups {
   }
 
   /**
-   * The same in a directory that an earlier attempt may have left: pieces that are there and right
-   * are not fetched again, and everything else in it is deleted.
+   * Like {@link #materialise}, but reuses the valid chunks that an earlier attempt left in the
+   * directory. Deletes everything else there.
    */
   public void resume(Backup backup, Path directory, LongConsumer onBytes) throws IOException {
     List<BackupFile> files = files(backup.name());

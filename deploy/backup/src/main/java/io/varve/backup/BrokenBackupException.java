@@ -2,7 +2,7 @@ package io.varve.backup;
 
 import java.io.IOException;
 
-/** A backup is not what was written. The message names the file. */
+/** Thrown when a backup is corrupt or incomplete. The message names the file. */
 public final class BrokenBackupException extends IOException {
   private static final long serialVersionUID = 1L;
 

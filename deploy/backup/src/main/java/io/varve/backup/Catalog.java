@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The backups of a target, in the order of what they hold: those of one log by their heads, and the
- * logs by which was written to last. No clock decides anything, as the machine that made a backup
- * may have had a wrong one.
+ * A target's backups, ordered by head within each log, with the most recently backed-up log last.
+ * The order does not rely on timestamps, because the clock of the machine that took a backup may
+ * have been wrong.
  */
 public final class Catalog {
-  /** The time only orders those that were not counted. */
+  /** The timestamp only breaks ties, as between backups without a sequence number. */
   private static final Comparator<Backup> AS_WRITTEN =
       Comparator.comparingLong(Backup::sequence).thenComparing(Backup::taken);
 
@@ -41,24 +41,24 @@ public final class Catalog {
             .toList();
   }
 
-  /** All of them, oldest first. */
+  /** Returns all backups, oldest first. */
   public List<Backup> all() {
     return backups;
   }
 
-  /** Those of one log, oldest first. */
+  /** Returns one log's backups, oldest first. */
   public List<Backup> of(UUID log) {
     return backups.stream().filter(backup -> backup.logIdentity().equals(log)).toList();
   }
 
-  /** Of those that pass a test, the one that was written last. */
+  /** Returns the most recently written backup that matches. */
   public Optional<Backup> lastWritten(Predicate<Backup> test) {
     return backups.stream().filter(test).max(AS_WRITTEN);
   }
 
   /**
-   * The newest backup of each history, the one that was written to last at the end. A log that was
-   * restored from another is newer than that. Several mean that the target holds unrelated logs.
+   * Returns the newest backup of each history, the most recently written last. A restored log
+   * counts as newer than its ancestor. Several results mean that the target holds unrelated logs.
    */
   public List<Backup> newestOfEachHistory() {
     Set<UUID> logs = backups.stream().map(Backup::logIdentity).collect(Collectors.toSet());

@@ -11,16 +11,16 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A consistent copy of a node's store, for as long as it is open. For one thread at a time. */
+/** A consistent copy of a node's store, valid until closed. Not thread-safe. */
 public interface CopiedStore extends AutoCloseable {
 
-  /** The events that a target keeps beside the backups: revocations and restores. */
+  /** Selects the events that a target stores outside its backups: revocations and restores. */
   Filter KEPT_BESIDE =
       Revocations.REVOKING.toBuilder()
           .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.RESTORES.source()))
           .build();
 
-  /** Asks for a copy whose {@link #KEPT_BESIDE} events can be read even if it is salvaged. */
+  /** Requests a copy whose {@link #KEPT_BESIDE} events are readable even if it is salvaged. */
   BeginCopy BEGIN =
       BeginCopy.newBuilder().setSalvagedFilter(KEPT_BESIDE).setSalvagedAsFile(true).build();
 
@@ -29,7 +29,7 @@ public interface CopiedStore extends AutoCloseable {
     void accept(RecordedEvent event) throws IOException;
   }
 
-  /** Reads all events of {@link #KEPT_BESIDE} that it has, and perhaps newer ones, in order. */
+  /** Reads the copy's {@link #KEPT_BESIDE} events, and possibly newer ones, in order. */
   default void readKeptBeside(EventSink sink) throws IOException {
     // Nodes before 0.4 send them in the description.
     for (RecordedEvent event : description().getSalvagedEventsList()) {
@@ -44,13 +44,13 @@ public interface CopiedStore extends AutoCloseable {
     }
   }
 
-  /** What it is a copy of, and its files. */
+  /** Returns the copy's metadata and file list. */
   StoreCopy description();
 
-  /** Reads a file from its begin. To be read to its end, or closed, before another is opened. */
+  /** Opens a file. Read it to the end or close it before opening another. */
   InputStream open(StoreFile file) throws IOException;
 
-  /** Gives the copy up. */
+  /** Releases the copy. */
   @Override
   void close();
 }

@@ -8,31 +8,31 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Deletes backups, and the pieces that only they needed. */
+/** Deletes backups and garbage-collects unreferenced chunks. */
 public final class Deletion {
   private Deletion() {}
 
   /**
-   * What was deleted.
+   * The result of a deletion.
    *
-   * @param backups names of backups
-   * @param bytes what that made free
+   * @param backups the names of the deleted backups
+   * @param bytes the space freed
    */
   public record Deleted(List<String> backups, long bytes) {}
 
-  /** Says which backups go. Asked once nobody can begin to write one. */
+  /** Selects the backups to delete. Called while the deletion lease blocks new backups. */
   @FunctionalInterface
   public interface Choice {
-    /** Their names. */
+    /** Returns the names of the backups to delete. */
     List<String> of(Backups backups) throws IOException;
   }
 
   /**
-   * Deletes the chosen backups, then all pieces that no backup of any log needs.
+   * Deletes the chosen backups, then all chunks that no backup of any log references.
    *
-   * @return what was deleted; empty if somebody writes a backup just now, and nothing was
-   * @throws BrokenBackupException if a manifest that stays cannot be understood, since nobody knows
-   *     then which pieces it needs; backups may have been deleted, but no pieces
+   * @return the result, or empty if nothing was deleted because a backup is in progress
+   * @throws BrokenBackupException if a remaining manifest is invalid, so that its chunks are
+   *     unknown; backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
     Optional<Mark> mark = Mark.deleting(target);
@@ -63,7 +63,7 @@ public final class Deletion {
           file.pieces().forEach(piece -> used.add(Backups.PIECES + "/" + piece));
         }
       } catch (NoSuchFileException e) {
-        // Another deletion has taken it.
+        // Removed by a concurrent deletion.
       }
     }
     return used;

@@ -14,10 +14,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 
-/** A directory, created when something is first written to it. */
+/** A backup target in a directory, which is created on the first write. */
 final class DirectoryTarget implements BackupTarget {
 
-  /** Where files are before they are whole. */
+  /** The folder of files still being written. */
   static final String PARTIAL = "partial";
 
   private final Path root;
@@ -54,7 +54,7 @@ final class DirectoryTarget implements BackupTarget {
                 false));
       }
     } catch (NoSuchFileException e) {
-      // Somebody deletes files meanwhile: it is as if it had never been there.
+      // Skip a file that was deleted concurrently.
     }
   }
 

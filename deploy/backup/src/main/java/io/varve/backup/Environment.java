@@ -3,16 +3,16 @@ package io.varve.backup;
 import java.util.Map;
 import java.util.Optional;
 
-/** Environment variables; a blank one is not set. */
+/** Environment variables. Blank values count as unset. */
 record Environment(Map<String, String> variables) {
   Optional<String> value(String name) {
     return Optional.ofNullable(variables.get(name)).filter(value -> !value.isBlank());
   }
 
   /**
-   * A variable that must be set.
+   * Returns a required variable.
    *
-   * @throws IllegalArgumentException if it is not
+   * @throws IllegalArgumentException if it is unset
    */
   String required(String name) {
     return value(name)
@@ -20,9 +20,9 @@ record Environment(Map<String, String> variables) {
   }
 
   /**
-   * A number, if it is set.
+   * Returns an optional numeric variable.
    *
-   * @throws IllegalArgumentException if it is none from 1 to 9999
+   * @throws IllegalArgumentException if the value is not a number from 1 to 9999
    */
   Optional<Integer> positive(String name) {
     Optional<String> text = value(name);

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Cluster ids and log identities, which are 16 bytes to nodes and UUIDs to people. */
+/** Converts 16-byte cluster ids and log identities to UUIDs. */
 final class Ids {
   private Ids() {}
 
@@ -13,7 +13,7 @@ final class Ids {
     return new UUID(buffer.getLong(), buffer.getLong());
   }
 
-  /** Whether a text is a UUID as it is printed. */
+  /** Whether the text is a UUID in canonical form. */
   static boolean isOne(String text) {
     return text.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   }

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Which logs of a target were restored from which. An empty file {@code logs/LOG.ANCESTOR} says so
- * for each ancestor of a log. It outlives the backups of both, as their revocations do.
+ * Records which logs in a target were restored from which, as one empty file {@code
+ * logs/LOG.ANCESTOR} per ancestor. Like revocations, these files outlive both logs' backups.
  */
 public final class Lineage {
   private static final String FOLDER = "logs";
@@ -26,7 +26,6 @@ public final class Lineage {
 
   private Lineage() {}
 
-  /** What a target knows. */
   public static Lineage read(BackupTarget target) throws IOException {
     Lineage lineage = new Lineage();
     for (BackupTarget.Item item : target.list(FOLDER)) {
@@ -41,7 +40,7 @@ public final class Lineage {
     return lineage;
   }
 
-  /** Notes the restores that these events of a log tell of. */
+  /** Records the ancestors named in a log's restore events. */
   static void note(BackupTarget target, UUID log, List<RecordedEvent> events) throws IOException {
     Set<UUID> known = read(target).ancestorsOf(log);
     for (RecordedEvent event : events) {
@@ -55,7 +54,7 @@ public final class Lineage {
     }
   }
 
-  /** Follows the links: a restore to a time can cut a log's records of earlier restores. */
+  /** Follows links transitively: a point-in-time restore can drop records of earlier restores. */
   private Set<UUID> ancestorsOf(UUID log) {
     Set<UUID> found = new HashSet<>();
     Deque<UUID> next = new ArrayDeque<>(List.of(log));
@@ -72,7 +71,7 @@ public final class Lineage {
     return ancestorsOf(log).contains(from);
   }
 
-  /** Whether two logs belong to one history: they are the same, or began as the same. */
+  /** Whether two logs are the same, ancestor and descendant, or have a common ancestor. */
   public boolean related(UUID one, UUID other) {
     return one.equals(other)
         || descends(one, other)

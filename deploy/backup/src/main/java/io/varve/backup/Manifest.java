@@ -17,15 +17,15 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Pattern;
 
-/** A backup's manifest: JSON, so that people and other programs can read it. */
+/** A backup's manifest, stored as JSON so that operators and other programs can read it. */
 record Manifest(Backup backup, List<BackupFile> files) {
 
-  /** Grows when a reader of this format could not make a whole store of what is written. */
+  /** Increment when older readers could no longer rebuild a complete store. */
   static final int FORMAT = 1;
 
   private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
 
-  /** So that no file can be written outside of the directory that a backup is brought back to. */
+  /** Prevents path traversal out of the restore directory. */
   private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
 
   private static final ObjectMapper JSON =
@@ -73,10 +73,10 @@ record Manifest(Backup backup, List<BackupFile> files) {
   }
 
   /**
-   * Reads a manifest.
+   * Parses a manifest.
    *
    * @param backup the backup's name
-   * @throws BrokenBackupException if it is no manifest, or of a later format
+   * @throws BrokenBackupException if the manifest is invalid or has an unsupported format
    */
   static Manifest read(String backup, byte[] text) throws BrokenBackupException {
     String name = Backups.manifest(backup);

@@ -11,12 +11,11 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says in a target that somebody writes a backup or deletes pieces there, so that nothing is
- * deleted that a backup in the making counts on. Each leaves a mark first and looks for others'
- * then: of two that come at once, at least one sees the other. A deletion gives way; a backup waits
- * for one to end.
+ * A lease, stored as a file in the target, that stops deletions from removing chunks that a running
+ * backup needs. Each process writes its own lease before listing the others, so at least one of two
+ * concurrent processes sees the other. On conflict a deletion aborts and a backup waits.
  *
- * <p>A mark is renewed for as long as its process lives, and counts for ten minutes after that.
+ * <p>A lease is renewed while its process lives, and expires ten minutes after the last renewal.
  */
 final class Mark implements AutoCloseable {
 
@@ -50,7 +49,7 @@ final class Mark implements AutoCloseable {
             this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  /** Says that a backup is written, once nobody deletes pieces any more. */
+  /** Acquires a write lease, waiting for running deletions to end. */
   static Mark writing(BackupTarget target) throws IOException, InterruptedException {
     Mark mark = new Mark(target, WRITES);
     try {
@@ -64,7 +63,7 @@ final class Mark implements AutoCloseable {
     }
   }
 
-  /** Says that pieces are deleted; empty if somebody writes a backup. */
+  /** Acquires a deletion lease, or returns empty if a backup is in progress. */
   static Optional<Mark> deleting(BackupTarget target) throws IOException {
     Mark mark = new Mark(target, DELETES);
     boolean free = false;
@@ -78,7 +77,7 @@ final class Mark implements AutoCloseable {
     }
   }
 
-  /** Marks of others that count still, all by the target's clock. */
+  /** Returns the other leases of this kind that are unexpired by the target's clock. */
   private List<BackupTarget.Item> others(String kind) throws IOException {
     List<BackupTarget.Item> marks = target.list(MARKS);
     Instant now =
@@ -99,14 +98,14 @@ final class Mark implements AutoCloseable {
       target.write(name, new byte[0]);
       renewed = now;
     } catch (IOException e) {
-      // The next time, or whoever relies on it will notice.
+      // The next renewal retries, and requireKept() detects a stale lease.
     }
   }
 
   /**
-   * Makes sure that the mark has counted all the time.
+   * Checks that the lease was renewed recently.
    *
-   * @throws IOException if it may not have
+   * @throws IOException if it may have expired
    */
   void requireKept() throws IOException {
     if (Duration.between(renewed, Instant.now()).compareTo(LIFE.dividedBy(2)) > 0) {
@@ -118,11 +117,11 @@ final class Mark implements AutoCloseable {
   public void close() {
     timer.shutdownNow();
     try {
-      // One that is being renewed would be there again.
+      // A renewal in flight would recreate the file.
       timer.awaitTermination(RENEWAL_SECONDS, TimeUnit.SECONDS);
       target.delete(List.of(name));
     } catch (IOException e) {
-      // It stops to count by itself.
+      // The lease will expire.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -21,7 +21,7 @@ import io.varve.proto.v1.StoreFile;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The store of a running node. The node deletes its copy when this is closed. */
+/** A copy of a running node's store. The node deletes the copy on {@link #close}. */
 public final class NodeStore implements CopiedStore {
 
   private final BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call;
@@ -38,10 +38,10 @@ public final class NodeStore implements CopiedStore {
   }
 
   /**
-   * Has a node copy its store.
+   * Asks a node to copy its store.
    *
-   * @param local whether it may do without a majority
-   * @throws VarveException if it does not
+   * @param local whether the node may proceed without a majority
+   * @throws VarveException if the request fails
    */
   public static NodeStore begin(Channel node, boolean local) {
     BlockingClientCall<CopyStoreRequest, CopyStoreResponse> call =
@@ -56,7 +56,7 @@ public final class NodeStore implements CopiedStore {
 
   private void send(CopyStoreRequest request) {
     try {
-      // False = the call is over; reading tells why.
+      // False means that the call has ended; the next read reports why.
       boolean unused = call.write(request);
     } catch (StatusException e) {
       throw NodeCalls.exception(e);
@@ -84,7 +84,7 @@ public final class NodeStore implements CopiedStore {
     return new UnavailableException("interrupted", e);
   }
 
-  /** The connection that it came over. */
+  /** Returns the channel to the node. */
   public Channel node() {
     return node;
   }
@@ -133,7 +133,7 @@ public final class NodeStore implements CopiedStore {
     call.cancel("the copy is not needed any more", null);
   }
 
-  /** A file's content, message by message. */
+  /** Streams a file's content from the response messages. */
   private final class Content extends InputStream {
     private long toCome;
     private InputStream message = InputStream.nullInputStream();

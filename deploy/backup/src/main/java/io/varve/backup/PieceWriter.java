@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes pieces that a target does not hold, a few at a time. For one caller; closing it waits for
- * what is under way.
+ * Uploads the chunks that a target lacks, several in parallel. For use by one thread. Closing waits
+ * for uploads in flight.
  */
 final class PieceWriter implements AutoCloseable {
 
-  /** How many are written beside the caller; when all are busy, it writes one itself. */
+  /** Background upload threads. When all are busy, the caller's thread uploads. */
   private static final int THREADS = 3;
 
   private static final long CLEAN_UP_SECONDS = 10;
@@ -43,20 +43,20 @@ final class PieceWriter implements AutoCloseable {
     this.held = new HeldPieces(target);
   }
 
-  /** Whether the target holds every piece of a file. */
+  /** Whether the target has every chunk of the file. */
   boolean holds(BackupFile file) {
     return held.hasAllOf(file);
   }
 
-  /** How many bytes the target did not hold. */
+  /** Returns the number of bytes uploaded. */
   long written() {
     return written.get();
   }
 
   /**
-   * Writes a piece, unless the target holds it.
+   * Uploads a chunk unless the target has it.
    *
-   * @return its name, once it is durable
+   * @return the chunk's name, once it is durable
    */
   Future<String> write(byte[] piece) {
     Callable<String> work =
@@ -73,7 +73,6 @@ final class PieceWriter implements AutoCloseable {
     return task;
   }
 
-  /** Waits for a piece. */
   static String await(Future<String> piece) throws IOException, InterruptedException {
     try {
       return piece.get();
@@ -85,7 +84,7 @@ final class PieceWriter implements AutoCloseable {
     }
   }
 
-  /** After a failure nothing more is begun, and what was is given a moment to clean up. */
+  /** Interrupts uploads still running after a failure, and waits briefly for them to clean up. */
   @Override
   public void close() {
     threads.shutdownNow();

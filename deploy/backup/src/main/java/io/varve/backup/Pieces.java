@@ -4,11 +4,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** The names of pieces. */
+/** Names chunks by their content. */
 final class Pieces {
   private Pieces() {}
 
-  /** The SHA-256 of a piece, 64 hexadecimal digits. */
+  /** Returns the chunk's SHA-256 as 64 hexadecimal digits. */
   static String sha256(byte[] piece) {
     try {
       return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(piece));

@@ -9,15 +9,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which of a log's backups stay: the newest ones, those that are not old yet, the one that was just
- * made, and the newest whose pieces are all there.
+ * The retention policy for a log's backups. It always keeps the backup just taken and the newest
+ * backup with no missing chunks.
  *
- * @param newest how many stay at least, from 1
- * @param age how long each stays at least; empty = no longer than {@code newest} says
+ * @param newest the minimum number of backups to keep; at least 1
+ * @param age the minimum time to keep each backup; if empty, only {@code newest} applies
  */
 public record Retention(int newest, Optional<Duration> age) {
 
-  /** At least one stays, whatever its age. */
   public Retention {
     if (newest < 1) {
       throw new IllegalArgumentException("at least one backup must stay: " + newest);
@@ -25,16 +24,16 @@ public record Retention(int newest, Optional<Duration> age) {
   }
 
   /**
-   * Deletes the other backups of the log, as {@link Deletion#run} does.
+   * Deletes the log's expired backups through {@link Deletion#run}.
    *
-   * @param made the backup that was just made; it says which log, and what time it is
+   * @param made the backup just taken, which supplies the log and the current time
    */
   public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {
     return Deletion.run(target, backups -> old(backups, new HeldPieces(target), made));
   }
 
   private List<String> old(Backups backups, HeldPieces held, Backup made) throws IOException {
-    // A broken manifest stays, and the deletion names it.
+    // An invalid manifest is kept, and Deletion reports it.
     List<Backup> own = backups.list(broken -> {}).of(made.logIdentity());
     Set<String> kept = new HashSet<>(Set.of(made.name()));
     for (int i = own.size() - 1; i >= 0; i--) {
@@ -49,7 +48,7 @@ public record Retention(int newest, Optional<Duration> age) {
         .toList();
   }
 
-  /** Old by every clock that can be right: one that dates it in the future cannot. */
+  /** Whether all of the backup's timestamps have expired, ignoring those in the future. */
   private boolean isOld(Backup backup, Instant now) {
     if (age.isEmpty()) {
       return true;

@@ -34,9 +34,7 @@ final class RevocationFiles {
   private final BackupTarget target;
   private final UUID log;
 
-  /**
-   * The files when this was created, in log order; of two with the same start, the longer first.
-   */
+  /** The files listed at construction, in log order; for equal starts, the longer first. */
   private final List<Part> parts = new ArrayList<>();
 
   RevocationFiles(BackupTarget target, UUID log) throws IOException {

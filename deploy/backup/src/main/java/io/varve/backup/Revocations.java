@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * The revocations of the logs in a target, kept beside their backups: a restore of an earlier state
- * must not let in again who was shut out since. Erasures and drops count as revocations here.
+ * Reads the revocations stored alongside a target's backups, so that restoring an earlier state
+ * does not bring back revoked access. Erasures and drops count as revocations here.
  */
 public final class Revocations {
 
@@ -55,10 +55,10 @@ public final class Revocations {
   }
 
   /**
-   * Checks the revocations of a log and of all that are related to it.
+   * Verifies the revocation files of a log and its related logs.
    *
-   * @return reads those that a restored state of that log lacks, each once
-   * @throws BrokenBackupException if one of their files is damaged
+   * @return a reader of the distinct revocations that a restored state of the log lacks
+   * @throws BrokenBackupException if a file is damaged
    */
   public Restoration.LaterRecords lackedBy(UUID log) throws IOException {
     Restoration.LaterRecords records = (position, action) -> read(log, position, action);
@@ -113,7 +113,7 @@ public final class Revocations {
     return repeats;
   }
 
-  /** What makes two events the same revocation, however often restores have repeated it. */
+  /** Returns a hash that identifies a revocation however often restores have replayed it. */
   private static HashCode identity(RecordedEvent event) {
     return Hashing.sha256()
         .hashBytes(Restoration.repeated(event).toBuilder().clearTags().build().toByteArray());

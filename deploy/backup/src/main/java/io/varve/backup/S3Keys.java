@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.StsClientBuilder;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
 
-/** Where the keys for an S3-compatible store come from. Those of a role are renewed in time. */
+/** Creates credential providers for S3. Role credentials are refreshed before they expire. */
 final class S3Keys {
   private static final String CONTAINER_URI = "AWS_CONTAINER_CREDENTIALS_FULL_URI";
   private static final String CONTAINER_PATH = "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI";
@@ -26,9 +26,9 @@ final class S3Keys {
   private S3Keys() {}
 
   /**
-   * Their source, once the region is known. Nobody is asked yet.
+   * Returns a factory that creates the provider for a region. Makes no network request.
    *
-   * @throws IllegalArgumentException if the environment says too little; says which variable
+   * @throws IllegalArgumentException naming a missing environment variable
    */
   static Function<Region, AwsCredentialsProvider> of(
       S3Options.Credentials kind, Environment environment) {
@@ -83,7 +83,7 @@ final class S3Keys {
         .build();
   }
 
-  /** The library reads the address and its token from the process's environment itself. */
+  /** The AWS SDK reads the endpoint and token directly from the process environment. */
   private static AwsCredentialsProvider container(Environment environment) {
     if (environment.value(CONTAINER_URI).isEmpty() && environment.value(CONTAINER_PATH).isEmpty()) {
       throw new IllegalArgumentException(

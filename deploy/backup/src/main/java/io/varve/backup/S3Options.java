@@ -4,35 +4,34 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How an S3-compatible store is spoken to, beyond what the environment says.
+ * S3 client options that do not come from the environment.
  *
- * @param addressing where the bucket's name stands; empty = in the host name with AWS, else in the
- *     path
- * @param credentials where keys come from
- * @param onRetry told, for people, whenever a request is about to be sent again; on any thread
+ * @param addressing the addressing style; if empty, virtual-hosted for AWS and path-style otherwise
+ * @param credentials the credential source
+ * @param onRetry receives a human-readable message before each retry, on any thread
  */
 public record S3Options(
     Optional<Addressing> addressing, Credentials credentials, Consumer<String> onRetry) {
 
-  /** Keys from the environment, and retries without a word. */
+  /** Credentials from the environment, and silent retries. */
   public static final S3Options DEFAULTS =
       new S3Options(Optional.empty(), Credentials.KEYS, words -> {});
 
-  /** Where the bucket's name stands in an address. */
+  /** The part of the URL that holds the bucket name. */
   public enum Addressing {
     PATH,
     HOST
   }
 
-  /** Where keys come from. Nobody is asked for any unless the operator says so. */
+  /** The credential source. No credential service is contacted unless the operator selects it. */
   public enum Credentials {
-    /** The environment has them. */
+    /** Access keys in environment variables. */
     KEYS,
-    /** A role is assumed with a token in a file, as a Kubernetes service account has. */
+    /** A role assumed with a token file, such as a Kubernetes service account's. */
     WEB_IDENTITY,
-    /** The container's platform gives them out. */
+    /** The container platform's credential endpoint. */
     CONTAINER,
-    /** The machine's metadata service gives them out. */
+    /** The instance metadata service. */
     INSTANCE
   }
 }

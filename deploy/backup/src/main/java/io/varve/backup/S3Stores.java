@@ -24,23 +24,22 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /**
- * Opens targets in S3-compatible stores, as the environment says.
+ * Opens targets in S3-compatible stores, configured from the environment.
  *
- * <p>Everything that the AWS library would otherwise look for by itself is set: it reads no files
- * of the user's and asks no machine for its role unless it is told to.
+ * <p>Sets everything that the AWS SDK would otherwise discover, so the SDK reads no profile files
+ * and queries instance metadata only if configured to.
  */
 final class S3Stores {
 
-  /** A bucket's name, and what comes after it. */
+  /** Captures the bucket and the prefix. */
   private static final Pattern NAME =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/(.*))?");
 
   private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long a store may send or take nothing. */
   private static final Duration SOCKET_TIMEOUT = Duration.ofMinutes(1);
 
-  /** With the pauses below, a little over five minutes: a store's restart, a router's failover. */
+  /** With the backoff below, just over five minutes: enough for a restart or router failover. */
   private static final int ATTEMPTS = 22;
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -49,10 +48,10 @@ final class S3Stores {
   private S3Stores() {}
 
   /**
-   * Opens a target. Nothing is read or written yet.
+   * Opens a target without accessing it.
    *
    * @param name {@code s3://BUCKET/PREFIX}
-   * @throws IllegalArgumentException if it is none, or the environment says too little; says which
+   * @throws IllegalArgumentException if the name is invalid or a required variable is missing
    */
   static BackupTarget open(String name, Map<String, String> variables, S3Options options) {
     Matcher parts = NAME.matcher(name);
@@ -78,7 +77,7 @@ final class S3Stores {
             .defaultsMode(DefaultsMode.STANDARD)
             .overrideConfiguration(patient(environment, options.onRetry()))
             .httpClientBuilder(http())
-            // Stores other than AWS's own do not all know the newer checksums and encodings.
+            // Some S3-compatible stores do not support the newer checksums and encodings.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
@@ -88,14 +87,14 @@ final class S3Stores {
     return client.build();
   }
 
-  /** What all clients of AWS's protocols connect with. */
+  /** Returns the HTTP settings for the S3 and STS clients. */
   static UrlConnectionHttpClient.Builder http() {
     return UrlConnectionHttpClient.builder()
         .connectionTimeout(CONNECTION_TIMEOUT)
         .socketTimeout(SOCKET_TIMEOUT);
   }
 
-  /** Settings that read no file of the user's, and try a failed request again for minutes. */
+  /** Returns settings that ignore profile files and retry failed requests for minutes. */
   static ClientOverrideConfiguration patient(Environment environment, Consumer<String> onRetry) {
     int attempts = environment.positive("AWS_MAX_ATTEMPTS").orElse(ATTEMPTS);
     BackoffStrategy growing =
@@ -121,7 +120,7 @@ final class S3Stores {
                 .maxAttempts(attempts)
                 .backoffStrategy(told)
                 .throttlingBackoffStrategy(told)
-                // It would end the retries of all requests once some hundred have failed.
+                // The breaker would stop all retries after about a hundred failures.
                 .circuitBreakerEnabled(false)
                 .build())
         .build();
@@ -131,7 +130,7 @@ final class S3Stores {
     return environment
         .value("AWS_REGION")
         .or(() -> environment.value("AWS_DEFAULT_REGION"))
-        // Other stores mostly have none, and take this one's name in signatures.
+        // Most other stores have no regions and accept this one in signatures.
         .or(() -> elsewhere ? Optional.of("us-east-1") : Optional.empty())
         .orElseThrow(
             () ->

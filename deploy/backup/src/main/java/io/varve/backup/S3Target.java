@@ -22,12 +22,12 @@ import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * A part of a bucket in an S3-compatible store. Relies on what was written being listed and read at
- * once, as S3 promises.
+ * A backup target under a prefix of an S3 bucket. Relies on S3's read-after-write consistency, for
+ * listings too.
  */
 final class S3Target implements BackupTarget {
 
-  /** What lies there must be brought back before it can be read, and only stays for a while. */
+  /** Storage classes whose objects are readable only after a temporary restore. */
   private static final Set<ObjectStorageClass> ARCHIVES =
       EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
 
@@ -38,8 +38,8 @@ final class S3Target implements BackupTarget {
   private final String prefix;
 
   /**
-   * @param store closed with this
-   * @param prefix what all names begin with: empty, or ends with a slash
+   * @param store the client, closed with this target
+   * @param prefix the key prefix: empty, or ending in a slash
    */
   S3Target(S3Client store, String bucket, String prefix) {
     this.store = store;
@@ -90,7 +90,7 @@ final class S3Target implements BackupTarget {
         RequestBody.fromContentProvider(
             () -> new ByteArrayInputStream(content), content.length, "application/octet-stream");
     try {
-      // With the checksum the store refuses what was damaged on its way.
+      // The checksum lets the store reject data corrupted in transit.
       store.putObject(put -> put.bucket(bucket).key(prefix + name).contentMD5(md5(content)), body);
     } catch (SdkException e) {
       throw failed(e);
@@ -105,14 +105,14 @@ final class S3Target implements BackupTarget {
     }
   }
 
-  /** One by one, since stores differ in how they want to be asked for many. */
+  /** Deletes objects individually, because stores differ in their bulk delete requests. */
   @Override
   public void delete(Collection<String> names) throws IOException {
     for (String name : names) {
       try {
         store.deleteObject(delete -> delete.bucket(bucket).key(prefix + name));
       } catch (SdkException e) {
-        // Some stores say so of what is gone already, as it is when a request is repeated.
+        // Some stores return 404 for an object already deleted, as on a retry.
         if (!(e instanceof AwsServiceException answer && answer.statusCode() == NOT_FOUND)) {
           throw failed(e);
         }

@@ -9,15 +9,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Everything that a stopped node has in its data directory, its Raft log included. */
+/** A copy of a stopped node's data, including the entries in its Raft log. */
 public final class StoppedNodeStore implements CopiedStore {
   private final Copy copy;
 
   /**
-   * Makes the copy; the node's own files stay as they are.
+   * Creates the copy without modifying the node's files.
    *
-   * @param scratch where it lies meanwhile; empty = in the data directory
-   * @throws IOException if this is no node's directory, or the node runs
+   * @param scratch the directory for the temporary copy; if empty, the data directory
+   * @throws IOException if the path is not a data directory or the node is running
    */
   public StoppedNodeStore(Path dataDirectory, Optional<Path> scratch) throws IOException {
     this.copy = Copy.ofStoppedNode(dataDirectory, scratch, BEGIN);

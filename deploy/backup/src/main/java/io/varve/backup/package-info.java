@@ -1,9 +1,9 @@
 /**
- * Backups outside of the cluster, in a directory or an S3-compatible store.
+ * Backups in a directory or an S3-compatible store outside the cluster.
  *
- * <p>A target holds {@code files/SHA-256}, pieces of the files of store checkpoints that are named
- * by their content, and {@code backups/TIME-HEAD.json}, one manifest for each backup, which is
- * written last: a backup without one does not exist. {@link io.varve.backup.Backups} reads them.
+ * <p>A target holds content-addressed chunks of checkpoint files, {@code files/SHA-256}, and one
+ * manifest per backup, {@code backups/TIME-HEAD.json}. The manifest is written last and commits the
+ * backup. {@link io.varve.backup.Backups} reads them.
  */
 @NullMarked
 package io.varve.backup;
