@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** When the certificates end that a gateway shows to clients and nodes, and its authorities. */
+/** Gauges for the expiry times of the gateway's server, client and CA certificates. */
 final class CertificateMetrics {
   private CertificateMetrics() {}
 

@@ -32,13 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gateway: HTTP and Server-Sent Events before a cluster. It keeps nothing that another gateway
- * would need, so any number may stand before one cluster. Thread-safe.
+ * An HTTP and Server-Sent Events gateway to a cluster. Gateways share no state, so any number can
+ * serve one cluster. Thread-safe.
  */
 public final class Gateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
-  /** After the drain: to write what is answered and close connections. */
+  /** Extra time after the drain to flush responses and close connections. */
   private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
   private final GatewayConfig config;
@@ -58,15 +58,15 @@ public final class Gateway implements AutoCloseable {
   }
 
   /**
-   * Starts a gateway; returns when it listens. It starts without a cluster too, and finds it later.
+   * Starts a gateway and returns once it is listening. The cluster need not be reachable yet.
    *
-   * @throws RuntimeException if it cannot listen, or its keys cannot be read
+   * @throws RuntimeException if the gateway cannot bind its address or read its keys
    */
   public static Gateway start(GatewayConfig config) {
     return start(config, (logs, registry) -> new IdentityAndStreams(config, logs, registry));
   }
 
-  /** Starts a gateway of the given parts; returns when it listens. */
+  /** Starts a gateway with the given components and returns once it is listening. */
   static Gateway start(GatewayConfig config, GatewayParts.Maker maker) {
     Cluster own =
         new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), () -> client(config));
@@ -104,9 +104,7 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  /**
-   * Where it is reached. An address that stands for all of the machine's is named by its loopback.
-   */
+  /** Returns the gateway's base URI, with loopback in place of a wildcard address. */
   public URI uri() {
     String scheme = config.tls().isPresent() ? "https" : "http";
     InetAddress address = config.listen().getAddress();
@@ -119,15 +117,15 @@ public final class Gateway implements AutoCloseable {
     return URI.create(scheme + "://" + host + ":" + port() + "/");
   }
 
-  /** The port it listens on. */
+  /** Returns the bound port. */
   public int port() {
     return server.activeLocalPort();
   }
 
   /**
-   * Stops: no more connections, those who wait or follow are told to come back elsewhere, what is
-   * under way may finish within {@link GatewayConfig#drain()}. Returns when all is over.
-   * Idempotent.
+   * Shuts down gracefully and blocks until done. Stops accepting connections, asks long polls and
+   * streams to reconnect elsewhere, and gives requests in flight {@link GatewayConfig#drain()} to
+   * finish. Idempotent.
    */
   @Override
   public void close() {
@@ -153,7 +151,7 @@ public final class Gateway implements AutoCloseable {
     try {
       server.start().join();
     } catch (CompletionException e) {
-      // The cause does not say which port it was.
+      // The cause does not name the port.
       throw new IllegalStateException(
           "cannot listen at " + address.getHostString() + ":" + address.getPort(), e.getCause());
     }
@@ -197,7 +195,7 @@ public final class Gateway implements AutoCloseable {
             .quietPeriod(Duration.ZERO)
             .timeout(config.drain().plus(LAST_WORDS))
             .build());
-    // Armeria flushes an answer's headers and its body one by one: two packets, and two system
+    // Armeria flushes response headers and body separately, which costs two packets and two system
     // calls.
     server.childChannelPipelineCustomizer(
         pipeline ->
@@ -208,7 +206,7 @@ public final class Gateway implements AutoCloseable {
                     FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true)));
     ResetFloods.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
-    // Last, since pages take whatever nothing else does.
+    // Added last, because static pages are the fallback route.
     routes.addTo(server, config.allowedOrigins());
     return server.build();
   }

@@ -17,28 +17,26 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * How a gateway is set up. Immutable.
+ * A gateway's configuration. Immutable.
  *
- * @param listen where it listens; port 0 = any free one. Default {@code 127.0.0.1:0}
- * @param targets nodes of the cluster, each {@code HOST:PORT}; at least one
- * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, from which it reads
- *     their figures for {@code /v1/stats}; at most 64. Default none
- * @param log the log of requests that name none; empty = {@code default}
- * @param tls its certificate; empty = plaintext. Default empty
- * @param allowedOrigins origins whose pages may use it from other addresses, each exactly as
- *     browsers send it: {@code https://app.example.com}, or with {@code :*} for any port of a host.
- *     Default none
- * @param clusterTls how it encrypts its connections to the cluster; empty = plaintext
- * @param clusterToken what it shows the cluster; empty = nothing
- * @param deadline how long a call to the cluster may take, retries included; up to 20 s. Default 10
- *     s
- * @param identity how it finds out who asks
- * @param streams bounds of its streams
- * @param limits what its routes hold at most
- * @param drain how long requests and streams that are under way when it is closed may take; up to 1
- *     min. Default 10 s
- * @param otherLogs that requests may name: names, prefixes that end in {@code .}, {@code -} or
- *     {@code _}, or {@code *} for all. Default none
+ * @param listen the bind address; port 0 picks a free port. Default {@code 127.0.0.1:0}
+ * @param targets cluster nodes, each {@code HOST:PORT}; at least one
+ * @param admin the nodes' admin addresses, each {@code [https://]HOST:PORT}, scraped for {@code
+ *     /v1/stats}; at most 64. Default none
+ * @param log the log for requests that name none; empty means {@code default}
+ * @param tls the server certificate; empty for plaintext. Default empty
+ * @param allowedOrigins the CORS origins, exactly as browsers send them ({@code
+ *     https://app.example.com}) or with {@code :*} for any port. Default none
+ * @param clusterTls TLS settings for connections to the cluster; empty for plaintext
+ * @param clusterToken the access token sent to the cluster, if any
+ * @param deadline the deadline of cluster calls, including retries; up to 20 s. Default 10 s
+ * @param identity authentication settings
+ * @param streams stream limits
+ * @param limits request and connection limits
+ * @param drain the time that open requests and streams get to finish at shutdown; up to 1 min.
+ *     Default 10 s
+ * @param otherLogs other logs that requests may name: names, prefixes ending in {@code .}, {@code
+ *     -} or {@code _}, or {@code *} for all. Default none
  */
 public record GatewayConfig(
     InetSocketAddress listen,
@@ -86,7 +84,7 @@ public record GatewayConfig(
     otherLogs = Grants.everything().in(otherLogs).logs();
   }
 
-  /** Without other logs. */
+  /** Creates a configuration that serves a single log. */
   public GatewayConfig(
       InetSocketAddress listen,
       List<String> targets,
@@ -118,12 +116,12 @@ public record GatewayConfig(
         List.of());
   }
 
-  /** The other logs as {@link LogNames#include} takes them. */
+  /** Returns {@link #otherLogs} in the form that {@link LogNames#include} expects. */
   List<String> servedLogs() {
     return otherLogs.contains(Grants.EVERYTHING) ? List.of("") : otherLogs;
   }
 
-  /** A gateway before some nodes, with the defaults. */
+  /** Returns the default configuration for the given nodes. */
   public static GatewayConfig of(List<String> targets, IdentityOptions identity) {
     return new GatewayConfig(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -141,67 +139,67 @@ public record GatewayConfig(
         Duration.ofSeconds(10));
   }
 
-  /** The same, listening elsewhere. */
+  /** Returns a copy with the given bind address. */
   public GatewayConfig withListen(InetSocketAddress address) {
     return with(copy -> copy.listen = address);
   }
 
-  /** The same, reading nodes' figures from these admin addresses. */
+  /** Returns a copy that scrapes node metrics from these admin addresses. */
   public GatewayConfig withAdmin(List<String> addresses) {
     return with(copy -> copy.admin = addresses);
   }
 
-  /** The same for a log of another name. */
+  /** Returns a copy that uses this log for requests that name none. */
   public GatewayConfig withLog(String name) {
     return with(copy -> copy.log = name);
   }
 
-  /** The same, serving these logs too. */
+  /** Returns a copy that also serves these logs. */
   public GatewayConfig withOtherLogs(List<String> named) {
     return with(copy -> copy.otherLogs = named);
   }
 
-  /** The same, encrypted. */
+  /** Returns a copy that serves HTTPS. */
   public GatewayConfig withTls(TlsFiles files) {
     return with(copy -> copy.tls = Optional.of(files));
   }
 
-  /** The same, for pages of these origins too. */
+  /** Returns a copy with the given CORS origins. */
   public GatewayConfig withAllowedOrigins(Set<String> origins) {
     return with(copy -> copy.allowedOrigins = origins);
   }
 
-  /** The same, with encrypted connections to the cluster. */
+  /** Returns a copy that connects to the cluster over TLS. */
   public GatewayConfig withClusterTls(TlsOptions options) {
     return with(copy -> copy.clusterTls = Optional.of(options));
   }
 
-  /** The same, showing the cluster a token. */
+  /** Returns a copy that sends this token to the cluster. */
   public GatewayConfig withClusterToken(String token) {
     return with(copy -> copy.clusterToken = Optional.of(token));
   }
 
-  /** The same with another deadline of calls to the cluster. */
+  /** Returns a copy with the given deadline for cluster calls. */
   public GatewayConfig withDeadline(Duration time) {
     return with(copy -> copy.deadline = time);
   }
 
-  /** The same with another way to find out who asks. */
+  /** Returns a copy with the given authentication settings. */
   public GatewayConfig withIdentity(IdentityOptions options) {
     return with(copy -> copy.identity = options);
   }
 
-  /** The same with other bounds of streams. */
+  /** Returns a copy with the given stream limits. */
   public GatewayConfig withStreams(StreamOptions options) {
     return with(copy -> copy.streams = options);
   }
 
-  /** The same with other limits. */
+  /** Returns a copy with the given limits. */
   public GatewayConfig withLimits(Limits others) {
     return with(copy -> copy.limits = others);
   }
 
-  /** The same with another time for what is under way when it is closed. */
+  /** Returns a copy with the given drain timeout. */
   public GatewayConfig withDrain(Duration time) {
     return with(copy -> copy.drain = time);
   }
@@ -251,7 +249,7 @@ public record GatewayConfig(
     return copy.build();
   }
 
-  /** The same components, to be changed. */
+  /** A mutable copy for the {@code with} methods. */
   private static final class Copy {
     private InetSocketAddress listen;
     private List<String> targets;

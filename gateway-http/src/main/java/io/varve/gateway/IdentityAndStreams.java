@@ -10,7 +10,7 @@ import io.varve.gateway.web.Router;
 import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 
-/** What every gateway has beside its routes: who asks, and who follows. */
+/** The standard gateway components: authentication and event streams. */
 final class IdentityAndStreams implements GatewayParts {
   private final IdentityService identity;
   private final StreamService streams;

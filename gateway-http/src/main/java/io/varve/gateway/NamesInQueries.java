@@ -4,9 +4,9 @@ import java.lang.reflect.Field;
 import java.util.BitSet;
 
 /**
- * Lets a query hold every name that the log takes. Armeria refuses most control characters there,
- * even percent-encoded, before any handler sees the request, and has no setting for it. Names are
- * only compared here, and escaped where they are shown.
+ * Lets query strings carry every name that the log accepts. Armeria rejects most control characters
+ * there, even percent-encoded, before any handler runs, and has no setting for this. The gateway
+ * only compares names, and escapes them on output.
  */
 final class NamesInQueries {
 

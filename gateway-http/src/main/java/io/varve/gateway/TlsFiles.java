@@ -5,12 +5,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The certificate that the gateway shows to its clients. The files are read again when they change.
+ * The gateway's server certificate. The files are reloaded when they change.
  *
- * @param certificateChain a PEM file: the gateway's certificate first
- * @param privateKey a PEM file: its private key, without a password
- * @param trustedCertificates a PEM file: with it, only clients with a certificate of these
- *     authorities connect
+ * @param certificateChain a PEM file, with the gateway's certificate first
+ * @param privateKey a PEM file with the unencrypted private key
+ * @param trustedCertificates a PEM file of CAs; if present, clients need a certificate issued by
+ *     one of them
  */
 public record TlsFiles(Path certificateChain, Path privateKey, Optional<Path> trustedCertificates) {
   public TlsFiles {
@@ -18,7 +18,7 @@ public record TlsFiles(Path certificateChain, Path privateKey, Optional<Path> tr
     Objects.requireNonNull(privateKey, "privateKey");
   }
 
-  /** For clients without certificates. */
+  /** Creates settings that require no client certificate. */
   public TlsFiles(Path certificateChain, Path privateKey) {
     this(certificateChain, privateKey, Optional.empty());
   }

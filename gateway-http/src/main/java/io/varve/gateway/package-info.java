@@ -1,4 +1,4 @@
-/** The gateway: start, stop, configuration. */
+/** The gateway's lifecycle and configuration. */
 @NullMarked
 package io.varve.gateway;
 

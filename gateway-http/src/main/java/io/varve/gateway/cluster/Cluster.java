@@ -20,15 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One log of the cluster behind the gateway. A client of it speaks to one log identity for as long
- * as it lives; when the cluster turns out to have another one (it was restored or replaced), a new
- * client takes its place, so that nothing that began with one history ends with another.
- * Thread-safe.
+ * The gateway's handle on one log of the cluster. A client is bound to one log identity for life.
+ * When the identity changes (the cluster was restored or replaced), the client is replaced, so that
+ * no operation spans two histories. Thread-safe.
  */
 public final class Cluster implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
 
-  /** The client that some logs share. Guarded by itself. */
+  /** A client shared by several logs. Guarded by its own monitor. */
   private static final class Connection {
     final Supplier<VarveClient> clients;
     final List<Runnable> replaced = new CopyOnWriteArrayList<>();
@@ -44,19 +43,19 @@ public final class Cluster implements AutoCloseable {
   private final Connection connection;
   private final String name;
 
-  /** Whether the connection's client itself is of this log. */
+  /** Whether the connection's client is bound directly to this log. */
   private final boolean direct;
 
   /**
-   * A way to the default log.
+   * Creates a handle on the default log.
    *
-   * @param clients makes clients; the first one at once
+   * @param clients the client factory; first called by this constructor
    */
   public Cluster(Supplier<VarveClient> clients) {
     this(LogNames.DEFAULT, clients);
   }
 
-  /** The same for the log of a name, which the clients must be of. */
+  /** Creates a handle on the named log, to which the clients must be bound. */
   public Cluster(String name, Supplier<VarveClient> clients) {
     this(new Connection(clients), name, true);
   }
@@ -67,37 +66,36 @@ public final class Cluster implements AutoCloseable {
     this.direct = direct;
   }
 
-  /** A log over the same connections; it ends with this one. */
+  /** Returns a handle on another log that shares this one's connections and lifetime. */
   public Cluster log(String other) {
     return other.equals(name) ? this : new Cluster(connection, other, false);
   }
 
-  /** The log's name. */
   public String name() {
     return name;
   }
 
-  /** The client of the log as it is known now. Not to be kept over calls. */
+  /** Returns the current client. Do not cache it: it may be replaced. */
   public VarveClient client() {
     synchronized (connection) {
       return direct ? connection.client : connection.client.log(name);
     }
   }
 
-  /** The log identity, if any answer has told it yet. */
+  /** Returns the log identity, if a response has reported it. */
   public Optional<UUID> knownIdentity() {
     return client().logIdentity();
   }
 
-  /** The log identity; asks the cluster when nobody knows it yet. */
+  /** Returns the log identity, fetching it from the cluster if necessary. */
   public CompletableFuture<UUID> identity() {
     return call(Cluster::identityOf);
   }
 
   /**
-   * Calls the cluster. If it turns out to have another log identity than it had, later calls go to
-   * the new one, and whoever asked with {@link #onReplaced} is told; this call still fails with
-   * {@link LogIdentityMismatchException}.
+   * Calls the cluster. If the log identity has changed, this call fails with {@link
+   * LogIdentityMismatchException}, the {@link #onReplaced} callbacks run, and later calls use the
+   * new identity.
    */
   public <T> CompletableFuture<T> call(Function<VarveClient, CompletableFuture<T>> call) {
     VarveClient used = client();
@@ -106,9 +104,9 @@ public final class Cluster implements AutoCloseable {
   }
 
   /**
-   * Calls the cluster for a caller that expects a log identity.
+   * Calls the cluster after checking the log identity.
    *
-   * @param expected the identity; empty = any
+   * @param expected the required identity; empty accepts any
    */
   public <T> CompletableFuture<T> call(
       Optional<UUID> expected, Function<VarveClient, CompletableFuture<T>> call) {
@@ -135,7 +133,7 @@ public final class Cluster implements AutoCloseable {
                     }));
   }
 
-  /** Tells the failure of a call that was made without {@link #call}, such as a subscription's. */
+  /** Reports the failure of a call that bypassed {@link #call}, such as a subscription. */
   public void noticed(VarveClient used, @Nullable Throwable failure) {
     if (failure == null
         || !(Problems.unwrap(failure) instanceof LogIdentityMismatchException mismatch)) {
@@ -151,11 +149,11 @@ public final class Cluster implements AutoCloseable {
     }
     LOG.warn("the cluster has another log identity than before: {}", mismatch.getMessage());
     connection.replaced.forEach(Runnable::run);
-    // What is still under way with the old client fails for the same reason.
+    // The old client's calls in flight would fail for the same reason.
     old.close();
   }
 
-  /** Asks to be told whenever the log identity has changed. Must be short. */
+  /** Registers a callback for log identity changes. It must return quickly. */
   public void onReplaced(Runnable told) {
     connection.replaced.add(told);
   }

@@ -21,13 +21,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The logs that a gateway serves: its own, and the others that it is told to. Thread-safe. */
+/** The logs that a gateway serves: its main log and any others configured. Thread-safe. */
 public final class ServedLogs implements AutoCloseable {
   private static final String PARAMETER = "log";
   private static final AttributeKey<Cluster> CHOSEN =
       AttributeKey.valueOf(ServedLogs.class, "CHOSEN");
 
-  /** A client has 256 reads and subscriptions open at most, so the other logs share several. */
+  /** A client allows 256 open reads and subscriptions, so the other logs share a pool. */
   private static final int CLIENTS = 8;
 
   private final Cluster own;
@@ -40,10 +40,10 @@ public final class ServedLogs implements AutoCloseable {
   private boolean closed;
 
   /**
-   * Serves logs until it is closed.
+   * Creates the set of served logs.
    *
-   * @param others names and prefixes
-   * @param clients makes clients for the others, when they are first needed
+   * @param others log names and prefixes
+   * @param clients creates clients for the other logs on first use
    */
   public ServedLogs(Cluster own, List<String> others, Supplier<VarveClient> clients) {
     this.own = own;
@@ -51,12 +51,12 @@ public final class ServedLogs implements AutoCloseable {
     this.clients = clients;
   }
 
-  /** Only one log. */
+  /** Serves a single log. */
   public ServedLogs(Cluster own) {
     this(own, List.of(), own::client);
   }
 
-  /** The log of requests that name none. */
+  /** Returns the main log, used for requests that name none. */
   public Cluster own() {
     return own;
   }
@@ -65,7 +65,7 @@ public final class ServedLogs implements AutoCloseable {
     return name.equals(own.name()) || (LogNames.isName(name) && LogNames.include(others, name));
   }
 
-  /** An operation on whichever log a request names; its endpoint finds the log by {@link #of}. */
+  /** Adds the {@code log} parameter to an operation. Its endpoint gets the log from {@link #of}. */
   public Operation onAny(Operation operation) {
     return operation
         .taking(PARAMETER)
@@ -75,12 +75,12 @@ public final class ServedLogs implements AutoCloseable {
                     .thenAccept(log -> exchange.context().setAttr(CHOSEN, log)));
   }
 
-  /** The log that a request for an operation of {@link #onAny} is for. */
+  /** Returns the log that {@link #onAny} resolved for the request. */
   public static Cluster of(Exchange exchange) {
     return Objects.requireNonNull(exchange.context().attr(CHOSEN), "no log was chosen");
   }
 
-  /** The identity that an answer tells: of the log that its request is for, once that is known. */
+  /** Returns the identity of the request's log, if known, for use in the response. */
   public Optional<UUID> knownIdentity(ServiceRequestContext request) {
     Cluster chosen = request.attr(CHOSEN);
     if (chosen != null) {
@@ -100,7 +100,7 @@ public final class ServedLogs implements AutoCloseable {
     if (known != null) {
       return CompletableFuture.completedFuture(known);
     }
-    // Asked first, so that nothing is kept for names that callers make up.
+    // Check that the log exists, so that callers cannot fill the cache with made-up names.
     return own.client()
         .logs()
         .describeAsync(name)

@@ -1,4 +1,4 @@
-/** The way to the cluster behind the gateway. */
+/** The gateway's connections to the cluster. */
 @NullMarked
 package io.varve.gateway.cluster;
 

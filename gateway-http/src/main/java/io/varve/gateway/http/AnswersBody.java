@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the answers to deliveries that a consumer posts. */
+/** Parses the answers to deliveries that a consumer posts. */
 final class AnswersBody {
   private static final int MOST = 4_096;
 

@@ -16,12 +16,11 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * A live append as it is posted in JSON. Immutable.
+ * The JSON body of a live append. Immutable.
  *
- * @param logIdentity the log identity the client expects
- * @param events the events
- * @param conditions the body's own conditions
- * @param reaction the delivered event that it reacts to
+ * @param logIdentity the log identity that the client expects
+ * @param conditions the conditions in the body, excluding those in headers
+ * @param reaction the delivered event that the append reacts to
  */
 record AppendBody(
     Optional<UUID> logIdentity,
@@ -38,10 +37,10 @@ record AppendBody(
   }
 
   /**
-   * Reads a body.
+   * Parses a body.
    *
-   * @param source the source of events that name none
-   * @throws ProblemException naming the field that cannot be
+   * @param source the default source for events
+   * @throws ProblemException naming the invalid field
    */
   static AppendBody read(String json, Optional<String> source) {
     Reading reading = new Reading(source);
@@ -90,7 +89,7 @@ record AppendBody(
       if (fields.contains("source") || source.isEmpty()) {
         event = EventElements.read(value.since(begin), path);
       } else {
-        // The reader wants a source: any will do until the request's takes its place.
+        // The parser requires a source, so insert a placeholder and replace it afterwards.
         String rest = value.since(begin).substring(1);
         NewEvent read =
             EventElements.read("{\"source\":\"-\"" + (fields.isEmpty() ? "" : ",") + rest, path);
@@ -143,7 +142,7 @@ record AppendBody(
     }
   }
 
-  /** A condition on a version, or what shows that it is a scope instead. */
+  /** Parses an expected-version condition, or detects that the condition is a scope. */
   private static final class Expectation {
     private final String path;
     private boolean scope;

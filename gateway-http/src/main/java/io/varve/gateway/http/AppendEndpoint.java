@@ -37,13 +37,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /v1/events}: one live append of a service that speaks only HTTP, conditional by
- * {@code If-Match} and {@code If-None-Match} on the source's version and by conditions of the body;
- * {@code Idempotency-Key} names it across its retries.
+ * {@code POST /v1/events}: a live append over HTTP. Conditions come from the body and from {@code
+ * If-Match} or {@code If-None-Match} on the source's version. {@code Idempotency-Key} identifies
+ * the append across retries.
  */
 final class AppendEndpoint implements Endpoint {
 
-  /** The parameters that describe the one event whose payload is the body. */
+  /** The query parameters that describe the event when the body is its raw payload. */
   static final String[] PARAMETERS = {
     "source", "type", "key", "sourceType", "streamType", "streamId", "id"
   };
@@ -142,7 +142,7 @@ final class AppendEndpoint implements Endpoint {
     return event.tags(query.all("tag"));
   }
 
-  /** Whoever forgets the Content-Type of JSON ends here: curl's own is that of a form. */
+  /** Also reached when JSON is sent without its Content-Type, as curl defaults to form data. */
   private static ProblemException undescribed(String name, MediaType type) {
     return ProblemException.invalid(
         name,
@@ -155,7 +155,7 @@ final class AppendEndpoint implements Endpoint {
   }
 
   private static AppendBody authorized(Caller caller, AppendBody body) {
-    // A reaction holds back those to earlier events of its source.
+    // A reaction suppresses reactions to earlier events of its source.
     body.reaction().ifPresent(any -> Access.requireService(caller, "to react to a delivery"));
     for (int i = 0; i < body.events().size(); i++) {
       // The nodes check that a verdict belongs to its reaction.
@@ -178,7 +178,7 @@ final class AppendEndpoint implements Endpoint {
     }
     Optional<UUID> expected = exchange.expectedIdentity(body.logIdentity());
     UUID id = key.orElseGet(UUID::randomUUID);
-    // Also when the outcome is unknown: then it is what the client asks with.
+    // Set on errors too: the client needs the id to look up an unknown outcome.
     exchange.context().setAdditionalResponseHeader(Answers.APPEND_ID, id.toString());
     return ServedLogs.of(exchange)
         .call(
@@ -237,7 +237,7 @@ final class AppendEndpoint implements Endpoint {
     if (header.get().equals("*")) {
       return Optional.of(ExpectedVersion.exists(on));
     }
-    // Weak tags too: they name a version, not bytes that a proxy may have packed.
+    // Accept weak tags: the tag names a version, even if a proxy compressed the response.
     String version =
         EntityTags.only(header.get())
             .filter(text -> VERSION.matcher(text).matches())

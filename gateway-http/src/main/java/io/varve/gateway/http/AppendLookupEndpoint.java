@@ -13,7 +13,7 @@ import io.varve.gateway.web.Query;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/appends/{id}}: what became of a live append. */
+/** {@code GET /v1/appends/{id}}: the outcome of a live append. */
 final class AppendLookupEndpoint implements Endpoint {
 
   @Override

@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
 
-/** Counts what was pushed and appended. Thread-safe. */
+/** Counters for pushes and live appends. Thread-safe. */
 final class AppendMetrics {
   private final Counter runs;
   private final Counter pushedEvents;
@@ -23,7 +23,7 @@ final class AppendMetrics {
     this.conflicts = registry.counter("appends_total{outcome=\"conflict\"}");
   }
 
-  /** A run has landed. */
+  /** Counts a pushed run that has landed. */
   void pushed(int events, int voids, Appended result) {
     runs.inc();
     pushedEvents.inc(events);
@@ -33,7 +33,7 @@ final class AppendMetrics {
     }
   }
 
-  /** A live append was decided. */
+  /** Counts the outcome of a live append. */
   void appended(AppendResult result) {
     (result instanceof Appended ? appended : conflicts).inc();
   }

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/cluster}: the members as one node sees them; answers without a majority too. */
+/** {@code GET /v1/cluster}: one node's view of the members. Needs no majority. */
 final class ClusterEndpoint implements Endpoint {
   private final Cluster cluster;
   private final Shared<ClusterDescription> described;

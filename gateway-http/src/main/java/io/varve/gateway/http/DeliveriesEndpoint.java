@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/** {@code /v1/groups/{name}/fetch} and {@code …/answers}: a consumer that speaks only HTTP. */
+/** {@code /v1/groups/{name}/fetch} and {@code …/answers}: group consumption over HTTP. */
 final class DeliveriesEndpoint {
   static final String[] FETCH_PARAMETERS = {
     GroupsEndpoint.PREFIX, "consumer", "limit", "batch", "wait"

@@ -27,10 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/**
- * {@code /v1/erasures}: erases events, and says whether their bytes are gone. For the gateway's
- * administrators.
- */
+/** {@code /v1/erasures}: erases events and reports purge status. Administrators only. */
 final class ErasureEndpoint {
   static final String[] PARAMETERS = {"dryRun"};
 
@@ -49,7 +46,7 @@ final class ErasureEndpoint {
     this.working = working;
   }
 
-  /** The selection stands in the body: it may be personal, and addresses are logged. */
+  /** The selection is in the body because it may hold personal data and URLs are logged. */
   CompletableFuture<HttpResponse> erase(Exchange exchange) {
     String by = administrator(exchange);
     boolean dryRun = exchange.query().flag("dryRun");
@@ -104,8 +101,7 @@ final class ErasureEndpoint {
                         return Answers.json(
                             identity, Answers.object(identity, work.apply(client.erasures())));
                       } catch (PermissionDeniedException | FailedPreconditionException e) {
-                        // An administrator can mend these, so they are not hidden as the gateway's
-                        // own trouble.
+                        // An administrator can fix these, so do not mask them as gateway errors.
                         throw Access.denied(
                             "the cluster refuses this gateway: " + e.getMessage(), "");
                       }

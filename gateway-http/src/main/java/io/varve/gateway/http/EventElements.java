@@ -6,10 +6,10 @@ import io.varve.client.json.JsonSyntaxException;
 import io.varve.gateway.web.ProblemException;
 import java.util.Set;
 
-/** Events as elements of a body. */
+/** Parses events in request bodies. */
 final class EventElements {
 
-  /** The fields of an event in a body. Those that only the log can set are ignored. */
+  /** The accepted event fields. Those that only the log can set are ignored. */
   static final Set<String> FIELDS =
       Set.of(
           "source",
@@ -37,10 +37,9 @@ final class EventElements {
   private EventElements() {}
 
   /**
-   * An event.
+   * Parses an event.
    *
-   * @param json its text
-   * @param path where it stands in the body
+   * @param path the event's path in the body, for error messages
    */
   static NewEvent read(String json, String path) {
     try {

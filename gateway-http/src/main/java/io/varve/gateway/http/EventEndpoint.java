@@ -27,20 +27,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * {@code GET /v1/events/{position}} and its {@code /data}: one event, and its payload as bytes. A
- * payload is somebody else's: browsers must neither run it nor guess what it is.
+ * {@code GET /v1/events/{position}} and {@code …/data}: one event, or its raw payload. Payloads are
+ * untrusted, so browsers must not execute them or sniff their type.
  */
 final class EventEndpoint {
 
   /**
-   * Not {@code immutable}: a payload may be erased later, and who may read may change; so caches
-   * ask each time, which the entity tag makes cheap.
+   * Not {@code immutable}, because payloads can be erased and permissions can change. Caches
+   * revalidate every time, which the ETag makes cheap.
    */
   private static final String CACHE = "private, no-cache";
 
   private static final String SANDBOX = "sandbox; default-src 'none'";
 
-  /** The event. */
   CompletableFuture<HttpResponse> event(Exchange exchange) {
     return find(exchange)
         .thenApply(
@@ -59,7 +58,6 @@ final class EventEndpoint {
             });
   }
 
-  /** Its payload. */
   CompletableFuture<HttpResponse> data(Exchange exchange) {
     return find(exchange)
         .thenApply(
@@ -110,7 +108,7 @@ final class EventEndpoint {
                         found ->
                             found.isPresent()
                                 ? CompletableFuture.completedFuture(found)
-                                // A node that lags is no reason to say that it does not exist.
+                                // The node may be lagging, so confirm before returning 404.
                                 : read(client, position, ReadConsistency.linearizable()))
                     .thenApply(
                         found ->

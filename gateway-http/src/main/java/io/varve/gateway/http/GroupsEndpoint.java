@@ -21,13 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/**
- * {@code /v1/groups}: how the consumer groups of a log stand, and what becomes of parked sources.
- */
+/** {@code /v1/groups}: reports consumer group status, and resumes or skips parked sources. */
 final class GroupsEndpoint {
-  /**
-   * Says that the group is one of a prefix of logs. A request is about one of them all the same.
-   */
+  /** Selects a group defined on a log prefix. The request still applies to a single log. */
   static final String PREFIX = "logPrefix";
 
   private final Set<String> administrators;
@@ -83,7 +79,7 @@ final class GroupsEndpoint {
 
   CompletableFuture<HttpResponse> skip(Exchange exchange) {
     requireAdministrator(exchange.caller());
-    // Word of expired events is parked under the empty name.
+    // Reports of expired events are parked under the empty source name.
     String source = exchange.query().text("source").orElse("");
     long upToVersion =
         Query.number("upToVersion", exchange.query().required("upToVersion"), 1, Long.MAX_VALUE);
@@ -110,7 +106,7 @@ final class GroupsEndpoint {
     return String.valueOf(exchange.context().pathParam("name"));
   }
 
-  /** Answers with the JSON that a call makes, which is given the groups that a request means. */
+  /** Runs {@code call} on the groups that the request selects and responds with its JSON. */
   static CompletableFuture<HttpResponse> call(
       Exchange exchange, BiFunction<Groups, UUID, CompletableFuture<String>> call) {
     String log = ServedLogs.of(exchange).name();

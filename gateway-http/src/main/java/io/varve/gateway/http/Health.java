@@ -15,10 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * {@code /live} and {@code /ready}, as nodes have them: 200, or 503 and a line that says why not. A
- * gateway is ready from the cluster's first answer until it stops. It stays so while the cluster
- * has no majority: else a proxy would answer 503 for all gateways, at which an EventSource gives up
- * for good. Thread-safe.
+ * {@code /live} and {@code /ready}, as on nodes: 200, or 503 with a one-line reason. A gateway is
+ * ready from the cluster's first response until shutdown, even while the cluster has no majority.
+ * Otherwise a proxy would return 503 for all gateways, after which an EventSource never reconnects.
+ * Thread-safe.
  */
 final class Health {
   private static final long LIMIT_SECONDS = 2;
@@ -32,7 +32,7 @@ final class Health {
     this.unready = new Shared<>(this::ask);
   }
 
-  /** From now on it is not ready any more. */
+  /** Makes all later readiness checks fail. */
   void stopping() {
     stopping = true;
   }

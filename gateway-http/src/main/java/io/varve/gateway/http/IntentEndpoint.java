@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/intents/{position}}: what became of one of the caller's intents. */
+/** {@code GET /v1/intents/{position}}: the outcome of one of the caller's intents. */
 final class IntentEndpoint implements Endpoint {
   static final String[] PARAMETERS = {"id", "clientId"};
 
@@ -57,8 +57,7 @@ final class IntentEndpoint implements Endpoint {
   }
 
   private static Json.Writing fate(VarveClient log, String source, long position, String id) {
-    // Where the source has no event at that position, the first after it, or word that it has
-    // expired.
+    // If the source has no event at that position, this finds the next one or a gap marker.
     Optional<Event> found =
         log
             .readAsync(

@@ -16,9 +16,8 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a body of JSON from its start to its end, once, refusing what is not there to be: fields
- * twice, values of another type, half characters. Whatever it refuses it names by its path. Not
- * thread-safe.
+ * A strict, single-pass parser for JSON bodies. Rejects duplicate fields, wrong value types and
+ * unpaired surrogates, and names the offending path. Not thread-safe.
  */
 final class JsonReader implements AutoCloseable {
   private static final JsonFactory STRICT =
@@ -29,7 +28,7 @@ final class JsonReader implements AutoCloseable {
   private final String json;
   private final JsonParser in;
 
-  /** Whether a string could be half a character: only an escape can name one in valid UTF-8. */
+  /** Whether strings may hold unpaired surrogates, which in valid UTF-8 requires an escape. */
   private final boolean surrogates;
 
   private JsonReader(String json) throws IOException {
@@ -38,7 +37,7 @@ final class JsonReader implements AutoCloseable {
     this.surrogates = json.contains("\\ud") || json.contains("\\uD");
   }
 
-  /** Reads exactly one object. {@code field} is called at the value of each of its fields. */
+  /** Parses exactly one object, calling {@code field} at each field's value. */
   static void object(String json, FieldConsumer field) {
     try (JsonReader reader = new JsonReader(json)) {
       reader.next();
@@ -51,7 +50,7 @@ final class JsonReader implements AutoCloseable {
     }
   }
 
-  /** Reads the object the reader stands at. */
+  /** Reads the current object. */
   void fields(String path, FieldConsumer field) {
     if (in.currentToken() != JsonToken.START_OBJECT) {
       throw ProblemException.invalid(path, "'" + path + "' must be a JSON object");
@@ -66,7 +65,7 @@ final class JsonReader implements AutoCloseable {
     }
   }
 
-  /** Reads the array the reader stands at; {@code element} is called at each element. */
+  /** Reads the current array, calling {@code element} at each element. */
   void array(String path, IntConsumer element) {
     if (in.currentToken() != JsonToken.START_ARRAY) {
       throw ProblemException.invalid(path, "'" + path + "' must be an array");
@@ -77,17 +76,17 @@ final class JsonReader implements AutoCloseable {
     }
   }
 
-  /** Where the value that the reader stands at begins. */
+  /** Returns the offset of the current value. */
   int begin() {
     return (int) in.currentTokenLocation().getCharOffset();
   }
 
-  /** The text from an offset up to the end of the value that was read last. */
+  /** Returns the text from {@code begin} to the end of the last value read. */
   String since(int begin) {
     return json.substring(begin, (int) in.currentLocation().getCharOffset());
   }
 
-  /** Reads over a value, whatever it is. */
+  /** Skips the current value. */
   void skip() {
     int depth = 0;
     JsonToken token = in.currentToken();
@@ -107,7 +106,6 @@ final class JsonReader implements AutoCloseable {
     finish();
   }
 
-  /** A string. */
   String text(String field) {
     if (in.currentToken() != JsonToken.VALUE_STRING) {
       throw ProblemException.invalid(field, "'" + field + "' must be a string");
@@ -115,7 +113,6 @@ final class JsonReader implements AutoCloseable {
     return text();
   }
 
-  /** A whole number within bounds. */
   long number(String field, long min, long max) {
     if (in.currentToken() != JsonToken.VALUE_NUMBER_INT) {
       throw ProblemException.invalid(field, "'" + field + "' must be a whole number");
@@ -123,12 +120,11 @@ final class JsonReader implements AutoCloseable {
     return Query.number(field, text(), min, max);
   }
 
-  /** Whether the reader stands at a string. */
+  /** Whether the current value is a string. */
   boolean atText() {
     return in.currentToken() == JsonToken.VALUE_STRING;
   }
 
-  /** Passes if the value is {@code true}. */
   void requireTrue(String field) {
     if (in.currentToken() != JsonToken.VALUE_TRUE) {
       throw ProblemException.invalid(field, "'" + field + "' must be true, or left out");
@@ -210,10 +206,9 @@ final class JsonReader implements AutoCloseable {
         "body", "the body is not JSON: " + failure.getOriginalMessage() + where);
   }
 
-  /** Is called at the value of a field and must read it. */
+  /** Called at a field's value, which it must consume. */
   @FunctionalInterface
   interface FieldConsumer {
-    /** Reads the value. */
     void at(String field, JsonReader value);
   }
 }

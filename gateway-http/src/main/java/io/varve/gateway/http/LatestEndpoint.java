@@ -21,8 +21,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code GET /v1/latest}: the newest event of each key of a source, or of all sources of a prefix.
- * The log bounds a page's bytes (1 MiB and one event more).
+ * {@code GET /v1/latest}: the newest event per key of a source, or of all sources under a prefix.
+ * The node limits a page to 1 MiB plus one event.
  */
 final class LatestEndpoint implements Endpoint {
 

@@ -4,25 +4,23 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * What the gateway's routes hold at most.
+ * The gateway's request and connection limits.
  *
- * @param bodyBytes the largest body of a request, bytes; default 6 MiB
- * @param heldBodyBytes bodies of all requests under way together, bytes; default 64 MiB. A body
- *     whose length is not declared counts as the largest
- * @param heldPageBytes pages that are being sent, together, bytes; default 64 MiB
- * @param waiters requests that wait for an event at a time; default 512. Each is a subscription
- * @param readers pages that are being read at a time; default 16. Each is a thread
- * @param queuedReads pages that wait to be read; default 1,024
- * @param connections open connections, streams' included; default 8,192. A further one is closed at
- *     once
- * @param requestTimeout how long a request may take from its headers until it is answered, its body
- *     and a long poll's wait included; 1 s to 10 min, default 90 s, which is above the longest wait
- *     (60 s) and the cluster's deadline together. Streams have none once they have begun, and bytes
- *     that move extend it
- * @param idleTimeout how long a connection may be without a request: before its first, between two,
- *     and while the headers of one arrive, however slowly; 1 s to 10 min, default 75 s: a proxy
- *     that keeps connections must close them first, or it sends a request into one that has just
- *     ended
+ * @param bodyBytes the maximum request body size; default 6 MiB
+ * @param heldBodyBytes the total size of request bodies in flight; default 64 MiB. A body of
+ *     undeclared length counts as the maximum size
+ * @param heldPageBytes the total size of pages being sent; default 64 MiB
+ * @param waiters concurrent long polls, each using a subscription; default 512
+ * @param readers concurrent page reads, each using a thread; default 16
+ * @param queuedReads queued page reads; default 1,024
+ * @param connections open connections, including streams; default 8,192. Excess connections are
+ *     closed immediately
+ * @param requestTimeout the time from a request's headers to its response, including the body and a
+ *     long poll's wait; 1 s to 10 min. The default of 90 s exceeds the longest wait (60 s) plus the
+ *     cluster deadline. Transfer progress extends it, and open streams are exempt
+ * @param idleTimeout how long a connection may have no request, including while headers are still
+ *     arriving; 1 s to 10 min, default 75 s. A proxy's keep-alive timeout must be shorter, or it
+ *     may send a request on a connection that has just closed
  */
 public record Limits(
     long bodyBytes,
@@ -38,7 +36,6 @@ public record Limits(
   private static final Duration LEAST_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration MOST_TIMEOUT = Duration.ofMinutes(10);
 
-  /** Bytes in a MiB. */
   private static final long MIB = 1L << 20;
 
   public Limits {
@@ -53,7 +50,7 @@ public record Limits(
     require(idleTimeout, "idleTimeout");
   }
 
-  /** The defaults. */
+  /** Returns the default limits. */
   public static Limits defaults() {
     return new Limits(
         6 * MIB,
@@ -67,32 +64,32 @@ public record Limits(
         Duration.ofSeconds(75));
   }
 
-  /** The same with another bound of bodies together. */
+  /** Returns a copy with the given {@link #heldBodyBytes}. */
   public Limits withHeldBodyBytes(long bytes) {
     return with(copy -> copy.heldBodyBytes = bytes);
   }
 
-  /** The same with another bound of pages together. */
+  /** Returns a copy with the given {@link #heldPageBytes}. */
   public Limits withHeldPageBytes(long bytes) {
     return with(copy -> copy.heldPageBytes = bytes);
   }
 
-  /** The same with another bound of requests that wait. */
+  /** Returns a copy with the given long-poll limit. */
   public Limits withWaiters(int count) {
     return with(copy -> copy.waiters = count);
   }
 
-  /** The same with another bound of connections. */
+  /** Returns a copy with the given connection limit. */
   public Limits withConnections(int count) {
     return with(copy -> copy.connections = count);
   }
 
-  /** The same with another time for a request. */
+  /** Returns a copy with the given request timeout. */
   public Limits withRequestTimeout(Duration time) {
     return with(copy -> copy.requestTimeout = time);
   }
 
-  /** The same with another time for a connection without a request. */
+  /** Returns a copy with the given idle timeout. */
   public Limits withIdleTimeout(Duration time) {
     return with(copy -> copy.idleTimeout = time);
   }
@@ -122,7 +119,7 @@ public record Limits(
     return copy.build();
   }
 
-  /** The same components, to be changed. */
+  /** A mutable copy for the {@code with} methods. */
   private static final class Copy {
     private long bodyBytes;
     private long heldBodyBytes;

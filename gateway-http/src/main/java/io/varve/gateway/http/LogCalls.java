@@ -16,12 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 
-/** Answers requests that are about a log, but not about its events. */
+/** Shared handling for requests about a log rather than its events. */
 final class LogCalls {
 
   private LogCalls() {}
 
-  /** Answers with the JSON that a call makes, which is given the request's log and its identity. */
+  /** Runs {@code call} with the request's log and its identity, and responds with the JSON. */
   static CompletableFuture<HttpResponse> answer(
       Exchange exchange, BiFunction<VarveClient, UUID, CompletableFuture<String>> call) {
     Cluster log = ServedLogs.of(exchange);
@@ -38,7 +38,7 @@ final class LogCalls {
         .exceptionally(
             failure -> {
               Throwable cause = Problems.unwrap(failure);
-              // Whoever runs the gateway can mend these, so they are not hidden as its own trouble.
+              // The operator can fix these, so do not mask them as gateway errors.
               throw cause instanceof PermissionDeniedException
                       || cause instanceof FailedPreconditionException
                   ? Access.denied("the cluster refuses this gateway: " + cause.getMessage(), "")

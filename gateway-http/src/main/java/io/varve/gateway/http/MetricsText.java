@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A registry as Prometheus text, format 0.0.4. Names get the prefix {@code varve_gateway_} unless
- * they have it, and labels where they end as {@code {route="push"}} does; characters that
- * Prometheus does not take in names become {@code _}.
+ * Renders a registry in Prometheus text format 0.0.4. Adds the prefix {@code varve_gateway_} where
+ * missing, treats a suffix such as {@code {route="push"}} as labels, and replaces illegal name
+ * characters with {@code _}.
  */
 final class MetricsText {
 
@@ -36,7 +36,6 @@ final class MetricsText {
 
   private MetricsText() {}
 
-  /** The text. */
   static String of(MetricRegistry registry) {
     Map<String, List<Series>> families = new TreeMap<>();
     registry

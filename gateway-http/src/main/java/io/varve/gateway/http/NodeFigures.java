@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
- * One node's figures, from its metrics (docs/metrics.md).
+ * One node's statistics, derived from its metrics (docs/metrics.md).
  *
- * @param address its admin address
- * @param error why it could not be asked; empty = it was
- * @param numbers by the field of {@code /v1/stats}; what the node does not say is left out
- * @param words the node's id and role, where it says them
- * @param appends appends it answered as the leader, by outcome, since it started
- * @param subscribers how many positions each subscriber is behind
+ * @param address the node's admin address
+ * @param error why the scrape failed; empty on success
+ * @param numbers values by {@code /v1/stats} field; unreported ones are omitted
+ * @param words the node's id, role and version, if reported
+ * @param appends appends answered as leader since start-up, by outcome
+ * @param subscribers each subscriber's lag in positions
  */
 record NodeFigures(
     String address,
@@ -32,10 +32,10 @@ record NodeFigures(
   }
 
   /**
-   * The figures.
+   * Computes the statistics.
    *
-   * @param earlier what it said before, if it was asked before
-   * @param seconds how long ago that was
+   * @param earlier the previous scrape, if any
+   * @param seconds the time since that scrape
    */
   static NodeFigures of(
       String address, PrometheusSamples now, Optional<PrometheusSamples> earlier, double seconds) {
@@ -88,7 +88,7 @@ record NodeFigures(
         now.by("varve_subscriber_lag_positions", "subscriber"));
   }
 
-  /** Counters began anew: differences would be nonsense. */
+  /** A restart resets the counters, which makes deltas meaningless. */
   private static boolean restarted(PrometheusSamples now, PrometheusSamples before) {
     return !now.sum("process_start_time_seconds").equals(before.sum("process_start_time_seconds"));
   }
@@ -122,7 +122,7 @@ record NodeFigures(
   }
 
   private static void put(Map<String, Double> numbers, String field, OptionalDouble value) {
-    // JSON has no word for what is not a number.
+    // JSON cannot represent NaN or infinity.
     if (value.isPresent() && Double.isFinite(value.getAsDouble())) {
       numbers.put(field, value.getAsDouble());
     }

@@ -17,15 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * Reads nodes' figures from their admin ports. Bounded by the number of addresses, 2 s and 1 MiB
- * each. Thread-safe.
- */
+/** Scrapes metrics from the nodes' admin ports, allowing 2 s and 1 MiB per node. Thread-safe. */
 final class NodeScraper implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(2);
   private static final long MAX_BYTES = 1L << 20;
 
-  /** A pod that starts again has another address. */
+  /** The maximum DNS cache TTL. Short, because a restarted pod gets a new address. */
   private static final int NAME_SECONDS = 5;
 
   private final Map<String, WebClient> nodes = new LinkedHashMap<>();
@@ -33,7 +30,7 @@ final class NodeScraper implements AutoCloseable {
 
   private final ClientFactory connections;
 
-  /** A scraper of the nodes at these admin addresses, each {@code HOST:PORT}. */
+  /** Creates a scraper for admin addresses of the form {@code [https://]HOST:PORT}. */
   NodeScraper(List<String> addresses, Optional<TlsOptions> tls) {
     ClientFactoryBuilder factory =
         ClientFactory.builder().domainNameResolverCustomizer(names -> names.ttl(1, NAME_SECONDS));
@@ -64,7 +61,7 @@ final class NodeScraper implements AutoCloseable {
     }
   }
 
-  /** Every node's figures now, and what changed since the last time. Never fails as a whole. */
+  /** Returns current values and rates since the last scrape. Failures are reported per node. */
   CompletableFuture<List<NodeFigures>> scrape() {
     List<CompletableFuture<Map.Entry<String, Scraped>>> all = new ArrayList<>();
     nodes.forEach(

@@ -12,18 +12,18 @@ import java.util.UUID;
 /**
  * A page of events.
  *
- * @param body the whole answer
- * @param empty whether it has no event
- * @param next where the next page begins
- * @param head the head it was read at
+ * @param body the complete response body
+ * @param empty whether the page has no events
+ * @param next the cursor for the next page
+ * @param head the head at the time of the read
  * @param identity the log's identity
  */
 record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
 
-  /** A page ends early rather than beyond this many bytes of events; one event always fits. */
+  /** The size limit for a page's events. The first event is always included. */
   static final int MAX_BYTES = 4 << 20;
 
-  /** Reads a page. Blocks; what it holds in memory is the page and a few batches of the read. */
+  /** Reads a page, blocking. Holds only the page and a few read batches in memory. */
   static Page read(VarveClient client, PullQuery query) {
     ByteArrayOutputStream events = new ByteArrayOutputStream(8 << 10);
     long head;
@@ -55,13 +55,13 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
     if (more) {
       next = last;
     } else {
-      // Everything up to the head was looked at; descending, nothing is left before 1.
+      // The scan reached the head, or position 1 if descending.
       next = query.descending() ? 1 : Math.max(head, query.after());
     }
     return of(client.logIdentity().orElseThrow(), head, events, count == 0, next, more);
   }
 
-  /** An empty page of an ascending pull that has looked at everything up to a position. */
+  /** Returns an empty page for an ascending pull that has scanned up to {@code position}. */
   Page lookedAt(long position) {
     return of(
         identity,

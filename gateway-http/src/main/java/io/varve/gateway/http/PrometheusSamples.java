@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The samples of a Prometheus text (format 0.0.4). Lines that are none are read over, as the format
- * asks of readers. Immutable.
+ * Samples parsed from Prometheus text format 0.0.4. Skips lines that are not samples, as the format
+ * requires. Immutable.
  */
 final class PrometheusSamples {
   private static final Pattern LINE =
@@ -21,7 +21,7 @@ final class PrometheusSamples {
   private static final Pattern LABEL =
       Pattern.compile("([A-Za-z_][A-Za-z0-9_]*)=\"((?:[^\"\\\\]|\\\\.)*)\"");
 
-  /** A node has some hundred. */
+  /** A node exports a few hundred. */
   private static final int MAX_SAMPLES = 20_000;
 
   private final Map<String, List<Sample>> byName;
@@ -30,7 +30,7 @@ final class PrometheusSamples {
     this.byName = byName;
   }
 
-  /** Reads a text; samples beyond 20,000 are left out. */
+  /** Parses the text, ignoring samples after the first 20,000. */
   static PrometheusSamples parse(String text) {
     Map<String, List<Sample>> byName = new HashMap<>();
     text.lines()
@@ -66,14 +66,13 @@ final class PrometheusSamples {
     return values;
   }
 
-  /** The samples of a metric. */
   List<Sample> samples(String name) {
     return List.copyOf(byName.getOrDefault(name, List.of()));
   }
 
   /**
-   * A quantile of a histogram, of what was observed since earlier samples, interpolated within its
-   * bucket as Prometheus' {@code histogram_quantile} does; empty if nothing was observed.
+   * Returns a quantile of a histogram's observations since {@code earlier}, interpolated like
+   * Prometheus' {@code histogram_quantile}; empty if there were none.
    */
   OptionalDouble quantile(double quantile, String name, PrometheusSamples earlier) {
     NavigableMap<Double, Double> buckets = buckets(name);
@@ -137,12 +136,6 @@ final class PrometheusSamples {
     };
   }
 
-  /**
-   * One sample.
-   *
-   * @param labels its labels
-   * @param value its value
-   */
   record Sample(Map<String, String> labels, double value) {
     Sample {
       labels = Map.copyOf(labels);

@@ -21,8 +21,8 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code GET /v1/events}: pages of the log, of a source, or of what matches a filter, by position;
- * with {@code wait}, as soon as there is something to show.
+ * {@code GET /v1/events}: pages by position through the log, a source or a filter's matches. With
+ * {@code wait}, long-polls until an event is available.
  */
 final class PullEndpoint implements Endpoint {
   private final Workers reading;
@@ -64,7 +64,7 @@ final class PullEndpoint implements Endpoint {
                     : CompletableFuture.completedFuture(page));
   }
 
-  /** A position above the head comes from another history: say so rather than show nothing. */
+  /** Rejects a position above the head, which must come from another history. */
   private static CompletableFuture<Void> withinTheLog(VarveClient client, PullQuery query) {
     CompletableFuture<Void> within = CompletableFuture.completedFuture(null);
     if (query.after() > client.knownHead().orElse(0)) {

@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a pull asks for.
+ * The parameters of a pull.
  *
  * @param source only events of this source
- * @param filter only events that match
- * @param after only events at greater positions; 0 = from the first
+ * @param filter only matching events
+ * @param after only events at greater positions; 0 starts at the beginning
  * @param afterVersion only events of the source with greater versions
- * @param before when descending: only events at smaller positions
+ * @param before when descending, only events at smaller positions
  * @param descending newest first
- * @param limit at most this many events
- * @param patience how long to wait for an event when there is none
- * @param consistency how fresh
- * @param missing whether an event may stand for expired ones
- * @param erasures whether a filter also selects notices of erasures
- * @param keyPrefix only events whose key begins with this, and word of those that are gone
+ * @param limit the maximum number of events
+ * @param patience the long-poll timeout
+ * @param consistency the read consistency
+ * @param missing whether to return gap markers for expired events
+ * @param erasures whether a filter also selects erasure notices
+ * @param keyPrefix only events with this key prefix, plus stubs, notices and gap markers
  */
 record PullQuery(
     Optional<String> source,
@@ -62,10 +62,9 @@ record PullQuery(
   static final int DEFAULT_LIMIT = 256;
   static final int MAX_WAIT_SECONDS = 60;
 
-  /** What the log takes in the filter of a subscription, which waiting is. */
+  /** A long poll is a subscription, so the limit on subscription filters applies. */
   private static final int MAX_WAIT_ITEMS = 16;
 
-  /** Reads it from a query. */
   static PullQuery of(Query query) {
     boolean descending = query.word("order", "asc", "asc", "desc").equals("desc");
     exclude(query, "source", "filter");
@@ -109,7 +108,7 @@ record PullQuery(
         query.name("keyPrefix"));
   }
 
-  /** Whether an event that was read goes on the page. */
+  /** Whether the event belongs on the page. */
   boolean shows(Event event) {
     return keyPrefix.isEmpty()
         || event.isErased()
@@ -118,7 +117,7 @@ record PullQuery(
         || event.key().startsWith(keyPrefix.get());
   }
 
-  /** The read of one page, and one event more to see whether there is one. */
+  /** Returns options that read one page, plus one event to detect a further page. */
   ReadOptions read() {
     ReadOptions.Builder options = ReadOptions.builder().limit(limit + 1L);
     source.ifPresent(options::source);
@@ -137,7 +136,7 @@ record PullQuery(
     } else {
       options.fromPosition(Math.addExact(after, 1));
     }
-    // Never a page that has not what the client has seen already.
+    // Monotonic reads: the node must have reached the client's position.
     return options
         .consistency(
             new ReadConsistency(
@@ -145,13 +144,13 @@ record PullQuery(
         .build();
   }
 
-  /** What to follow while waiting for an event after a position. */
+  /** Returns the subscription options for a long poll after {@code position}. */
   SubscribeOptions follow(long position) {
     return new SubscribeOptions(
         source, filter, new SubscribeOptions.AfterPosition(position), missing, erasures);
   }
 
-  /** The same, after a position that must be shown. */
+  /** Returns a query that continues after {@code position} and must observe {@code atLeast}. */
   PullQuery continuedAfter(long position, long atLeast) {
     return new PullQuery(
         source,

@@ -11,13 +11,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A run of buffered events as it is pushed. Immutable.
+ * The body of a push: a run of consecutive events from a client's buffer. Immutable.
  *
- * @param logIdentity the log identity the client expects
- * @param clientId the client the request names
- * @param bufferId the buffer
- * @param firstSequence the number of the first element
- * @param elements the run
+ * @param logIdentity the log identity that the client expects
+ * @param clientId the client id given in the request
+ * @param firstSequence the first element's sequence number
  */
 record PushBody(
     Optional<UUID> logIdentity,
@@ -26,7 +24,7 @@ record PushBody(
     long firstSequence,
     List<Element> elements) {
 
-  /** The most elements of one run: what one append takes. */
+  /** Equals the event limit of one append. */
   static final int MAX_ELEMENTS = 4_096;
 
   PushBody {
@@ -34,16 +32,16 @@ record PushBody(
   }
 
   /**
-   * One number of the buffer.
+   * The content of one sequence number.
    *
-   * @param event its event; empty = a void
+   * @param event the event; empty for a void
    */
   record Element(Optional<NewEvent> event) {}
 
   /**
-   * Reads a body.
+   * Parses a body.
    *
-   * @throws ProblemException naming the field that cannot be, and the number of the event it is in
+   * @throws ProblemException naming the invalid field and its event's sequence number
    */
   static PushBody read(String json) {
     Reading reading = new Reading();
@@ -51,7 +49,6 @@ record PushBody(
     return reading.body();
   }
 
-  /** The origin of the run. */
   Origin origin(String client) {
     List<Long> voids = new ArrayList<>();
     for (int i = 0; i < elements.size(); i++) {
@@ -67,17 +64,16 @@ record PushBody(
     return elements.stream().flatMap(element -> element.event().stream()).toList();
   }
 
-  /** The number of the last element. */
   long lastSequence() {
     return firstSequence + elements.size() - 1;
   }
 
-  /** Which element is the nth event. */
+  /** Returns the element index of the nth event. */
   int elementOfEvent(int nth) {
     return nthElement(nth, true);
   }
 
-  /** Which element is the nth void. */
+  /** Returns the element index of the nth void. */
   int elementOfVoid(int nth) {
     return nthElement(nth, false);
   }
@@ -143,7 +139,7 @@ record PushBody(
       try {
         value.fields(path, fields::field);
       } catch (ProblemException e) {
-        // Nothing after it can be read, so its number is the expected one if it was not read yet.
+        // Parsing cannot continue. If clientSeq was not reached, report the expected number.
         problem = Optional.of(e.problem());
       }
       long number = fields.number(elements.isEmpty() ? 0 : firstSequence + index, problem);
@@ -175,7 +171,7 @@ record PushBody(
     }
   }
 
-  /** What an element says beside its event. */
+  /** An element's sequence number and void flag. */
   private static final class ElementFields {
     private final String path;
     private long clientSeq;

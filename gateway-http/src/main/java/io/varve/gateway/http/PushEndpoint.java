@@ -25,14 +25,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * {@code POST /v1/push}: lands a run of a client's buffer, atomically, exactly once however often
- * it is sent. Whatever refuses one event for good refuses the run, and says which one it was.
+ * {@code POST /v1/push}: appends a run from a client's buffer atomically and idempotently. If one
+ * event is permanently rejected, the whole run fails and the error identifies that event.
  */
 final class PushEndpoint implements Endpoint {
   private static final Pattern EVENT = Pattern.compile("append\\.events\\[(\\d{1,9})\\](.*)");
   private static final Pattern VOID = Pattern.compile("append\\.origin\\.voids\\[(\\d{1,9})\\]");
 
-  /** So many characters are read sooner than they are handed to another thread. */
+  /** Up to this many characters, parsing inline is faster than a thread hand-off. */
   private static final int SMALL_BODY = 2_048;
 
   private final Workers parsing;
@@ -87,7 +87,7 @@ final class PushEndpoint implements Endpoint {
                     .toList())
             .origin(body.origin(run.client()))
             .build();
-    // The client is taken after the wait: the one from before may have been closed meanwhile.
+    // Get the client after the batching delay, during which it may be replaced and closed.
     return waves
         .send(
             () ->
@@ -140,7 +140,7 @@ final class PushEndpoint implements Endpoint {
             }));
   }
 
-  /** How many of a run's first numbers had landed before, up to the last that has an event. */
+  /** Returns the length of the run's prefix that had already landed, excluding trailing voids. */
   private static int landedBefore(Appended appended) {
     List<Long> positions = appended.originPositions();
     int count = positions.size();
@@ -153,7 +153,7 @@ final class PushEndpoint implements Endpoint {
     return count;
   }
 
-  /** What the log refused, in the words of this request: by its element and its number. */
+  /** Maps a cluster error to the request's element index and sequence number. */
   private static Problem problem(PushBody body, Throwable failure) {
     Problem problem = Problems.of(failure);
     if (!(failure instanceof VarveException varve)) {

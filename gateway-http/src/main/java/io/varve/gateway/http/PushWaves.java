@@ -10,17 +10,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Sends pushes to the cluster together while many are under way. They arrive one by one, and a Raft
- * entry for a few costs the nodes nearly as much as one for dozens. Thread-safe.
+ * Batches pushes under load. Pushes arrive individually, and a Raft entry with a few costs the
+ * nodes nearly as much as one with dozens. Thread-safe.
  */
 final class PushWaves {
-  /** How long a push waits for others at most. */
+  /** The maximum time that a push waits for its batch to fill. */
   private static final long WAIT_MILLIS = 10;
 
-  /** With so many under way, further ones wait. Gathering ends with a wave of fewer than half. */
+  /**
+   * Batching starts at this many pushes in flight and stops after a batch of under half as many.
+   */
   static final int MANY = 16;
 
-  /** So many go without waiting for more. */
+  /** A batch of this size is sent immediately. */
   static final int FULL = 32;
 
   private final Executor afterTheWait;
@@ -40,7 +42,7 @@ final class PushWaves {
     this.afterTheWait = afterTheWait;
   }
 
-  /** Makes a call, which must not block, now or with the next wave. */
+  /** Makes a non-blocking call, either now or with the next batch. */
   <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> call) {
     return turn()
         .thenCompose(now -> call.get())
@@ -60,7 +62,7 @@ final class PushWaves {
       wave.add(turn);
       size = wave.size();
       if (size == FULL) {
-        // Under the same lock, so that no other thread adds to a full wave.
+        // Still under the lock, so that no other thread adds to a full batch.
         beginNextWave();
       }
     }
@@ -72,7 +74,7 @@ final class PushWaves {
     return turn;
   }
 
-  @SuppressWarnings("ReferenceEquality") // another list is another wave
+  @SuppressWarnings("ReferenceEquality") // the list instance identifies the batch
   private void releaseIfWaiting(List<CompletableFuture<Void>> wave) {
     synchronized (this) {
       if (wave != waiting) {

@@ -10,7 +10,7 @@ import io.varve.sources.Intents;
 import java.util.List;
 import java.util.Map;
 
-/** Checks the intents of a push, and writes into each who asked. */
+/** Validates pushed intents and records the caller in their metadata. */
 final class PushedIntents {
   private PushedIntents() {}
 
@@ -43,7 +43,7 @@ final class PushedIntents {
     }
   }
 
-  /** A checked intent as it enters the log; any other event as it is. */
+  /** Adds the caller's user and grants to a validated intent. Other events are unchanged. */
   static NewEvent withAsker(Caller caller, NewEvent event) {
     if (!Intents.areIn(event.source())) {
       return event;
@@ -62,7 +62,7 @@ final class PushedIntents {
                 out.writeArray(right.getValue().toArray(String[]::new), 0, right.getValue().size());
               }
             });
-    // The device's own entries keep their bytes: a parser would round their numbers.
+    // Splice the text, because parsing would round numbers in the device's metadata.
     String own = metadata(event).substring(1);
     return event.toBuilder()
         .metadata(

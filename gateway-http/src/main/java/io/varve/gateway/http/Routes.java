@@ -19,13 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The routes of the log, those for who runs it, and the pages; also the server's limits.
- * Thread-safe.
- */
+/** Sets up the log, operator and static page routes, and the server's limits. Thread-safe. */
 public final class Routes implements AutoCloseable {
 
-  /** A body is parsed by one of these threads. */
+  /** The number of threads that parse request bodies. */
   private static final int PARSERS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
   /** Bodies that wait to be parsed; {@link Limits#heldBodyBytes} bounds their bytes. */
@@ -50,15 +47,11 @@ public final class Routes implements AutoCloseable {
   private final MetricRegistry registry;
 
   /**
-   * The routes.
+   * Creates the routes.
    *
-   * @param logs the logs that they serve
-   * @param router makes them
-   * @param administrators the clients that may erase, change schemas, and resume and skip what
-   *     groups have parked
-   * @param admin the nodes' admin addresses, {@code HOST:PORT}, for their figures
-   * @param limits what they hold at most
-   * @param registry where they count
+   * @param administrators the clients that may erase, change schemas, and resume or skip parked
+   *     sources
+   * @param admin the nodes' admin addresses, {@code HOST:PORT}, for scraping metrics
    */
   public Routes(
       ServedLogs logs,
@@ -95,7 +88,7 @@ public final class Routes implements AutoCloseable {
     registry.registerGauge("held_page_bytes", pages::taken);
   }
 
-  /** Adds the routes to a server, and what all its answers have. */
+  /** Adds the routes, limits and common response handling to a server. */
   public void addTo(ServerBuilder server, Set<String> allowedOrigins) {
     server
         .maxRequestLength(limits.bodyBytes())
@@ -116,7 +109,7 @@ public final class Routes implements AutoCloseable {
     Router.prepare(server, logs::knownIdentity, allowedOrigins);
   }
 
-  /** Lets all who wait for events go; what else is under way goes on. */
+  /** Fails readiness checks and completes waiting pulls. Other requests continue. */
   public void release() {
     health.stopping();
     waiters.close();
@@ -130,7 +123,7 @@ public final class Routes implements AutoCloseable {
     reading.close();
   }
 
-  /** The log itself. */
+  /** Adds the read and append routes. */
   private void log(ServerBuilder server) {
     post(server, "/v1/push", Operation.of("push", new PushEndpoint(parsing, appends)));
     read(
@@ -240,7 +233,7 @@ public final class Routes implements AutoCloseable {
             .withBodyBytes(SchemasEndpoint.BODY_BYTES));
   }
 
-  /** What those who run it look at. */
+  /** Adds the operator routes. */
   private void operations(ServerBuilder server) {
     get(server, "/v1/cluster", Operation.of("cluster", new ClusterEndpoint(logs.own())));
     get(server, "/v1/logs", Operation.of("logs", new LogsEndpoint(logs, reading), "prefix"));
@@ -268,7 +261,7 @@ public final class Routes implements AutoCloseable {
                             headers -> {}))));
   }
 
-  /** What browsers load: whatever no other route takes. */
+  /** Adds the static pages as the fallback route. */
   private void pages(ServerBuilder server) {
     StaticFiles files = new StaticFiles();
     HttpService pages = router.get(Operation.page(files::answer));

@@ -24,10 +24,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** {@code /v1/schemas}: the schemas of a log's event types, its mode, and trials on its events. */
+/** {@code /v1/schemas}: manages a log's schemas and schema mode, and checks stored events. */
 final class SchemasEndpoint {
 
-  /** More than a node takes, so that the refusal names that limit. */
+  /** Above the node's limit, so that the error reports that limit. */
   static final int BODY_BYTES = 128 << 10;
 
   private static final String INHERIT = "inherit";
@@ -125,7 +125,7 @@ final class SchemasEndpoint {
     return exchange.json().thenApply(definition -> new EventSchema(type, generation, definition));
   }
 
-  /** Checks need it too: a node makes few at a time, for all tenants together. */
+  /** Required for checks too: a node runs only a few at a time, across all tenants. */
   private void requireAdministrator(Exchange exchange) {
     Access.requireAdministrator(exchange.caller(), administrators, "change and check schemas");
   }
@@ -138,7 +138,7 @@ final class SchemasEndpoint {
             working.run(() -> Answers.object(identity, inOwnWords(work, client.schemas()))));
   }
 
-  /** Names what the cluster refuses by this request's fields. */
+  /** Maps the cluster's errors to this request's field names. */
   private static Json.Writing inOwnWords(Function<Schemas, Json.Writing> work, Schemas schemas) {
     try {
       return work.apply(schemas);

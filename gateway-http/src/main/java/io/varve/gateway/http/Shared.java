@@ -6,10 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer that all who ask at about the same time share: asked for once, and kept for 1 s.
+ * Coalesces concurrent requests for a value into one call and caches the result for 1 s.
  * Thread-safe.
- *
- * @param <T> the answer
  */
 final class Shared<T> {
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -22,13 +20,13 @@ final class Shared<T> {
     this.question = question;
   }
 
-  /** The answer. Cancelling the future does nothing to others. */
+  /** Returns the value. Cancelling the future does not affect other callers. */
   synchronized CompletableFuture<T> get() {
     CompletableFuture<T> current = answer;
     if (current == null || (current.isDone() && System.nanoTime() - answeredNanos > KEPT_NANOS)) {
       current = question.get();
       answer = current;
-      // Run at once if it is done already: under the lock, which is this thread's.
+      // If the future is already done, this runs inline and re-enters the lock.
       var unused = current.whenComplete((result, failure) -> answered());
     }
     return current.copy();

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/source}: where a source stands; its version is its entity tag. */
+/** {@code GET /v1/source}: a source's state, with its version as the ETag. */
 final class SourceEndpoint implements Endpoint {
 
   @Override

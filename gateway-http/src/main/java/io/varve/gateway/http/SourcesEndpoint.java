@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** {@code GET /v1/sources}: sources by name, and where each stands. */
+/** {@code GET /v1/sources}: lists sources and their states in name order. */
 final class SourcesEndpoint implements Endpoint {
   private static final int DEFAULT_LIMIT = 256;
 
@@ -45,7 +45,7 @@ final class SourcesEndpoint implements Endpoint {
   }
 
   private static HttpResponse answer(Exchange exchange, UUID identity, SourcesPage page) {
-    // A grant such as "_" covers names that are the gateway's own; those it does not.
+    // A grant such as "_" matches the names of system sources but gives no access to them.
     List<SourceState> shown =
         page.sources().stream()
             .filter(state -> exchange.caller().grants().mayRead(state.source()))

@@ -22,16 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * The pages, from the class path below {@code io/varve/gateway/static}: read once, kept in memory
- * (they are few and part of the gateway). A path that ends with {@code /} is its {@code
- * index.html}. Thread-safe.
+ * Serves static files from {@code io/varve/gateway/static} on the class path. The few files are
+ * cached in memory on first use. A path ending in {@code /} maps to its {@code index.html}.
+ * Thread-safe.
  */
 final class StaticFiles {
   private static final String ROOT = "/io/varve/gateway/static";
 
   private static final int PERMANENT_REDIRECT = 308;
 
-  /** Only such names are looked for: no {@code ..}, nothing hidden, nothing encoded. */
+  /** Valid paths: no {@code ..}, hidden files or encoded characters. */
   private static final Pattern PATH =
       Pattern.compile(
           "/(?:[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}/){0,8}(?:[A-Za-z0-9_-][A-Za-z0-9._-]{0,99})?");
@@ -50,7 +50,7 @@ final class StaticFiles {
           Map.entry("woff2", MediaType.create("font", "woff2")),
           Map.entry("json", MediaType.JSON),
           Map.entry("webmanifest", MediaType.create("application", "manifest+json")),
-          // A declaration file is for compilers and people; browsers show text.
+          // Serve TypeScript declarations as text, so that browsers display them.
           Map.entry("ts", MediaType.PLAIN_TEXT_UTF_8),
           Map.entry("txt", MediaType.PLAIN_TEXT_UTF_8),
           Map.entry("md", MediaType.PLAIN_TEXT_UTF_8));
@@ -59,10 +59,9 @@ final class StaticFiles {
       "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none';"
           + " object-src 'none'";
 
-  /** Only files that exist are kept, so this is bounded by what the gateway ships. */
+  /** Misses are not cached, so the shipped files bound this map. */
   private final Map<String, Loaded> files = new ConcurrentHashMap<>();
 
-  /** The file that a request's path names. */
   CompletableFuture<HttpResponse> answer(Exchange exchange) {
     return CompletableFuture.completedFuture(serve(exchange, exchange.context().path()));
   }
@@ -75,7 +74,7 @@ final class StaticFiles {
   private HttpResponse serve(Exchange exchange, String path) {
     Optional<Loaded> found = find(path);
     if (found.isEmpty()) {
-      // A directory without its slash: links within its page would lead elsewhere.
+      // Add the directory's trailing slash, or relative links in its page would break.
       return HttpResponse.of(
           ResponseHeaders.of(
               HttpStatus.valueOf(PERMANENT_REDIRECT), HttpHeaderNames.LOCATION, path + "/"));
@@ -100,7 +99,7 @@ final class StaticFiles {
     String name = path.endsWith("/") ? path + "index.html" : path;
     MediaType type = TYPES.get(name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT));
     if (type == null) {
-      // Also what keeps directories of the class path from being read as files.
+      // This also prevents reading class path directories as files.
       return Optional.empty();
     }
     return Optional.ofNullable(files.get(name)).or(() -> load(name, type));

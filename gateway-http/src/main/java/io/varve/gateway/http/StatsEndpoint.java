@@ -23,9 +23,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * {@code GET /v1/stats}: the gateway's own figures, and each node's. Taken at most once a second
- * however many ask; rates are over the time since they were taken last, and left out the first
- * time. Thread-safe.
+ * {@code GET /v1/stats}: statistics of the gateway and each node, sampled at most once a second.
+ * Rates cover the time since the previous sample, so the first sample has none. Thread-safe.
  */
 final class StatsEndpoint implements Endpoint, AutoCloseable {
   private static final double MICROS = 1e3;

@@ -12,7 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The figures of the last ten minutes, taken whether or not somebody looks. Thread-safe. */
+/** Samples statistics in the background and keeps the last ten minutes. Thread-safe. */
 final class StatsHistory implements AutoCloseable {
   private static final int EVERY_SECONDS = 5;
   private static final int KEPT = 120;
@@ -20,7 +20,7 @@ final class StatsHistory implements AutoCloseable {
   private final Deque<String> samples = new ArrayDeque<>();
   private final Future<?> timer;
 
-  /** Starts to take them; one that cannot be taken leaves a gap. */
+  /** Starts sampling. A failed sample leaves a gap. */
   StatsHistory(Supplier<CompletableFuture<String>> figures) {
     timer =
         CommonPools.blockingTaskExecutor()
@@ -40,7 +40,7 @@ final class StatsHistory implements AutoCloseable {
     samples.addLast(sample);
   }
 
-  /** All of them, oldest first. */
+  /** Returns all samples, oldest first. */
   synchronized String json(UUID identity) {
     return Json.object(
         out -> {

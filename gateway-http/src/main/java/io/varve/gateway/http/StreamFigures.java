@@ -8,12 +8,12 @@ import com.codahale.metrics.Timer;
 import java.util.Optional;
 
 /**
- * What the streams tell of themselves in the gateway's metrics, by the names they have there.
+ * Stream statistics, read by name from the gateway's metric registry.
  *
- * @param open streams of clients
- * @param upstreams subscriptions to the cluster that feed them
- * @param events events sent since the gateway began
- * @param delivery nanoseconds from an event's recorded time until it was handed to a connection
+ * @param open open client streams
+ * @param upstreams cluster subscriptions that feed them
+ * @param events events sent since start-up
+ * @param delivery nanoseconds from an event's recorded time until it is handed to a connection
  */
 record StreamFigures(long open, long upstreams, long events, Snapshot delivery) {
 

@@ -21,8 +21,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Long polls that wait for an event: each follows the log from where its page ended until the first
- * event that matches. Bounded: beyond that callers are told to come back. Thread-safe.
+ * The pending long polls. Each subscribes from the end of its page until an event matches. Polls
+ * beyond the limit fail with {@code OVERLOADED}. Thread-safe.
  */
 final class Waiters implements AutoCloseable {
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -33,19 +33,18 @@ final class Waiters implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * No waiters yet.
-   *
-   * @param limit how many there may be at a time; each is a subscription of the cluster's
+   * @param limit the maximum number of concurrent polls; each uses a cluster subscription
    */
   Waiters(int limit) {
     this.limit = limit;
   }
 
   /**
-   * What the wait came to.
+   * The result of a long poll.
    *
    * @param matched whether an event matched
-   * @param position the position of that event; else up to where nothing matched, 0 = not known
+   * @param position the event's position; without a match, the last position scanned, or 0 if
+   *     unknown
    */
   record Outcome(boolean matched, long position) {}
 
@@ -73,7 +72,7 @@ final class Waiters implements AutoCloseable {
     ScheduledFuture<?> timeout =
         timer.schedule(waiter::giveUp, wait.toMillis(), TimeUnit.MILLISECONDS);
     CompletableFuture<Outcome> outcome = waiter.outcome;
-    // However it ends: by an event, in time, or because whoever asks no longer cancels it.
+    // Clean up after any outcome: a match, a timeout or cancellation.
     var unused =
         outcome.whenComplete(
             (result, failure) -> {
@@ -89,12 +88,11 @@ final class Waiters implements AutoCloseable {
     return outcome;
   }
 
-  /** How many wait now. */
   int count() {
     return count.get();
   }
 
-  /** Lets all who wait go with what there is, and lets nobody wait any more. */
+  /** Completes all pending and future polls without a match. */
   @Override
   public void close() {
     closed = true;

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Threads for what must not run on an event loop: parsing bodies (long) and paging (waits for the
- * cluster). Bounded threads, bounded queue: beyond that callers are told to come back. Thread-safe.
+ * A bounded thread pool for work that must not run on an event loop, such as parsing bodies and
+ * blocking reads. Rejects tasks when its queue is full. Thread-safe.
  */
 final class Workers implements AutoCloseable {
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -24,12 +24,12 @@ final class Workers implements AutoCloseable {
   private final ThreadPoolExecutor threads;
 
   /**
-   * Threads.
+   * Creates a pool.
    *
-   * @param name of the threads
-   * @param what what they do, for people
-   * @param count how many there are at most
-   * @param queue how many tasks may wait
+   * @param name the thread name prefix
+   * @param what describes the work in overload errors
+   * @param count the maximum number of threads
+   * @param queue the queue capacity
    */
   Workers(String name, String what, int count, int queue) {
     this.what = what;
@@ -49,7 +49,7 @@ final class Workers implements AutoCloseable {
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /** Runs a task soon; the future fails with what it throws, or {@code OVERLOADED}. */
+  /** Submits a task. The future fails with the task's exception, or with {@code OVERLOADED}. */
   <T> CompletableFuture<T> run(Supplier<T> task) {
     try {
       return CompletableFuture.supplyAsync(task, threads);
@@ -64,7 +64,7 @@ final class Workers implements AutoCloseable {
     }
   }
 
-  /** Ends what runs, without waiting for it. */
+  /** Interrupts running tasks without waiting for them. */
   @Override
   public void close() {
     threads.shutdownNow();

@@ -1,4 +1,4 @@
-/** Routes: requests in, problems and pages out. */
+/** The endpoints of the HTTP API, and the static pages. */
 @NullMarked
 package io.varve.gateway.http;
 

@@ -8,17 +8,17 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * The logs of a login: names and prefixes as {@link Grants} has them, and names that end in a
- * claim, such as {@code tenant-{claim:org}}. A fixed prefix stands before a claim, so no claim can
- * choose {@code default} or a log of Varve's own.
+ * Templates for the logs that a login may use: names and prefixes as in {@link Grants}, or names
+ * ending in a claim, such as {@code tenant-{claim:org}}. A claim needs a fixed prefix, so it cannot
+ * select {@code default} or a system log.
  *
- * @param templates none = the gateway's own log
+ * @param templates the templates; if empty, the gateway's main log
  */
 public record ClaimLogs(List<String> templates) {
   private static final Pattern WITH_CLAIM =
       Pattern.compile("[A-Za-z0-9.-][\\w.-]*?(?<=[._-])\\{(sub|claim:[^{}]+)}");
 
-  /** No name has it, so it can end a claim for {@link ClaimPrefixes}. */
+  /** The separator that {@link ClaimPrefixes} requires after a claim; illegal in log names. */
   private static final String END = "/";
 
   public ClaimLogs {
@@ -34,9 +34,9 @@ public record ClaimLogs(List<String> templates) {
   }
 
   /**
-   * Grants in the logs of one login; none at all if its claims choose no log.
+   * Applies grants to the logs that the claims select. Grants nothing if they select none.
    *
-   * @param ungranted is told why a claim, or one of its values, gives none
+   * @param ungranted receives the reason for each claim or value that selects no log
    */
   Grants choose(Grants grants, Map<String, Object> claims, Consumer<String> ungranted) {
     List<String> logs = new ArrayList<>();
@@ -47,7 +47,7 @@ public record ClaimLogs(List<String> templates) {
       }
       for (String filled : new ClaimPrefixes(List.of(template + END)).of(claims, ungranted)) {
         String name = filled.substring(0, filled.length() - END.length());
-        // As a prefix it would be for the logs of other tenants too.
+        // Reject a prefix, which would also cover other tenants' logs.
         if (LogNames.isName(name) && !LogNames.isPrefix(name)) {
           logs.add(name);
         } else {

@@ -10,14 +10,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Prefixes of sources in which {@code {sub}} and {@code {claim:NAME}} stand for claims of a login.
- * A name with dots reaches into objects.
+ * Source prefix templates in which {@code {sub}} and {@code {claim:NAME}} expand to a login's
+ * claims. A dotted name selects a nested field.
  *
- * <p>A separator must follow each, and a value that has this separator grants nothing: otherwise
- * user {@code 1} would have the sources of user {@code 12}, and tenant {@code a/b} some of tenant
- * {@code a}. {@code {path:NAME}} takes values such as {@code /a/b}, where that is meant.
+ * <p>A separator must follow each placeholder, and a value containing that separator grants
+ * nothing. Otherwise user {@code 1} could access the sources of user {@code 12}, and tenant {@code
+ * a/b} some of tenant {@code a}'s. Use {@code {path:NAME}} for hierarchical values such as {@code
+ * /a/b}.
  *
- * @param templates as {@link Grants} has them otherwise
+ * @param templates prefixes as in {@link Grants}, with placeholders
  */
 public record ClaimPrefixes(List<String> templates) {
   private static final Pattern CLAIM =
@@ -36,12 +37,12 @@ public record ClaimPrefixes(List<String> templates) {
   }
 
   /**
-   * The prefixes of one login: none for a claim that it lacks, one for each value of a list.
+   * Expands the templates. A missing claim yields no prefix; a list yields one per value.
    *
-   * @param ungranted is told why a claim, or one of its values, gives none
+   * @param ungranted receives the reason for each claim or value that yields no prefix
    */
   List<String> of(Map<String, Object> claims, Consumer<String> ungranted) {
-    // One too many, so that Grants refuses them by name.
+    // Keep one more than the limit, so that Grants reports the overflow.
     return templates.stream()
         .flatMap(template -> filled(template, claims, ungranted))
         .distinct()
@@ -106,7 +107,7 @@ public record ClaimPrefixes(List<String> templates) {
     return parts.stream().flatMap(part -> rests.stream().map(part::concat));
   }
 
-  /** A name is taken as it is first: claims are often named by URLs, which have dots. */
+  /** Tries the whole name before splitting it at dots, because claim names are often URLs. */
   private static Stream<?> values(Object within, String name) {
     if (within instanceof List<?> list) {
       return list.stream().filter(Objects::nonNull).flatMap(element -> values(element, name));

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code POST /v1/identity/grant} and {@code /revoke}: what {@code varve token} does, for the
- * console.
+ * {@code POST /v1/identity/grant} and {@code …/revoke}: the console's equivalent of {@code varve
+ * token}.
  */
 final class ClientAdministration {
   private final Cluster cluster;

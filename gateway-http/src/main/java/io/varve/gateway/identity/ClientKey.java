@@ -21,26 +21,26 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A client's public key, a point of the curve P-256, and the id that follows from it: the key's
- * SHA-256 thumbprint as RFC 7638 defines it, in base64url. Immutable.
+ * A client's P-256 public key. The client id is the key's SHA-256 thumbprint (RFC 7638) in
+ * base64url. Immutable.
  */
 public final class ClientKey {
 
-  /** How long a client's id is: 256 bits in base64url. */
+  /** The length of a client id: 256 bits in base64url. */
   public static final int ID_CHARACTERS = 43;
 
-  /** How long a signature is, {@code r} and {@code s} one after the other. */
+  /** The length of a signature: {@code r} and {@code s} concatenated. */
   public static final int SIGNATURE_BYTES = 64;
 
   private static final int COORDINATE_BYTES = 32;
   private static final BigInteger FIELD_PRIME =
       ((ECFieldFp) Curve.P_256.toECParameterSpec().getCurve().getField()).getP();
 
-  /** What RFC 7517 and browsers' Web Crypto put beside a public key. */
+  /** The public key members that RFC 7517 and Web Crypto use. */
   private static final Set<String> KNOWN =
       Set.of("kty", "crv", "x", "y", "kid", "use", "alg", "key_ops", "ext");
 
-  /** What only a private or a symmetric key has. */
+  /** Members that occur only in private or symmetric keys. */
   private static final Set<String> PRIVATE =
       Set.of("d", "k", "p", "q", "dp", "dq", "qi", "oth", "r", "t");
 
@@ -59,20 +59,20 @@ public final class ClientKey {
   }
 
   /**
-   * A key in the text of a JSON Web Key.
+   * Parses a JSON Web Key.
    *
-   * @throws IdentityFormatException if the text is anything but a public P-256 key
+   * @throws IdentityFormatException if the text is not a public P-256 key
    */
   public static ClientKey parse(String jwk) {
     return of(StrictJson.parse(jwk));
   }
 
   /**
-   * A key by its JSON Web Key: {@code kty} {@code EC}, {@code crv} {@code P-256}, {@code x} and
+   * Reads a JSON Web Key with {@code kty} {@code EC}, {@code crv} {@code P-256}, and {@code x} and
    * {@code y} in base64url.
    *
-   * @throws IdentityFormatException if it is anything else, is not a point of the curve, or has a
-   *     private part
+   * @throws IdentityFormatException if the key is malformed, is not on the curve or has a private
+   *     part
    */
   static ClientKey of(JsonNode jwk) {
     if (!jwk.isObject()) {
@@ -109,13 +109,10 @@ public final class ClientKey {
     return Json.object(this::write);
   }
 
-  /**
-   * Whether a signature (ES256: SHA-256; {@code r} and {@code s} one after the other) over a text's
-   * UTF-8 was made with this key's private half.
-   */
+  /** Verifies an ES256 signature ({@code r} and {@code s} concatenated) over UTF-8 text. */
   boolean verifies(String text, byte[] signature) {
     try {
-      // Zeros, and numbers beyond the curve's order, are refused here whatever the JDK does.
+      // Reject zero and values beyond the curve order without relying on the JDK.
       ECDSA.ensureLegalSignature(signature, JWSAlgorithm.ES256);
       Signature verifier = Signature.getInstance("SHA256withECDSAinP1363Format");
       verifier.initVerify(key);

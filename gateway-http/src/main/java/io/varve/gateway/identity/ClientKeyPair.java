@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a client proves with who it is: a P-256 key pair, kept in a file as a JSON Web Key with its
- * private part. Immutable.
+ * The P-256 key pair with which a client authenticates, stored in a file as a private JSON Web Key.
+ * Immutable.
  */
 public final class ClientKeyPair {
   private final ECKey pair;
@@ -20,17 +20,17 @@ public final class ClientKeyPair {
     this.key = ClientKey.parse(pair.toPublicJWK().toJSONString());
   }
 
-  /** A new one, in memory only. */
+  /** Generates a key pair in memory. */
   public static ClientKeyPair generate() {
     return new ClientKeyPair(PrivateKeys.generate());
   }
 
   /**
-   * The one in a file; a new one, if there is no such file. Only its owner may read what is made:
-   * the file, and the directories that it lacks.
+   * Loads a key pair, or generates one if the file is missing. New files and directories are
+   * readable only by their owner.
    *
-   * @throws IdentityFormatException if the file cannot be read or made, or holds anything but one
-   *     private P-256 key; the message names the file and what is wrong
+   * @throws IdentityFormatException if the file cannot be read or created, or is not a single
+   *     private P-256 key; the message names the file and the fault
    */
   public static ClientKeyPair open(Path file) {
     if (!Files.exists(file)) {
@@ -40,7 +40,7 @@ public final class ClientKeyPair {
         KeyFile.create(file, Json.object(out -> PrivateKeys.write(out, made.pair)) + "\n");
         return made;
       } catch (IdentityFormatException e) {
-        // Another process may have been quicker: its key is the client's then.
+        // If another process created the file first, use its key.
         if (!Files.exists(file)) {
           throw e;
         }
@@ -55,8 +55,7 @@ public final class ClientKeyPair {
   }
 
   /**
-   * What to say about a file that every user of this machine can read, and so be the client; empty
-   * when that is not so.
+   * Returns a warning if the file is world-readable, letting local users impersonate the client.
    */
   public static Optional<String> warning(Path file) {
     return KeyFile.readByAll(file)
@@ -69,15 +68,15 @@ public final class ClientKeyPair {
                     + "), and be this client with it; 'chmod 600' it");
   }
 
-  /** The public half, from which the client's id follows. */
+  /** Returns the public key, from which the client id is derived. */
   public ClientKey publicKey() {
     return key;
   }
 
   /**
-   * The answer to a gateway's challenge: a signature in base64url.
+   * Signs a gateway's challenge and returns the signature in base64url.
    *
-   * @param audience as the gateway says it with the challenge
+   * @param audience the audience that the gateway sent with the challenge
    */
   public String answer(String audience, String challenge) {
     try {

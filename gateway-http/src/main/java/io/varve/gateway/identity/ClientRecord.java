@@ -5,18 +5,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What the log says about a client. Immutable.
+ * A client's record in the log. Immutable.
  *
- * @param clientId the client
- * @param revoked whether it was revoked: its tokens are refused and it gets no new ones
- * @param key its public key; empty if it was revoked before it was ever registered
- * @param grants what it may do, {@code {client}} not filled in; empty = what the gateway's default
- *     grants say
- * @param name what people call it; at most {@value #MAX_NAME} characters, may be empty
- * @param registered when it was first registered or revoked, by the clock of whoever did it
- * @param generation how many times it was revoked: tokens from before a revocation are not valid
- *     again when the client is
- * @param user whose device it is: it gets tokens with the login of this user only
+ * @param clientId the client's id
+ * @param revoked whether the client is revoked: its tokens are rejected and it gets no new ones
+ * @param key the public key; empty if the client was revoked before registering
+ * @param grants the grants, with {@code {client}} unexpanded; if empty, the gateway's defaults
+ *     apply
+ * @param name the display name; 0 to {@value #MAX_NAME} characters
+ * @param registered the time of the first registration or revocation, by the writer's clock
+ * @param generation the number of revocations, which keeps old tokens invalid after the client is
+ *     readmitted
+ * @param user the device's owner; the client gets tokens only with this user's login
  */
 public record ClientRecord(
     String clientId,
@@ -48,7 +48,7 @@ public record ClientRecord(
     }
   }
 
-  /** A client of no user. */
+  /** Creates a record without a user. */
   public ClientRecord(
       String clientId,
       boolean revoked,
@@ -60,44 +60,44 @@ public record ClientRecord(
     this(clientId, revoked, key, grants, name, registered, generation, Optional.empty());
   }
 
-  /** A client that is new. */
+  /** Returns the record of a newly registered client. */
   public static ClientRecord registered(ClientKey key, Instant now) {
     return new ClientRecord(key.clientId(), false, Optional.of(key), Optional.empty(), "", now, 0);
   }
 
-  /** A client that is revoked before anybody registered it: its key never can. */
+  /** Returns a revoked record for an unregistered client, which blocks self-registration. */
   public static ClientRecord revoked(String clientId, Instant now) {
     return new ClientRecord(clientId, true, Optional.empty(), Optional.empty(), "", now, 1);
   }
 
-  /** The same client, revoked. */
+  /** Returns a revoked copy with the next generation. */
   public ClientRecord revoke() {
     return new ClientRecord(clientId, true, key, grants, name, registered, generation + 1, user);
   }
 
-  /** The same client, valid again, or with its key now known. */
+  /** Returns an active copy with the given key. */
   public ClientRecord register(ClientKey key) {
     return new ClientRecord(
         clientId, false, Optional.of(key), grants, name, registered, generation, user);
   }
 
-  /** The same client, valid again. */
+  /** Returns an active copy. */
   ClientRecord admit() {
     return new ClientRecord(clientId, false, key, grants, name, registered, generation, user);
   }
 
-  /** With grants of its own. */
+  /** Returns a copy with explicit grants. */
   public ClientRecord withGrants(Grants grants) {
     return new ClientRecord(
         clientId, revoked, key, Optional.of(grants), name, registered, generation, user);
   }
 
-  /** With another name. */
+  /** Returns a copy with the given name. */
   public ClientRecord withName(String name) {
     return new ClientRecord(clientId, revoked, key, grants, name, registered, generation, user);
   }
 
-  /** As the device of a user, with what the login allows. */
+  /** Returns a copy with the login's user and grants. */
   ClientRecord loggedIn(Login login) {
     return new ClientRecord(
         clientId,

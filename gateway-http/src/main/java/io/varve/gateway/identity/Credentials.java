@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The token in a request's headers. */
+/** Extracts the token from request headers. */
 final class Credentials {
 
   /** The cookie that holds a token. */
@@ -24,20 +24,20 @@ final class Credentials {
   private Credentials() {}
 
   /**
-   * The token: of the header {@code Authorization}, or, in requests that change nothing, of the
-   * cookie, which browsers also send along when another site makes them. The header counts where
-   * there are both: several tabs share one cookie, and each has a token of its own.
+   * Returns the token from the {@code Authorization} header or the cookie. To prevent CSRF, only
+   * GET and HEAD may use the cookie. The header takes precedence, because tabs share the cookie but
+   * have their own tokens.
    *
    * @return empty if there is neither
-   * @throws ProblemException of 400 if there are several headers or cookies that differ, of 401 if
-   *     the header holds no bearer token
+   * @throws ProblemException 400 for several headers or conflicting cookies, 401 if the header
+   *     holds no bearer token
    */
   static Optional<String> token(RequestHeaders headers) {
     return bearer(headers)
         .or(() -> changesNothing(headers.method()) ? cookie(headers) : Optional.empty());
   }
 
-  /** What is said to a request without a token. */
+  /** Returns the error for a request without a token. */
   static ProblemException missing(RequestHeaders headers) {
     boolean onlyCookie =
         !changesNothing(headers.method()) && headers.contains(HttpHeaderNames.COOKIE);

@@ -3,28 +3,24 @@ package io.varve.gateway.identity;
 import io.varve.client.Event;
 import io.varve.client.LatestPage;
 
-/** What the log says under one key of the identity records. Immutable. */
+/** The current state of one key in the identity records. Immutable. */
 sealed interface Fact {
 
-  /** Nothing. */
+  /** The key has no record. */
   enum Nothing implements Fact {
-    /** The only one. */
     INSTANCE
   }
 
-  /** A client. */
   record Client(ClientRecord record) implements Fact {}
 
-  /** A token was revoked. */
   record RevokedToken(TokenRevocation revocation) implements Fact {}
 
-  /** A user was revoked. */
   record RevokedUser() implements Fact {}
 
-  /** Something that is no record; nobody is let in by it. */
+  /** A malformed record, which denies access. */
   record Unreadable(String why) implements Fact {}
 
-  /** What a page says that was asked for one key. */
+  /** Decodes the result of a single-key lookup. */
   static Fact of(String key, LatestPage page) {
     return page.events().stream()
         .filter(event -> event.key().equals(key))
@@ -33,7 +29,6 @@ sealed interface Fact {
         .orElse(Nothing.INSTANCE);
   }
 
-  /** What an event says. */
   static Fact of(Event event) {
     if (event.tombstone()) {
       return Nothing.INSTANCE;

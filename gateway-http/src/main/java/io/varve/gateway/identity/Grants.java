@@ -9,35 +9,35 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a client may do: source prefixes it may read from and append to. {@code *} alone is every
- * source; {@code {client}} within a prefix stands for the client's id. A prefix is compared with
- * the source as it is, character by character: a source is a name, not a path. Whatever they say,
- * nobody may append to {@linkplain OwnSource Varve's own sources}, and only who may read every
- * source may read those; a client's own intents and verdicts are the exceptions. Immutable.
+ * A client's permissions, as source prefixes that it may read and append to. {@code *} alone
+ * matches every source, and {@code {client}} expands to the client's id. Prefixes match literally,
+ * since sources are names, not paths. Immutable.
  *
- * @param read prefixes of the sources it may read, at most {@value #MAX_PREFIXES}
- * @param append prefixes of the sources it may append to, as many
- * @param appendTypes the event types it may append, as many; one that ends with {@code *} stands
- *     for all that begin so. None = any
- * @param logs that the rest is for, as many: names, prefixes that end in {@code .}, {@code -} or
- *     {@code _}, or {@code *} for all. None = the default log
+ * <p>No grant allows appending to {@linkplain OwnSource system sources}, and reading them requires
+ * {@code *}. A client's own intents and verdicts are the exceptions. Each list has at most {@value
+ * #MAX_PREFIXES} entries.
+ *
+ * @param read prefixes of readable sources
+ * @param append prefixes of writable sources
+ * @param appendTypes the event types that may be appended; a trailing {@code *} matches any suffix.
+ *     If empty, any type
+ * @param logs the logs that the grants apply to: names, prefixes ending in {@code .}, {@code -} or
+ *     {@code _}, or {@code *} for all. If empty, the default log
  */
 public record Grants(
     List<String> read, List<String> append, List<String> appendTypes, List<String> logs)
     implements Permissions {
 
-  /** Every source. */
+  /** The wildcard that matches every source. */
   public static final String EVERYTHING = "*";
 
-  /** The place in a prefix that a client's id takes. */
+  /** The placeholder for the client's id in a prefix. */
   public static final String CLIENT = "{client}";
 
-  /** The most prefixes of one kind. */
+  /** The maximum number of entries per list. */
   public static final int MAX_PREFIXES = 1_000;
 
-  /**
-   * The longest prefix, in bytes of UTF-8, with an id in {@link #CLIENT}'s place: a name's most.
-   */
+  /** The maximum UTF-8 length of a prefix with {@link #CLIENT} expanded; the same as for names. */
   public static final int MAX_PREFIX_BYTES = 512;
 
   public Grants {
@@ -69,27 +69,27 @@ public record Grants(
     }
   }
 
-  /** For the default log. */
+  /** Creates grants for the default log. */
   public Grants(List<String> read, List<String> append, List<String> appendTypes) {
     this(read, append, appendTypes, List.of());
   }
 
-  /** For events of any type. */
+  /** Creates grants for any event type in the default log. */
   public Grants(List<String> read, List<String> append) {
     this(read, append, List.of());
   }
 
-  /** Everything in the default log. */
+  /** Returns grants for every source in the default log. */
   public static Grants everything() {
     return new Grants(List.of(EVERYTHING), List.of(EVERYTHING));
   }
 
-  /** The same for one client: {@code {client}} is its id. */
+  /** Returns a copy with {@code {client}} expanded to the given id. */
   public Grants of(String clientId) {
     return new Grants(filled(read, clientId), filled(append, clientId), appendTypes, logs);
   }
 
-  /** The same for these logs. */
+  /** Returns a copy that applies to the given logs. */
   public Grants in(List<String> others) {
     return new Grants(read, append, appendTypes, others);
   }
@@ -136,7 +136,7 @@ public record Grants(
                         : granted.equals(type));
   }
 
-  /** About how many bytes of memory it takes. */
+  /** Estimates the heap size in bytes. */
   int weight() {
     return Stream.of(read, append, appendTypes, logs)
         .flatMap(List::stream)

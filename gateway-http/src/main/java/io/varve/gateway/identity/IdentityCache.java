@@ -24,24 +24,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the log says about clients and tokens, kept a while. One subscription follows the records,
- * so that a change acts here as soon as the log has it; what was read is kept only while that
- * subscription stands, and never if the read may have missed what the subscription has shown
- * already. Thread-safe; never blocks.
+ * Caches client and revocation records. A subscription applies changes as they reach the log. Reads
+ * are cached only while that subscription is running, and only if they are at least as recent as
+ * its position. Thread-safe; never blocks.
  */
 final class IdentityCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityCache.class);
 
-  /** The most memory for what is kept: 50,000 keys, of which a client at work has two or three. */
+  /** Enough for 50,000 keys; an active client uses two or three. */
   private static final int MAX_BYTES = 50 << 20;
 
-  /** What a key takes at most, but for its grants. */
+  /** The maximum size of an entry, excluding grants. */
   private static final int KEY_BYTES = 1 << 10;
 
-  /** However quiet the subscription is, nothing is believed for longer than this. */
+  /** Bounds staleness even if the subscription is silent. */
   private static final Duration LIFETIME = Duration.ofMinutes(5);
 
-  /** How soon a subscription that failed is started again. */
+  /** The delay before restarting a failed subscription. */
   private static final long RESTART_MILLIS = 500;
 
   private static final long NOT_FOLLOWING = Long.MAX_VALUE;
@@ -58,7 +57,7 @@ final class IdentityCache implements AutoCloseable {
 
   // Guarded by this.
 
-  /** Position of the newest record that the subscription has shown, or where it started. */
+  /** The position of the subscription's last record, or its start position. */
   private long shown = NOT_FOLLOWING;
 
   private long attempt;
@@ -66,9 +65,9 @@ final class IdentityCache implements AutoCloseable {
   private boolean closed;
 
   /**
-   * A cache that is empty.
+   * Creates an empty cache and subscribes.
    *
-   * @param timer starts the subscription again when it has failed
+   * @param timer schedules restarts of the subscription
    */
   IdentityCache(Cluster cluster, ScheduledExecutorService timer) {
     this.cluster = cluster;
@@ -77,10 +76,7 @@ final class IdentityCache implements AutoCloseable {
     restart();
   }
 
-  /**
-   * What the log says under a key: no older than a read that began a moment ago, or than what the
-   * subscription has shown.
-   */
+  /** Returns a key's state from the cache, or from a read shared by concurrent callers. */
   CompletableFuture<Fact> newest(String key) {
     Entry entry = entries.getIfPresent(key);
     if (entry != null) {
@@ -107,7 +103,7 @@ final class IdentityCache implements AutoCloseable {
     return mine;
   }
 
-  /** Something that this gateway itself has appended: it holds here at once. */
+  /** Caches a record immediately, so that the gateway sees its own writes. */
   void learn(String key, Fact fact, long position) {
     put(key, fact, position);
     reads.remove(key);
@@ -130,7 +126,8 @@ final class IdentityCache implements AutoCloseable {
 
   private synchronized Fact keep(String key, LatestPage page) {
     Fact fact = Fact.of(key, page);
-    // A client that nobody knows may register with any gateway, and must be known at once then.
+    // Do not cache a missing client: its registration through any gateway must be visible
+    // immediately.
     boolean lasting =
         fact != Fact.Nothing.INSTANCE || !key.startsWith(IdentityRecords.CLIENT_PREFIX);
     if (lasting && page.asOf() >= shown) {
@@ -139,7 +136,7 @@ final class IdentityCache implements AutoCloseable {
     return fact;
   }
 
-  /** Never puts an older fact in the place of a newer one. */
+  /** Caches a state unless the cached one is at least as recent. */
   private void put(String key, Fact fact, long asOf) {
     Entry entry = new Entry(fact, asOf);
     entries.asMap().merge(key, entry, (old, next) -> old.asOf >= next.asOf ? old : next);
@@ -153,7 +150,7 @@ final class IdentityCache implements AutoCloseable {
     learn(event.key(), Fact.of(event), event.position());
   }
 
-  /** Forgets everything and follows anew. */
+  /** Clears the cache and resubscribes. */
   private void restart() {
     Subscription last;
     long mine;
@@ -240,9 +237,9 @@ final class IdentityCache implements AutoCloseable {
   }
 
   /**
-   * A fact.
+   * A cache entry.
    *
-   * @param asOf nothing about its key has changed up to this position
+   * @param asOf the position up to which the state is known to be current
    */
   private record Entry(Fact fact, long asOf) {
     int weight() {

@@ -3,8 +3,8 @@ package io.varve.gateway.identity;
 import java.util.Objects;
 
 /**
- * A key, a record or a file of keys that is not what it must be. The message says what is wrong and
- * where, for people.
+ * Thrown for an invalid key, key file or identity record. The message gives the fault and its
+ * location.
  */
 public final class IdentityFormatException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
@@ -16,7 +16,7 @@ public final class IdentityFormatException extends IllegalArgumentException {
     this.field = Objects.requireNonNull(field, "field");
   }
 
-  /** The JSON field at fault; empty when it is the whole. */
+  /** Returns the invalid JSON field, or an empty string if the whole input is at fault. */
   public String field() {
     return field;
   }

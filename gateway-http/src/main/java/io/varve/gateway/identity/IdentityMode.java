@@ -1,10 +1,10 @@
 package io.varve.gateway.identity;
 
-/** Whether callers must show who they are. */
+/** Whether callers must authenticate. */
 public enum IdentityMode {
-  /** Each client has a key pair, proves that it holds it, and gets a token for a short time. */
+  /** Each client proves possession of a private key and receives a short-lived token. */
   KEYS("keys"),
-  /** Everybody may do everything. For trials on one machine; logged loudly. */
+  /** No authentication or authorization. For local trials only; logs repeated warnings. */
   OPEN("open");
 
   private final String word;
@@ -13,7 +13,7 @@ public enum IdentityMode {
     this.word = word;
   }
 
-  /** How configuration and answers call it. */
+  /** Returns the name used in configuration and responses. */
   public String word() {
     return word;
   }

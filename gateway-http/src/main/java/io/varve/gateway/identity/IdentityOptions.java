@@ -10,23 +10,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * How clients show who they are. Gateways of one cluster that are to accept each other's tokens
- * have the same audience and the same signing keys. Immutable.
+ * Authentication settings. Gateways of a cluster accept each other's tokens if they share the
+ * audience and signing keys. Immutable.
  *
- * @param mode whether callers must show who they are
- * @param audience whom tokens and signatures are meant for: 1 to 200 printable ASCII characters
- *     without blanks. Gateways of different clusters should have different ones
- * @param signingKeys the file of the keys that sign tokens ({@link SigningKeys}); needed with
- *     {@link IdentityMode#KEYS}
- * @param createSigningKeys whether to make that file when there is none
- * @param tokenLifetime how long a token is good for, 10 s to 24 h in whole seconds
- * @param challengeLifetime how long a challenge can be answered, 5 s to 10 min in whole seconds
- * @param selfRegistration whether a key that nobody has registered may register itself
- * @param defaultGrants what a client may do whose record says nothing else; {@code {client}} stands
- *     for its id
+ * @param mode whether callers must authenticate
+ * @param audience the audience of tokens and signatures: 1 to 200 printable ASCII characters
+ *     without spaces. It should differ between clusters
+ * @param signingKeys the {@link SigningKeys} file; required for {@link IdentityMode#KEYS}
+ * @param createSigningKeys whether to create that file if it is missing
+ * @param tokenLifetime how long a token is valid, 10 s to 24 h in whole seconds
+ * @param challengeLifetime how long a challenge is valid, 5 s to 10 min in whole seconds
+ * @param selfRegistration whether unknown keys may register themselves
+ * @param defaultGrants the grants of clients that have no explicit ones; {@code {client}} expands
+ *     to the client's id
  * @param secureCookie when the cookie is marked {@code Secure}
- * @param issuers whose logins are taken. Default none
- * @param administrators ids of the clients that may grant and revoke over HTTP. Default none
+ * @param issuers the trusted identity providers. Default none
+ * @param administrators ids of the clients that may use the administrative HTTP routes, such as
+ *     grant and revoke. Default none
  */
 public record IdentityOptions(
     IdentityMode mode,
@@ -41,7 +41,7 @@ public record IdentityOptions(
     List<Issuer> issuers,
     Set<String> administrators) {
 
-  /** The longest life of a token. */
+  /** The maximum token lifetime. */
   public static final Duration MAX_TOKEN_LIFETIME = Duration.ofHours(24);
 
   private static final Duration MIN_TOKEN_LIFETIME = Duration.ofSeconds(10);
@@ -76,7 +76,7 @@ public record IdentityOptions(
     require(challengeLifetime, "challengeLifetime", MIN_CHALLENGE_LIFETIME, MAX_CHALLENGE_LIFETIME);
   }
 
-  /** Without issuers and administrators. */
+  /** Creates options without issuers or administrators. */
   public IdentityOptions(
       IdentityMode mode,
       String audience,
@@ -102,16 +102,16 @@ public record IdentityOptions(
   }
 
   /**
-   * Keys: audience {@code varve}, tokens for 15 min, challenges for 60 s, no registering oneself,
-   * every client may read and append to what begins with {@code clients/ITS-ID/}.
+   * Returns the defaults for key authentication: audience {@code varve}, 15 min tokens, 60 s
+   * challenges, no self-registration, and read and append access to {@code clients/{client}/}.
    *
-   * @param signingKeys the file of the keys that sign tokens
+   * @param signingKeys the file of token signing keys
    */
   public static IdentityOptions keys(Path signingKeys) {
     return defaults(IdentityMode.KEYS, Optional.of(signingKeys));
   }
 
-  /** Open: everybody may do everything. */
+  /** Returns options that disable authentication and authorization. */
   public static IdentityOptions open() {
     return defaults(IdentityMode.OPEN, Optional.empty());
   }
@@ -130,47 +130,47 @@ public record IdentityOptions(
         SecureCookie.OVER_TLS);
   }
 
-  /** With another audience. */
+  /** Returns a copy with the given audience. */
   public IdentityOptions withAudience(String audience) {
     return with(copy -> copy.audience = audience);
   }
 
-  /** With the file of signing keys made when there is none, or not. */
+  /** Returns a copy with the given {@link #createSigningKeys}. */
   public IdentityOptions withCreateSigningKeys(boolean create) {
     return with(copy -> copy.createSigningKeys = create);
   }
 
-  /** With another life of tokens. */
+  /** Returns a copy with the given token lifetime. */
   public IdentityOptions withTokenLifetime(Duration lifetime) {
     return with(copy -> copy.tokenLifetime = lifetime);
   }
 
-  /** With another life of challenges. */
+  /** Returns a copy with the given challenge lifetime. */
   public IdentityOptions withChallengeLifetime(Duration lifetime) {
     return with(copy -> copy.challengeLifetime = lifetime);
   }
 
-  /** With keys registering themselves, or not. */
+  /** Returns a copy that allows or forbids self-registration. */
   public IdentityOptions withSelfRegistration(boolean allowed) {
     return with(copy -> copy.selfRegistration = allowed);
   }
 
-  /** With other grants for clients whose record says nothing else. */
+  /** Returns a copy with the given default grants. */
   public IdentityOptions withDefaultGrants(Grants grants) {
     return with(copy -> copy.defaultGrants = grants);
   }
 
-  /** With the cookie marked {@code Secure} at other times. */
+  /** Returns a copy with the given {@code Secure} cookie policy. */
   public IdentityOptions withSecureCookie(SecureCookie when) {
     return with(copy -> copy.secureCookie = when);
   }
 
-  /** The same, taking the logins of these issuers. */
+  /** Returns a copy that trusts these issuers. */
   public IdentityOptions withIssuers(List<Issuer> trusted) {
     return with(copy -> copy.issuers = trusted);
   }
 
-  /** The same at a gateway whose own log this is: grants that name no log are for it. */
+  /** Returns a copy in which grants that name no log apply to the gateway's main log. */
   IdentityOptions before(String ownLog) {
     if (LogNames.isDefault(ownLog)) {
       return this;
@@ -187,7 +187,7 @@ public record IdentityOptions(
                 .toList());
   }
 
-  /** The same, letting these clients grant and revoke. */
+  /** Returns a copy with the given administrators. */
   public IdentityOptions withAdministrators(Set<String> clientIds) {
     return with(copy -> copy.administrators = clientIds);
   }
@@ -226,7 +226,7 @@ public record IdentityOptions(
     return copy.build();
   }
 
-  /** The same components, to be changed. */
+  /** A mutable copy for the {@code with} methods. */
   private static final class Copy {
     private IdentityMode mode;
     private String audience;

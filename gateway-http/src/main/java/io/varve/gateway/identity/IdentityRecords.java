@@ -23,38 +23,37 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * How clients and revoked tokens stand in the log, in the source {@link OwnSource#IDENTITY}: the
- * newest event of the key {@code client/ID} is what holds about a client, that of {@code token/ID}
- * says that a token was revoked, and that of {@code user/ID} that a user was. Payloads are JSON;
- * nothing in them is secret.
+ * Encodes the records in {@link OwnSource#IDENTITY}. The newest event with key {@code client/ID} is
+ * that client's state; {@code token/ID} and {@code user/ID} record revocations. Payloads are JSON
+ * and contain no secrets.
  *
- * <p>Every event about a client carries the tag {@code client:ID}, so that whoever changes a client
- * can make it a condition that nobody else has since it was read ({@link #unchanged}). Thread-safe.
+ * <p>Client events carry the tag {@code client:ID} for optimistic concurrency control ({@link
+ * #unchanged}). Thread-safe.
  */
 public final class IdentityRecords {
 
-  /** A client became known, or valid again. */
+  /** A client was registered or readmitted. */
   public static final String CLIENT_REGISTERED = "ClientRegistered";
 
-  /** A client is no longer trusted. */
+  /** A client was revoked. */
   public static final String CLIENT_REVOKED = "ClientRevoked";
 
-  /** What a client may do, or its name, is another. */
+  /** A client's grants or name changed. */
   public static final String GRANTS_CHANGED = "GrantsChanged";
 
-  /** A token is no longer valid. */
+  /** A token was revoked. */
   public static final String TOKEN_REVOKED = "TokenRevoked";
 
   /** A token was issued; in the source {@link OwnSource#TOKENS}. */
   public static final String TOKEN_ISSUED = "TokenIssued";
 
-  /** What the keys of clients begin with. */
+  /** The key prefix of client records. */
   public static final String CLIENT_PREFIX = "client/";
 
-  /** What the keys of revoked tokens begin with. */
+  /** The key prefix of token revocations. */
   public static final String TOKEN_PREFIX = "token/";
 
-  /** What the keys of revoked users begin with. */
+  /** The key prefix of user revocations. */
   public static final String USER_PREFIX = "user/";
 
   private static final String JSON = "application/json";
@@ -65,9 +64,9 @@ public final class IdentityRecords {
   private IdentityRecords() {}
 
   /**
-   * Passes a client's id.
+   * Validates and returns a client id.
    *
-   * @throws IdentityFormatException if it is no SHA-256 thumbprint in base64url
+   * @throws IdentityFormatException if the id is not a SHA-256 thumbprint in base64url
    */
   public static String requireClientId(String clientId) {
     try {
@@ -76,7 +75,7 @@ public final class IdentityRecords {
         return clientId;
       }
     } catch (IllegalArgumentException e) {
-      // Said below.
+      // Reported below.
     }
     throw new IdentityFormatException(
         "clientId",
@@ -111,14 +110,14 @@ public final class IdentityRecords {
   }
 
   /**
-   * How to read the newest record of one key, linearizable: a page of it, of nothing, or of a
-   * longer key that begins with it.
+   * Returns options for a linearizable read of a key's newest record. If there is none, the page is
+   * empty or holds a longer key with this prefix.
    */
   public static LatestOptions latest(String key) {
     return LatestOptions.builder(OwnSource.IDENTITY.source()).keyPrefix(key).pageSize(1).build();
   }
 
-  /** The condition that nobody changed a client behind a position: that its record was read at. */
+  /** Returns the condition that a client has not changed since it was read at {@code position}. */
   public static ConcurrencyScope unchanged(String clientId, long position) {
     return new ConcurrencyScope(
         Filter.anyOf(
@@ -127,10 +126,10 @@ public final class IdentityRecords {
   }
 
   /**
-   * The event that makes this what holds about a client.
+   * Returns the event that stores a client record.
    *
-   * @param type {@link #CLIENT_REGISTERED}, {@link #CLIENT_REVOKED} or {@link #GRANTS_CHANGED}:
-   *     what happened, for those who read the log
+   * @param type {@link #CLIENT_REGISTERED}, {@link #CLIENT_REVOKED} or {@link #GRANTS_CHANGED};
+   *     describes the change to readers of the log
    */
   public static NewEvent event(String type, ClientRecord record) {
     return building(type, record).build();
@@ -161,7 +160,7 @@ public final class IdentityRecords {
         .build();
   }
 
-  /** The event that says that a token was issued. The token itself is not in it. */
+  /** Returns the event that records issuing a token. It does not contain the token. */
   static NewEvent tokenIssued(String clientId, UUID tokenId, Instant expires) {
     return NewEvent.builder(OwnSource.TOKENS.source(), TOKEN_ISSUED)
         .key(clientId)
@@ -177,10 +176,9 @@ public final class IdentityRecords {
   }
 
   /**
-   * What an event says about a client.
+   * Decodes a client record.
    *
-   * @throws IdentityFormatException if it says nothing that can be read; the message names the
-   *     event's position
+   * @throws IdentityFormatException if the event is malformed; the message gives its position
    */
   public static ClientRecord client(Event event) {
     try {
@@ -210,10 +208,9 @@ public final class IdentityRecords {
   }
 
   /**
-   * What an event says about a token.
+   * Decodes a token revocation.
    *
-   * @throws IdentityFormatException if it says nothing that can be read; the message names the
-   *     event's position
+   * @throws IdentityFormatException if the event is malformed; the message gives its position
    */
   public static TokenRevocation tokenRevocation(Event event) {
     try {
@@ -231,7 +228,7 @@ public final class IdentityRecords {
   public static void write(JsonGenerator out, Grants grants) throws IOException {
     prefixes(out, "read", grants.read());
     prefixes(out, "append", grants.append());
-    // Released gateways refuse a record with a field that they do not know, and so grant no more.
+    // Older gateways reject records with unknown fields, so they cannot ignore these restrictions.
     if (!grants.appendTypes().isEmpty()) {
       prefixes(out, "appendTypes", grants.appendTypes());
     }
@@ -249,7 +246,7 @@ public final class IdentityRecords {
     out.writeEndArray();
   }
 
-  /** Writes the fields of a client's record, as they stand in the log. */
+  /** Writes a client record's fields in their stored form. */
   public static void write(JsonGenerator out, ClientRecord record) throws IOException {
     out.writeStringField("clientId", record.clientId());
     out.writeStringField("status", record.revoked() ? "revoked" : "active");

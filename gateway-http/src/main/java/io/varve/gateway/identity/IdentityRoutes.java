@@ -32,16 +32,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Answers {@code /v1/identity}, {@code /v1/identity/challenge}, {@code /v1/identity/token}, {@code
- * /v1/identity/renew}.
- */
+/** Serves {@code /v1/identity}, {@code …/challenge}, {@code …/token} and {@code …/renew}. */
 final class IdentityRoutes {
 
-  /** A body has a key, a challenge and a signature: some 1 KiB. */
+  /** A body with a key, a challenge and a signature is about 1 KiB. */
   static final int MAX_BODY_BYTES = 16 * 1024;
 
-  /** The most challenges and tokens being made at once: each costs a signature and an append. */
+  /** Limits concurrent challenge and token requests, which cost signatures and appends. */
   static final int MAX_AT_ONCE = 256;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -51,16 +48,13 @@ final class IdentityRoutes {
   private final AtomicInteger atOnce = new AtomicInteger();
 
   /**
-   * The routes.
-   *
-   * @param keys what knows and makes tokens; empty in open mode
+   * @param keys the token authenticator and issuer; empty in open mode
    */
   IdentityRoutes(IdentityOptions options, Optional<Keys> keys) {
     this.options = options;
     this.keys = keys;
   }
 
-  /** Adds the routes to a server. */
   void addTo(ServerBuilder server, Router router) {
     server.service("/v1/identity", router.get(Operation.open("identity", this::identity)));
     server.service(
@@ -139,7 +133,7 @@ final class IdentityRoutes {
     String challenge = text(body, "challenge");
     byte[] signature = signature(body);
     boolean cookie = cookie(body);
-    // Off the event loop: checking and making signatures takes a millisecond.
+    // Verifying and signing take about a millisecond, too long for the event loop.
     return with.authenticator
         .login(exchange.headers())
         .thenComposeAsync(
@@ -342,6 +336,6 @@ final class IdentityRoutes {
         });
   }
 
-  /** What knows and what makes tokens. */
+  /** The components that exist only in {@link IdentityMode#KEYS}. */
   record Keys(TokenAuthenticator authenticator, TokenIssuer issuer) {}
 }

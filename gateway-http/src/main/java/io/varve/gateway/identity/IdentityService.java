@@ -18,16 +18,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who the clients are: finds out who makes a request, and answers {@code /v1/identity}, {@code
- * /v1/identity/challenge} and {@code /v1/identity/token}.
+ * Authenticates requests and serves the routes under {@code /v1/identity}.
  *
- * <p>A client asks for a challenge for its key, signs it, and exchanges it for a token, which any
+ * <p>A client requests a challenge for its key, signs it, and exchanges it for a token, which any
  * gateway with the same signing keys and audience accepts. Clients, revocations and used challenges
- * stand in the log ({@link IdentityRecords}), nothing stands in the gateway: what it keeps of the
- * log is told of every change by a subscription.
+ * are stored in the log ({@link IdentityRecords}). The gateway holds only a cache, which a
+ * subscription keeps current.
  *
- * <p>When the cluster cannot be reached, callers whose records are not known here get 503; nobody
- * is let in for want of an answer. Thread-safe; never blocks an event loop.
+ * <p>Fails closed: while the cluster is unreachable, callers whose records are not cached get 503.
+ * Thread-safe; never blocks an event loop.
  */
 public final class IdentityService implements Authenticator, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityService.class);
@@ -43,12 +42,12 @@ public final class IdentityService implements Authenticator, AutoCloseable {
   private final ScheduledExecutorService timer;
 
   /**
-   * Starts.
+   * Starts the service.
    *
-   * @param own the gateway's own log; the identity records are in the default one beside it
-   * @param configured how clients show who they are
-   * @param clock what time it is: tokens end by it. Within a few seconds of the other gateways'
-   * @throws IdentityFormatException if the file of signing keys cannot be used
+   * @param own the gateway's main log; identity records are always in its cluster's default log
+   * @param configured the authentication settings
+   * @param clock the clock for token expiry; must be within a few seconds of the other gateways'
+   * @throws IdentityFormatException if the signing key file is unusable
    */
   public IdentityService(Cluster own, IdentityOptions configured, Clock clock) {
     Cluster cluster = own.log(LogNames.DEFAULT);
@@ -98,13 +97,13 @@ public final class IdentityService implements Authenticator, AutoCloseable {
     return authenticator.authenticate(headers);
   }
 
-  /** Adds its routes to a server. */
+  /** Adds the identity routes to a server. */
   public void addTo(ServerBuilder server, Router router) {
     routes.addTo(server, router);
     administration.addTo(server, router);
   }
 
-  /** Ends what runs in the background. Does not close the cluster. Idempotent. */
+  /** Stops background work. Does not close the cluster. Idempotent. */
   @Override
   public void close() {
     cache.ifPresent(IdentityCache::close);

@@ -7,20 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A provider of logins whose signed tokens a gateway takes.
+ * An identity provider whose signed tokens the gateway accepts.
  *
- * @param url exactly what its tokens have as {@code iss}: https, or http on this machine
- * @param audience what they must have in {@code aud}
- * @param audienceClaim another claim that must have it instead; empty = {@code aud}, and in a token
- *     without one, {@code client_id} or {@code azp}
- * @param userPrefix put before {@code sub} to make a user's id; keeps the users of several issuers
- *     apart
- * @param read what its users may read
- * @param append what they may append to
- * @param appendTypes the event types that they may append; none = any
- * @param jwksUri where its keys are; empty = where its OpenID configuration says
- * @param trustedCertificates a PEM file with the authorities of its servers; empty = the JVM's
- * @param logs in which its users may do so
+ * @param url the tokens' exact {@code iss}; https, or http on loopback
+ * @param audience the required audience
+ * @param audienceClaim the claim that holds the audience; if empty, the first present of {@code
+ *     aud}, {@code client_id} and {@code azp}
+ * @param userPrefix prepended to {@code sub} to form user ids that are unique across issuers
+ * @param read the sources that users may read
+ * @param append the sources that users may append to
+ * @param appendTypes the event types that users may append; if empty, any
+ * @param jwksUri the key set's URL; if empty, found by OpenID discovery
+ * @param trustedCertificates a PEM file of CAs for the provider's servers; if empty, the JVM's
+ * @param logs the logs that these grants apply to
  */
 public record Issuer(
     String url,
@@ -39,7 +38,7 @@ public record Issuer(
     jwksUri.ifPresent(Issuer::requireSafe);
   }
 
-  /** The same for other logs. */
+  /** Returns a copy whose grants apply to the given logs. */
   public Issuer in(ClaimLogs others) {
     return new Issuer(
         url,
@@ -54,7 +53,7 @@ public record Issuer(
         others);
   }
 
-  /** For the gateway's own log. */
+  /** Creates an issuer whose grants apply to the gateway's main log. */
   public Issuer(
       String url,
       String audience,
@@ -78,7 +77,7 @@ public record Issuer(
         new ClaimLogs(List.of()));
   }
 
-  /** Whoever can change the keys on their way can be any user. */
+  /** Requires HTTPS or loopback: altering keys in transit would allow impersonating any user. */
   static void requireSafe(String url) {
     URI uri = URI.create(url);
     boolean here =

@@ -21,17 +21,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * An issuer's keys: found when first needed, fetched again every five minutes and for an unknown
- * key. Blocks.
+ * An issuer's key set, fetched on first use and refreshed after five minutes or for an unknown key.
+ * Lookups block.
  */
 final class IssuerKeys implements JWKSource<SecurityContext> {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int MAX_BYTES = 256 << 10;
 
-  /** Made-up tokens must not make a gateway flood the issuer. */
+  /** Rate-limits fetches, so that forged tokens cannot make the gateway flood the issuer. */
   private static final Duration BETWEEN_FETCHES = Duration.ofSeconds(2);
 
-  /** How long known keys serve while the issuer does not answer. */
+  /** How long cached keys stay valid while the issuer is unreachable. */
   private static final Duration OUTAGE = Duration.ofHours(1);
 
   private final Issuer issuer;

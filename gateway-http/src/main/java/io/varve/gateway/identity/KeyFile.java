@@ -12,18 +12,17 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
-/** Files with private keys: their owner alone may read them, and nobody ever sees half of one. */
+/** Reads and writes private key files. Writes are atomic and use owner-only permissions. */
 final class KeyFile {
 
-  /** The largest file. */
   private static final int MAX_BYTES = 64 * 1024;
 
   private KeyFile() {}
 
   /**
-   * Makes the directories that a file lacks, for their owner only.
+   * Creates a file's missing parent directories with owner-only permissions.
    *
-   * @throws IdentityFormatException if that cannot be
+   * @throws IdentityFormatException on failure
    */
   static void makeDirectory(Path file) {
     Path directory = file.toAbsolutePath().normalize().getParent();
@@ -44,16 +43,16 @@ final class KeyFile {
   }
 
   /**
-   * Makes a file.
+   * Creates a file.
    *
-   * @throws IdentityFormatException if it exists, or cannot be written
+   * @throws IdentityFormatException if it exists or cannot be written
    */
   static void create(Path file, String text) {
     try {
       Path draft = draft(file);
       try {
         Files.writeString(draft, text, StandardOpenOption.SYNC);
-        Files.createLink(file, draft); // Fails if the file exists, and never shows half of one.
+        Files.createLink(file, draft); // Atomic, and fails if the file exists.
       } catch (UnsupportedOperationException e) {
         Files.move(draft, file);
       } finally {
@@ -68,9 +67,9 @@ final class KeyFile {
   }
 
   /**
-   * Puts another text in a file's place.
+   * Replaces a file's content.
    *
-   * @throws IdentityFormatException if it cannot be written
+   * @throws IdentityFormatException if the file cannot be written
    */
   static void replace(Path file, String text) {
     try {
@@ -83,8 +82,8 @@ final class KeyFile {
   /**
    * Reads a file.
    *
-   * @param remedy what to do when there is none, for people
-   * @throws IdentityFormatException if there is none, or it cannot be read or is too large
+   * @param remedy advice for the error message if the file is missing
+   * @throws IdentityFormatException if the file is missing, unreadable or too large
    */
   static String read(Path file, String remedy) {
     try (var in = Files.newInputStream(file)) {
@@ -100,7 +99,7 @@ final class KeyFile {
     }
   }
 
-  /** A file's permissions, such as {@code rw-r--r--}, if every user of the machine can read it. */
+  /** Returns a file's permissions, such as {@code rw-r--r--}, if it is world-readable. */
   static Optional<String> readByAll(Path file) {
     try {
       if (Files.exists(file)
@@ -108,7 +107,7 @@ final class KeyFile {
         return Optional.of(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       }
     } catch (IOException | UnsupportedOperationException e) {
-      // Where there are no modes, there is nothing to say of them.
+      // Without POSIX permissions there is nothing to report.
     }
     return Optional.empty();
   }
@@ -118,7 +117,7 @@ final class KeyFile {
     if (directory == null) {
       throw new NoSuchFileException(file.toString());
     }
-    // Made with mode 0600 where there are modes.
+    // Has mode 0600 on POSIX file systems.
     return Files.createTempFile(directory, ".keys-", ".new");
   }
 

@@ -7,19 +7,19 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 
 /**
- * What an issuer's token says, verified.
+ * The verified content of an issuer's token.
  *
  * @param user the user's id
- * @param grants what the claims allow, {@code {client}} not filled in
- * @param expires when the token ends
- * @param ungranted why claims that the grants name give nothing; empty = all give something
+ * @param grants the grants derived from the claims, with {@code {client}} unexpanded
+ * @param expires the token's expiry time
+ * @param ungranted why some configured claims granted nothing; empty if all granted something
  */
 record Login(String user, Grants grants, Instant expires, String ungranted) {
 
-  /** So long an id still fits into a tag. */
+  /** Keeps a user id short enough for a tag. */
   static final int MAX_USER_BYTES = 400;
 
-  /** The client that a user is without a key pair. */
+  /** Derives the client id of a user who has no key pair. */
   static String clientId(String user) {
     try {
       return StrictBase64.encode(

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Verifies the tokens of trusted issuers, on threads of its own. Thread-safe. */
+/** Verifies tokens from trusted issuers on a dedicated thread pool. Thread-safe. */
 final class Logins implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Logins.class);
 
@@ -52,7 +52,7 @@ final class Logins implements AutoCloseable {
   private static final int WAITING = 512;
   private static final int MAX_VERIFIED_BYTES = 16 << 20;
 
-  /** So much of why claims grant nothing fits into a token of the gateway. */
+  /** Limits {@link Login#ungranted} so that it fits in a gateway token. */
   private static final int MAX_UNGRANTED_BYTES = 500;
 
   private static final Duration RETRY = Duration.ofSeconds(2);
@@ -62,7 +62,7 @@ final class Logins implements AutoCloseable {
   private final Map<String, Trusted> byUrl = new HashMap<>();
   private final Clock clock;
 
-  /** Not for long: an issuer may withdraw a key. */
+  /** Entries expire quickly, because an issuer may withdraw a key. */
   private final Cache<String, Login> verified =
       Caffeine.newBuilder()
           .maximumWeight(MAX_VERIFIED_BYTES)
@@ -89,7 +89,7 @@ final class Logins implements AutoCloseable {
               new JOSEObjectType("at+jwt"),
               new JOSEObjectType("application/at+jwt"),
               null));
-      // Signatures by public keys only: neither "none" nor a shared secret.
+      // Asymmetric algorithms only: neither "none" nor a shared secret.
       Set<JWSAlgorithm> algorithms = new HashSet<>(JWSAlgorithm.Family.RSA);
       algorithms.addAll(JWSAlgorithm.Family.EC);
       verifier.setJWSKeySelector(
@@ -105,14 +105,14 @@ final class Logins implements AutoCloseable {
     return !byUrl.isEmpty();
   }
 
-  /** Whether a token says that it is of somebody else than gateways, and there are issuers. */
+  /** Whether issuers are configured and the token claims an external issuer. */
   boolean isMeant(String token) {
     return hasIssuers()
         && (verified.getIfPresent(token) != null
             || issuerOf(token).filter(url -> url.contains("://")).isPresent());
   }
 
-  /** What a token says. The future fails with a {@link ProblemException}. */
+  /** Verifies a token. On rejection the future fails with a {@link ProblemException}. */
   CompletableFuture<Login> verify(String token) {
     Login known = verified.getIfPresent(token);
     try {
@@ -181,7 +181,7 @@ final class Logins implements AutoCloseable {
     }
   }
 
-  /** Cognito's and Clerk's tokens have no {@code aud}, and name the application otherwise. */
+  /** Cognito and Clerk tokens have no {@code aud}; another claim names the application. */
   private static void requireAudience(Issuer issuer, Map<String, Object> claims) {
     String name =
         issuer
@@ -215,7 +215,7 @@ final class Logins implements AutoCloseable {
   private static Optional<String> issuerOf(String token) {
     try {
       return Optional.ofNullable(SignedJWT.parse(token).getJWTClaimsSet().getIssuer());
-    } catch (ParseException | RuntimeException e) { // Whatever a stranger made up.
+    } catch (ParseException | RuntimeException e) { // The input is untrusted.
       return Optional.empty();
     }
   }

@@ -30,7 +30,7 @@ final class PrivateKeys {
 
   private PrivateKeys() {}
 
-  /** A new key, whose id is its thumbprint. */
+  /** Generates a key whose id is its thumbprint. */
   static ECKey generate() {
     try {
       return new ECKeyGenerator(Curve.P_256).keyIDFromThumbprint(true).generate();
@@ -40,10 +40,10 @@ final class PrivateKeys {
   }
 
   /**
-   * A key by its JSON Web Key.
+   * Parses a JSON Web Key.
    *
-   * @param what what it is, for people, e.g. {@code a signing key}
-   * @throws IdentityFormatException if it is anything but a private P-256 key with its public part
+   * @param what describes the key in error messages, e.g. {@code a signing key}
+   * @throws IdentityFormatException if it is not a private P-256 key with its public part
    */
   static ECKey parse(JsonNode node, String what) {
     StrictJson.requireOnly(node, what, FIELDS);
@@ -80,12 +80,12 @@ final class PrivateKeys {
     out.writeStringField("d", key.getD().toString());
   }
 
-  /** Signs a text's UTF-8: ES256, {@code r} and {@code s} one after the other, in base64url. */
+  /** Signs UTF-8 text with ES256. Returns {@code r} and {@code s} concatenated, in base64url. */
   static String sign(ECKey key, String text) throws JOSEException {
     return new ECDSASigner(key).sign(ES256, text.getBytes(StandardCharsets.UTF_8)).toString();
   }
 
-  /** A private part that belongs to another public key would sign what nobody can verify. */
+  /** Checks that the private and public parts match; otherwise signatures would not verify. */
   private static void requirePair(ECKey key) {
     String text = "varve";
     try {

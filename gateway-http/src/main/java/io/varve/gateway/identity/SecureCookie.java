@@ -5,8 +5,8 @@ public enum SecureCookie {
   /** When the request came over TLS. */
   OVER_TLS,
   /**
-   * When the request came over TLS, or a proxy says that it did: its header {@code
-   * X-Forwarded-Proto} begins with {@code https}. For gateways that only a proxy can reach.
+   * When the request used TLS, or the first value of {@code X-Forwarded-Proto} is {@code https}.
+   * For gateways that are reachable only through a proxy.
    */
   OVER_TLS_OR_FORWARDED,
   /** Always. */

@@ -22,16 +22,15 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * What gateways sign so that any of them knows it again: JSON Web Tokens (RFC 7519), signed with
- * ES256 and nothing else. Each kind has a type and an issuer of its own, so that none passes as
- * another. Thread-safe.
+ * Signs and verifies the gateways' JSON Web Tokens (RFC 7519), with ES256 only. Each kind has its
+ * own type and issuer, so one cannot be substituted for another. Thread-safe.
  */
 final class SignedTexts {
 
-  /** How far the clocks of two gateways may be apart. */
+  /** The tolerated clock skew between gateways. */
   static final long SKEW_SECONDS = 5;
 
-  /** Longer ones are not even looked at. Ours have less than 1,600. */
+  /** Longer tokens are rejected unparsed. Genuine ones have under 1,600 characters. */
   static final int MAX_CHARACTERS = 2_048;
 
   private static final Set<String> HEADER = Set.of("alg", "typ", "kid");
@@ -47,10 +46,10 @@ final class SignedTexts {
   }
 
   /**
-   * Signs.
+   * Creates a signed JWT.
    *
-   * @param subject the client
-   * @param more further claims
+   * @param subject the client id
+   * @param more additional claims
    */
   String sign(
       Kind kind, UUID id, String subject, Instant issued, Instant expires, Json.Writing more) {
@@ -81,10 +80,10 @@ final class SignedTexts {
   }
 
   /**
-   * Checks a signed text.
+   * Verifies a JWT.
    *
-   * @throws ProblemException with the kind's code if it is not one of this kind that a gateway with
-   *     these keys signed for this audience, or its time is up
+   * @throws ProblemException with the kind's code if the kind, signature or audience is wrong, or
+   *     the JWT has expired
    */
   Claims verify(Kind kind, String text) {
     Claims claims = verifySignature(kind, text);
@@ -92,7 +91,7 @@ final class SignedTexts {
     return claims;
   }
 
-  /** Checks all but the time. */
+  /** Verifies everything except the validity period. */
   Claims verifySignature(Kind kind, String text) {
     if (text.length() > MAX_CHARACTERS) {
       throw kind.refused("has more than " + MAX_CHARACTERS + " characters");
@@ -103,7 +102,7 @@ final class SignedTexts {
         StrictBase64.decode(part);
       }
       signed = JWSObject.parse(text);
-    } catch (ParseException | RuntimeException e) { // Whatever a stranger made up.
+    } catch (ParseException | RuntimeException e) { // The input is untrusted.
       throw kind.refused("is not a JSON Web Token signed with ES256");
     }
     JWSHeader header = signed.getHeader();
@@ -129,7 +128,7 @@ final class SignedTexts {
   }
 
   private Claims claims(Kind kind, String keyId, byte[] payload) {
-    // Signed by one of the keys: what is wrong from here on is meant for somebody else, or is late.
+    // The signature is valid, so any later failure means a misdirected or expired JWT.
     JsonNode json;
     try {
       json = StrictJson.parse(new String(payload, StandardCharsets.UTF_8));
@@ -163,7 +162,7 @@ final class SignedTexts {
     return claims;
   }
 
-  /** Passes claims whose time has come and is not up. */
+  /** Rejects claims that are expired or not yet valid. */
   void requireTime(Kind kind, Claims claims) {
     Instant now = clock.instant();
     if (!now.isBefore(claims.expires().plusSeconds(SKEW_SECONDS))) {
@@ -174,18 +173,18 @@ final class SignedTexts {
     }
   }
 
-  /** Passes claims that were signed with a key that is still one. */
+  /** Rejects claims whose signing key has been removed. */
   void requireKey(Kind kind, Claims claims) {
     if (keys.verifier(claims.keyId()).isEmpty()) {
       throw kind.refused("was signed with a key that is not known here");
     }
   }
 
-  /** What is signed. */
+  /** The kinds of JWT. */
   enum Kind {
-    /** Lets a client in. */
+    /** An access token. */
     TOKEN("JWT", "varve", ProblemCode.UNAUTHENTICATED, "the token", "Authorization"),
-    /** To be signed by a client to prove that it holds its key; good once. */
+    /** A single-use challenge that a client signs to prove possession of its key. */
     CHALLENGE(
         "varve-challenge+jwt",
         "varve-challenge",
@@ -207,20 +206,19 @@ final class SignedTexts {
       this.field = field;
     }
 
-    /** It is refused, and why. */
     ProblemException refused(String why) {
       return new ProblemException(Problem.of(code, name + " " + why, field));
     }
   }
 
   /**
-   * What a signed text says.
+   * A JWT's claims.
    *
-   * @param keyId the key that signed it
-   * @param id its {@code jti}
-   * @param clientId its {@code sub}
-   * @param issued its {@code iat}
-   * @param expires its {@code exp}
+   * @param keyId the signing key's id
+   * @param id {@code jti}
+   * @param clientId {@code sub}
+   * @param issued {@code iat}
+   * @param expires {@code exp}
    * @param all every claim
    */
   record Claims(

@@ -21,18 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys that sign tokens: a file with a JSON Web Key set (RFC 7517) of private P-256 keys, the
- * same for every gateway of a cluster. The first key signs, all of them verify. So a key is
- * replaced in three steps: add the new one at the end, everywhere; move it to the front,
- * everywhere; once the last token of the old one has ended, remove that.
+ * The token signing keys: a JSON Web Key Set file (RFC 7517) of private P-256 keys, identical on
+ * all gateways of a cluster. The first key signs; all keys verify. To rotate a key, append the new
+ * one on every gateway, then move it to the front on every gateway, and remove the old one once its
+ * tokens have expired.
  *
- * <p>The file is read again whenever {@link #reload()} is called; one that cannot be used is told
- * in the log, and the keys stay as they were. Thread-safe.
+ * <p>If {@link #reload()} finds the file unusable, it logs an error and keeps the current keys.
+ * Thread-safe.
  */
 public final class SigningKeys {
   private static final Logger LOG = LoggerFactory.getLogger(SigningKeys.class);
 
-  /** The most keys in a file. */
+  /** The maximum number of keys in a file. */
   public static final int MAX_KEYS = 16;
 
   private final Path file;
@@ -45,12 +45,11 @@ public final class SigningKeys {
   }
 
   /**
-   * Reads a file of keys.
+   * Loads a key file.
    *
-   * @param file the file
-   * @param createIfMissing whether to make it, with one new key, when there is none
-   * @throws IdentityFormatException if it cannot be read or made, or is not a set of 1 to {@value
-   *     #MAX_KEYS} private P-256 keys; the message names the file, the key and what is wrong
+   * @param createIfMissing whether to create a missing file with one new key
+   * @throws IdentityFormatException if the file cannot be read or created, or is not a set of 1 to
+   *     {@value #MAX_KEYS} private P-256 keys; the message names the file, the key and the fault
    */
   public static SigningKeys open(Path file, boolean createIfMissing) {
     if (createIfMissing && !Files.exists(file)) {
@@ -58,7 +57,7 @@ public final class SigningKeys {
         create(file);
         LOG.info("made a file of signing keys, {}: every gateway of this cluster needs it", file);
       } catch (IdentityFormatException e) {
-        // Another gateway may have been quicker.
+        // Another gateway may have created the file first.
         if (!Files.exists(file)) {
           throw e;
         }
@@ -81,11 +80,11 @@ public final class SigningKeys {
   }
 
   /**
-   * Adds a new key at the end of a file: it verifies, and does not sign yet.
+   * Appends a new key to a file, where it verifies but does not yet sign.
    *
    * @return the new key's id
-   * @throws IdentityFormatException if the file is none, has {@value #MAX_KEYS} keys, or cannot be
-   *     written
+   * @throws IdentityFormatException if the file is invalid, has {@value #MAX_KEYS} keys, or cannot
+   *     be written
    */
   public static String add(Path file) {
     List<ECKey> keys = new ArrayList<>(parse(file, read(file)).all());
@@ -99,15 +98,12 @@ public final class SigningKeys {
     return key.getKeyID();
   }
 
-  /** The ids of the keys, that of the one that signs first. */
+  /** Returns the key ids, the active signing key's first. */
   public List<String> ids() {
     return keys.all().stream().map(ECKey::getKeyID).toList();
   }
 
-  /**
-   * Reads the file again, if it says something else than before. Blocks as long as reading a small
-   * file does.
-   */
+  /** Reloads the keys if the file has changed. Blocks while reading the file. */
   public void reload() {
     try {
       String text = read(file);
@@ -131,18 +127,18 @@ public final class SigningKeys {
     }
   }
 
-  /** The id of the key that signs, and what signs with it. */
+  /** Returns the active key's id and signer. */
   Map.Entry<String, JWSSigner> signer() {
     Keys now = keys;
     return Map.entry(now.all().get(0).getKeyID(), now.signer());
   }
 
-  /** What verifies signatures of one key; empty when there is no such key (any more). */
+  /** Returns a key's verifier, or empty if the key is unknown. */
   Optional<JWSVerifier> verifier(String id) {
     return Optional.ofNullable(keys.verifiers().get(id));
   }
 
-  /** One key a line, so that an editor can move them. */
+  /** Writes one key per line, for easy reordering in an editor. */
   private static String text(List<ECKey> keys) {
     return keys.stream()
         .map(SigningKeys::line)

@@ -3,8 +3,8 @@ package io.varve.gateway.identity;
 import java.util.Base64;
 
 /**
- * Base64url without padding, in its one canonical form: what has two spellings could be altered
- * without being another.
+ * Canonical, unpadded base64url. Accepting other encodings of the same bytes would make values
+ * malleable.
  */
 final class StrictBase64 {
 
@@ -15,9 +15,10 @@ final class StrictBase64 {
   }
 
   /**
-   * The bytes.
+   * Decodes the text.
    *
-   * @throws IllegalArgumentException if the text is anything else, bits that carry nothing included
+   * @throws IllegalArgumentException if it is not canonical, for example because unused bits are
+   *     set
    */
   static byte[] decode(String text) {
     byte[] bytes;

@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.Set;
 
-/** JSON that is exactly one value, and whose objects name no field twice. */
+/** Parses JSON, rejecting trailing content and duplicate fields. */
 final class StrictJson {
 
   private static final JsonMapper MAPPER =
@@ -25,7 +25,7 @@ final class StrictJson {
   private StrictJson() {}
 
   /**
-   * One JSON value.
+   * Parses one JSON value.
    *
    * @throws IdentityFormatException if the text is anything else
    */
@@ -53,9 +53,9 @@ final class StrictJson {
   }
 
   /**
-   * Passes an object that has no other fields than these.
+   * Checks that a value is an object with no unknown fields.
    *
-   * @throws IdentityFormatException if it has
+   * @throws IdentityFormatException otherwise
    */
   static void requireOnly(JsonNode object, String what, Set<String> fields) {
     if (!object.isObject()) {

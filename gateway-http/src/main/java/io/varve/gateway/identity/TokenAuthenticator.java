@@ -21,14 +21,14 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Knows callers by their tokens. Thread-safe; never blocks. */
+/** Authenticates callers by token. Thread-safe; never blocks. */
 final class TokenAuthenticator implements Authenticator {
   private static final Logger LOG = LoggerFactory.getLogger(TokenAuthenticator.class);
 
-  /** The most tokens whose signatures are not checked again at every request; some 3 KiB each. */
+  /** The capacity of the cache of verified tokens, at about 3 KiB each. */
   private static final int MAX_VERIFIED = 5_000;
 
-  /** A stream whose renewal is forgotten only has to reconnect. */
+  /** Evicting a renewal only forces its streams to reconnect. */
   private static final int MAX_RENEWALS = 20_000;
 
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -43,9 +43,7 @@ final class TokenAuthenticator implements Authenticator {
   private final Cache<String, Claims> verified =
       Caffeine.newBuilder().maximumSize(MAX_VERIFIED).build();
 
-  /**
-   * The newest renewal of each token that was renewed here: its streams go on under the old text.
-   */
+  /** The latest renewal of each token at this gateway. Open streams still present the old JWT. */
   private final Cache<UUID, Claims> renewals =
       Caffeine.newBuilder().maximumSize(MAX_RENEWALS).build();
 
@@ -62,7 +60,7 @@ final class TokenAuthenticator implements Authenticator {
     return identify(headers).thenApply(Identified::caller);
   }
 
-  /** The client whose token a request has. */
+  /** Identifies the client from the request's token. */
   CompletableFuture<Identified> identify(RequestHeaders headers) {
     Claims claims;
     try {
@@ -77,7 +75,7 @@ final class TokenAuthenticator implements Authenticator {
     return identify(claims);
   }
 
-  /** The client of a token of the gateways, whatever the time is. */
+  /** Identifies the client of a gateway token, without checking expiry. */
   CompletableFuture<Identified> identify(Claims claims) {
     return identities
         .newest(IdentityRecords.clientKey(claims.clientId()))
@@ -91,7 +89,7 @@ final class TokenAuthenticator implements Authenticator {
             });
   }
 
-  /** A token lasts longer now, also in the text that it had before. */
+  /** Records a renewal, which also extends the token's earlier JWTs. */
   void renewed(Claims claims) {
     renewals
         .asMap()
@@ -119,12 +117,12 @@ final class TokenAuthenticator implements Authenticator {
     }
   }
 
-  /** What a client whose record says this may do. */
+  /** Returns the client's effective grants. */
   Grants grants(ClientRecord record) {
     return record.grants().orElse(defaultGrants).of(record.clientId());
   }
 
-  /** What is said when the log holds something else than a record. */
+  /** Logs a malformed record and returns the error for the caller. */
   static ProblemException unreadable(Fact.Unreadable record) {
     LOG.error("nobody is let in by a record that cannot be read: {}", record.why());
     return new ProblemException(
@@ -136,7 +134,7 @@ final class TokenAuthenticator implements Authenticator {
         Problem.of(ProblemCode.CLIENT_REVOKED, "client '" + clientId + "' was revoked"));
   }
 
-  /** The login that comes with a request for a token, if one does. */
+  /** Verifies the login sent with a token request, if any. */
   CompletableFuture<Optional<Login>> login(RequestHeaders headers) {
     return logins.hasIssuers()
         ? Credentials.token(headers)
@@ -145,7 +143,7 @@ final class TokenAuthenticator implements Authenticator {
         : NO_LOGIN;
   }
 
-  /** A user who shows the issuer's token itself. */
+  /** Identifies a user who presents the issuer's token directly. */
   private CompletableFuture<Identified> withoutKey(Login login) {
     String clientId = Login.clientId(login.user());
     return unlessUserIsRevoked(
@@ -191,7 +189,7 @@ final class TokenAuthenticator implements Authenticator {
       throw unreadable(unreadable);
     }
     if (!(client instanceof Fact.Client known)) {
-      // Another log than when the token was issued: a new token, maybe, but not this one.
+      // The log was replaced after the token was issued; the client may get a new token.
       throw Kind.TOKEN.refused("is of a client that is not registered in this log");
     }
     ClientRecord record = known.record();
@@ -213,7 +211,7 @@ final class TokenAuthenticator implements Authenticator {
         Optional.of(claims));
   }
 
-  /** Whatever keeps the gateway from knowing whether a client may in, it stays out. */
+  /** Fails closed: maps a failed lookup to a retryable error. */
   private static CompletionException cannotTell(Throwable failure) {
     Throwable cause = Problems.unwrap(failure);
     if (cause instanceof VarveException varve) {
@@ -232,9 +230,9 @@ final class TokenAuthenticator implements Authenticator {
   }
 
   /**
-   * Who has shown a valid token.
+   * An authenticated client.
    *
-   * @param claims those of a gateway's token; empty if it is an issuer's
+   * @param claims the claims of a gateway token; empty for an issuer's token
    */
   record Identified(
       String clientId,

@@ -33,26 +33,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Makes challenges, exchanges them for tokens, and revokes tokens. Keeps nothing: a challenge is
- * signed, so that any gateway knows it, and exchanging one is an append that the challenge's own id
- * names, so that the log refuses it a second time whichever gateway asks. Thread-safe; never blocks
- * but to compute.
+ * Issues challenges, exchanges them for tokens, and revokes tokens. Stateless: challenges are
+ * signed, so any gateway can verify them, and an exchange uses the challenge's id as its append id,
+ * so the log rejects a replay through any gateway. Thread-safe; never blocks on I/O.
  */
 final class TokenIssuer {
 
-  /** The claim that says why claims of the login grant nothing. */
+  /** The claim that carries {@link Login#ungranted}. */
   static final String UNGRANTED = "why";
 
-  /** The claim of a login's token that says how far it can be renewed, in seconds since 1970. */
+  /** The claim that holds a login-based token's renewal limit, in seconds since 1970. */
   private static final String LAST_END = "max";
 
-  /** How often an exchange decides anew because the client's record changed meanwhile. */
+  /** The maximum attempts at an exchange when the client's record changes concurrently. */
   private static final int ATTEMPTS = 5;
 
-  /** Revocations of tokens that ended so long ago are of no use to any clock. */
+  /** How long a revocation is kept after its token expires, to allow for clock skew. */
   private static final Duration SWEPT_AFTER = Duration.ofHours(1);
 
-  /** The most old revocations that one new one removes. */
+  /** The maximum number of obsolete revocations removed with each new one. */
   private static final int SWEEP = 50;
 
   private final Cluster cluster;
@@ -77,14 +76,13 @@ final class TokenIssuer {
     this.clock = clock;
   }
 
-  /** What a client is to sign: ES256 over the UTF-8 of this. */
+  /** Returns the text whose UTF-8 bytes a client signs with ES256. */
   static String toSign(String audience, String challenge) {
     return "varve-identity-v1\n" + audience + "\n" + challenge;
   }
 
-  /** A challenge for a key. */
   CompletableFuture<Challenge> challenge(ClientKey key) {
-    // The head makes it safe to forget the challenge once it has left the log's window of ids.
+    // Including the head prevents replay after the id has left the log's deduplication window.
     return cluster
         .call(client -> client.headAsync(ReadConsistency.local()))
         .thenApply(
@@ -107,8 +105,8 @@ final class TokenIssuer {
   }
 
   /**
-   * Exchanges a signed challenge for a token. The future fails, and this throws, with a {@link
-   * ProblemException} if that cannot be.
+   * Exchanges a signed challenge for a token. A rejection is a {@link ProblemException}, either
+   * thrown or in the future.
    */
   CompletableFuture<Token> exchange(
       ClientKey key, String challenge, byte[] signature, Optional<Login> login) {
@@ -138,15 +136,16 @@ final class TokenIssuer {
             });
   }
 
-  /** When a token ends at the latest, however often it is renewed. */
+  /** Returns the time beyond which renewals cannot extend the token. */
   static Instant lastEnd(Claims token) {
     return Instant.ofEpochSecond(
         token.all().path(LAST_END).asLong(token.expires().getEpochSecond()));
   }
 
   /**
-   * Lets a token that ends with a login last as long as a newer one. It keeps its id, so nothing is
-   * appended unless the grants have changed. The token may have ended: the login is what counts.
+   * Extends a login-based token to the expiry of a newer login, up to {@link #lastEnd}. The id is
+   * kept, so nothing is appended unless the grants changed. The token may have expired, since the
+   * login authenticates the request.
    */
   CompletableFuture<Token> renew(String text, Login login) {
     Claims token = texts.verifySignature(Kind.TOKEN, text);
@@ -216,7 +215,6 @@ final class TokenIssuer {
     return login.map(Login::expires).filter(lastEnd::isAfter).orElse(lastEnd);
   }
 
-  /** Revokes a token. */
   CompletableFuture<Void> revoke(Claims token) {
     TokenRevocation revocation =
         new TokenRevocation(
@@ -259,7 +257,8 @@ final class TokenIssuer {
               boolean changed =
                   !record.user().equals(before.user()) || !record.grants().equals(before.grants());
               List<NewEvent> events = new ArrayList<>();
-              // The token's id is new: the same append from somebody else has other events.
+              // The token id is random, so a replay has different events and is not taken for a
+              // retry.
               events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, lastEnd));
               if (page.events().isEmpty()) {
                 events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
@@ -306,7 +305,7 @@ final class TokenIssuer {
             page -> TokenAuthenticator.requireNotRevoked(login.get().user(), Fact.of(key, page)));
   }
 
-  /** Registered or revoked in this very moment: what holds now decides. */
+  /** Retries after a concurrent change, such as a registration or revocation. */
   private CompletableFuture<Token> again(Exchange exchange, int left) {
     if (left <= 1) {
       throw new ProblemException(
@@ -344,7 +343,7 @@ final class TokenIssuer {
     return ClientRecord.registered(key, now);
   }
 
-  /** Its buffer has that user's events, which must not land as another's. */
+  /** The client's buffer holds its owner's events, which must not be attributed to another user. */
   private static ProblemException ofAnotherUser(String clientId) {
     return new ProblemException(
         Problem.of(
@@ -385,7 +384,9 @@ final class TokenIssuer {
         });
   }
 
-  /** What says that the challenge was used, is from another history, or is too old to tell. */
+  /**
+   * Maps failures to a challenge rejection: already used, too old to check, or from another log.
+   */
   private static Throwable refusal(Throwable failure) {
     if (failure instanceof AppendIdReusedException) {
       return Kind.CHALLENGE.refused("was used before");
@@ -401,7 +402,7 @@ final class TokenIssuer {
     return mismatch ? Kind.CHALLENGE.refused("was made with another log") : failure;
   }
 
-  /** Tombstones for some revocations that say nothing more: a page from a random place on. */
+  /** Returns tombstones for the obsolete revocations in one page, starting at a random key. */
   private CompletableFuture<List<NewEvent>> swept() {
     Instant before = clock.instant().minus(SWEPT_AFTER);
     LatestOptions some =
@@ -425,7 +426,7 @@ final class TokenIssuer {
                                 .tombstone(true)
                                 .build())
                     .toList())
-        // Tidying up can wait, revoking cannot.
+        // A failed cleanup must not prevent the revocation.
         .exceptionally(failure -> List.of());
   }
 
@@ -438,10 +439,8 @@ final class TokenIssuer {
     return clock.instant().truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** A challenge, and until when it can be answered. */
   record Challenge(String text, Instant expires) {}
 
-  /** A token, whose it is, until when, and what it lets do. */
   record Token(String clientId, String text, Instant expires, Grants grants) {}
 
   private record Exchange(

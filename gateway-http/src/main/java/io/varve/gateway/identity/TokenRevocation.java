@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What the log says about a token that was revoked. Immutable.
+ * The record of a revoked token. Immutable.
  *
  * @param tokenId the token's {@code jti}
- * @param clientId the client it was for; empty if whoever revoked it did not know
- * @param expires when the token ends at the latest: from then on this says nothing more
+ * @param clientId the token's client, if the revoker knew it
+ * @param expires the token's latest possible expiry, after which this record is obsolete
  */
 public record TokenRevocation(UUID tokenId, Optional<String> clientId, Instant expires) {
   public TokenRevocation {

@@ -21,14 +21,15 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Revokes and admits users, with all their devices. Its methods block. Thread-safe.
+ * Revokes and readmits users and all their devices. Methods block. Thread-safe.
  *
- * <p>A user's revocation is one record, which gateways heed at once. Released gateways know only
- * clients, so each device is revoked too, and the nodes refuse to register further ones.
+ * <p>A user's revocation is a single record that gateways enforce immediately. Older gateways
+ * understand only client records, so each device is also revoked, and nodes reject new device
+ * registrations.
  */
 public final class Users {
 
-  /** The metadata of a device's revocation that is undone with its user's. */
+  /** Marks a device revocation that readmitting the user undoes. */
   private static final Bytes WITH_USER = Bytes.utf8("{\"with\":\"user\"}");
 
   private final VarveClient client;
@@ -38,11 +39,11 @@ public final class Users {
   }
 
   /**
-   * Shuts a user out, also one who has never logged in. May be repeated.
+   * Revokes a user, even one who has never logged in. Safe to repeat.
    *
-   * @param by who does it, for the log; empty = not said
-   * @return how many of the user's devices were revoked now
-   * @throws IdentityFormatException if the id can be no user's
+   * @param by the actor to record in the log; may be empty
+   * @return the number of devices that this call revoked
+   * @throws IdentityFormatException if the user id is invalid
    */
   public int revoke(String user, String by, Instant now) {
     client
@@ -73,10 +74,10 @@ public final class Users {
   }
 
   /**
-   * Lets a revoked user in again, on the devices that were not revoked by themselves.
+   * Readmits a revoked user. Individually revoked devices stay revoked.
    *
-   * @return how many devices were let in again
-   * @throws IdentityFormatException if the id can be no user's
+   * @return the number of devices readmitted
+   * @throws IdentityFormatException if the user id is invalid
    */
   public int admit(String user) {
     client
@@ -94,7 +95,7 @@ public final class Users {
         .contentType("application/json");
   }
 
-  /** The condition that a user was not revoked behind a position. */
+  /** Returns the condition that the user's record has not changed after {@code position}. */
   static ConcurrencyScope unchanged(String user, long position) {
     return new ConcurrencyScope(
         Filter.anyOf(
@@ -123,7 +124,7 @@ public final class Users {
                     IdentityRecords.CLIENT_REGISTERED, IdentityRecords.client(event).admit()));
   }
 
-  /** Goes through all clients: their records have no index by user. */
+  /** Scans all client records, since they are not indexed by user. */
   private List<String> devices(String user) {
     List<String> devices = new ArrayList<>();
     LatestOptions all =
@@ -141,7 +142,7 @@ public final class Users {
     return devices;
   }
 
-  /** Appends what follows from a client's newest record, if anything does, and says so. */
+  /** Updates a client's record, retrying on conflict. Returns whether an event was appended. */
   private boolean change(String clientId, Function<Optional<Event>, Optional<NewEvent>> next) {
     while (true) {
       LatestPage page =

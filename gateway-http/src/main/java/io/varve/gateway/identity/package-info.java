@@ -1,4 +1,4 @@
-/** Who a client is and what it may do: challenges, tokens, grants. */
+/** Authentication and authorization: challenges, tokens and grants. */
 @NullMarked
 package io.varve.gateway.identity;
 

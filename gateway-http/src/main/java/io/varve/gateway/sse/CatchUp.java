@@ -9,34 +9,33 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Reads what a stream lacks, a page at a time. Blocks; for threads that may. */
+/** Reads a stream's backlog one page at a time. Blocks. */
 final class CatchUp {
 
-  /** How many events a page may have. */
+  /** The maximum number of events per read. */
   private static final int MAX_EVENTS = 1_024;
 
-  /** An event's size in bytes as long as nobody knows better. */
+  /** The initial estimate of an event's size. */
   static final int TYPICAL_BYTES = 512;
 
   private CatchUp() {}
 
   /**
-   * Events in order.
+   * A page of the backlog.
    *
-   * @param frames the events
-   * @param upTo nothing that is selected lies between the last of them and this position, nor
-   *     before the first
+   * @param frames the events, in order
+   * @param upTo the page holds every selected event from the read's start up to this position
    */
   record Page(List<Frame> frames, long upTo) {}
 
   /**
-   * The next page.
+   * Reads the next page.
    *
-   * @param after behind this position
-   * @param atLeast from a node that has applied this position
-   * @param bytes take no further event past so many
-   * @param typicalBytes how large an event of these is, as far as is known: a node is asked for as
-   *     many as will fit, since what it sends in vain costs it and whoever shares its line
+   * @param after the exclusive start position
+   * @param atLeast the position that the serving node must have applied
+   * @param bytes the size limit per read; the first event is always included
+   * @param typicalBytes the estimated event size, used to request only as many events as fit,
+   *     because discarded events waste the node's time and shared bandwidth
    */
   static Page read(
       VarveClient client,
@@ -47,7 +46,7 @@ final class CatchUp {
       int typicalBytes) {
     int limit = Math.max(1, Math.min(MAX_EVENTS, bytes / Math.max(1, typicalBytes)));
     List<Frame> frames = new ArrayList<>();
-    // What all reads have reached: each further one need not go beyond those before it.
+    // The position that all reads so far have reached. Later reads can stop there.
     long upTo = Long.MAX_VALUE;
     for (ReadOptions.Builder options : reads) {
       upTo = read(client, options.limit(limit), after, upTo, atLeast, bytes, frames);

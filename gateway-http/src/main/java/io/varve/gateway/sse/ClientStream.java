@@ -14,38 +14,37 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's stream: what it is still to be sent, and how it comes by more.
+ * The state and send queue of one client's event stream.
  *
- * <p>Either it lacks events, and fetches them a page at a time, the next once its client has taken
- * most of the last; or it is live, and its feed offers it each event. One that cannot take what it
- * is offered lacks events again. {@code upTo} is its whole memory: everything it selects up to
- * there was queued, nothing behind it.
+ * <p>A stream is either catching up or live. While catching up, it fetches a page whenever the
+ * client has consumed most of the previous one. While live, its feed offers it each event; if the
+ * queue is full, it goes back to catching up. {@code upTo} is its only cursor: every selected event
+ * up to that position has been queued, and none after it.
  *
- * <p>The connection takes one piece at a time and says when it has: what lies in between is bounded
- * by that piece and the queue, and those by the stream's share. Thread-safe.
+ * <p>Only one chunk is in flight on the connection at a time. That chunk and the queue are bounded
+ * by the stream's memory share. Thread-safe.
  */
 final class ClientStream {
 
   private static final Duration RENEW_EVERY = Duration.ofMillis(1_500);
 
   private enum Mode {
-    /** It lacks events, and will fetch some when there is room. */
+    /** Catching up; fetches a page once the queue has space. */
     BEHIND,
-    /** It waits for a page, or to join its feed. */
+    /** Waiting for a page or to join the feed. */
     FETCHING,
-    /** Its feed offers it what comes. */
+    /** Receiving events from the feed. */
     LIVE,
-    /** It must say nothing of the log any more. */
+    /** Must send no more log data. */
     HALTED,
-    /** It says its last words. */
+    /** Sending the final frames. */
     ENDING,
-    /** It is over. */
     ENDED
   }
 
   /**
-   * Live events that come so soon after a write gather for the next: a write costs as much as
-   * dozens of them, for every stream.
+   * Live events arriving within this time of a write are batched, because each write to each stream
+   * costs as much as dozens of events.
    */
   private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -59,7 +58,7 @@ final class ClientStream {
   private final EventLoop loop;
   private final HttpResponseWriter out;
 
-  // Touched by the streams' thread only.
+  // Confined to the stream thread.
   @Nullable Feed feed;
   @Nullable Session session;
   final Backoff backoff = new Backoff(Retries.POLICY);
@@ -81,12 +80,12 @@ final class ClientStream {
   private int typicalBytes = CatchUp.TYPICAL_BYTES;
 
   /**
-   * A stream that waits to be started.
+   * Creates an unstarted stream.
    *
-   * @param after it lacks everything behind this position
-   * @param head the head that its client is told first
-   * @param loop the connection's thread
-   * @param out where it writes; headers have been written
+   * @param after the exclusive start position
+   * @param head the head reported in the hello frame
+   * @param loop the connection's event loop
+   * @param out the response, with headers already written
    */
   ClientStream(
       StreamContext streams,
@@ -115,7 +114,7 @@ final class ClientStream {
     return selection;
   }
 
-  /** Reads that together give what it is about. */
+  /** Returns the reads that together cover the selection. */
   List<ReadOptions.Builder> reads() {
     return selection.reads().stream()
         .map(read -> takesMissing ? read.tellMissing() : read)
@@ -126,7 +125,7 @@ final class ClientStream {
     return history;
   }
 
-  /** The head when it began: it has not caught up before it has reached that. */
+  /** Returns the head at the stream's start, which it must reach to count as caught up. */
   long head() {
     return head;
   }
@@ -139,38 +138,36 @@ final class ClientStream {
     return typicalBytes;
   }
 
-  /** Whether it lacks events that exist. */
   synchronized boolean isBehind() {
     return mode == Mode.BEHIND || mode == Mode.FETCHING;
   }
 
-  /** Whether its connection has ended. */
+  /** Whether the connection has ended. */
   synchronized boolean isOver() {
     return mode == Mode.ENDED;
   }
 
-  /** What lies here for its client, in bytes. */
   synchronized int bufferedBytes() {
     return queue.bytes();
   }
 
-  /** How long its client has taken nothing though there is something, in nanoseconds. */
+  /** Returns how long the client has left pending data unconsumed. */
   synchronized long stalledNanos(long nowNanos) {
     return queue.stalledNanos(nowNanos);
   }
 
   // ---- events ----
 
-  /** Says first words, and begins to fetch. */
+  /** Queues the initial frames and starts fetching. */
   synchronized void start(List<Frame> first) {
     if (mode == Mode.ENDED) {
-      return; // It went before it was its turn.
+      return; // The client has already disconnected.
     }
     first.forEach(this::add);
     schedule();
   }
 
-  /** A page that was fetched. */
+  /** Queues a fetched page. */
   void page(CatchUp.Page page) {
     synchronized (this) {
       if (mode != Mode.FETCHING) {
@@ -192,9 +189,9 @@ final class ClientStream {
   }
 
   /**
-   * The feed has all that it lacks.
+   * Queues the remaining backlog from the feed and switches to live mode.
    *
-   * @return whether it follows the feed from now on
+   * @return whether the stream is now live
    */
   boolean live(List<Frame> frames, long feedUpTo, boolean feedCaughtUp) {
     synchronized (this) {
@@ -214,9 +211,9 @@ final class ClientStream {
   }
 
   /**
-   * The next event it selects.
+   * Queues the next selected event from the feed.
    *
-   * @return false if it does not follow the feed any more
+   * @return false if the stream is no longer live
    */
   boolean offer(Frame frame) {
     synchronized (this) {
@@ -224,7 +221,7 @@ final class ClientStream {
         return false;
       }
       if (frame.position() <= upTo) {
-        // It had read further than the feed was.
+        // A catch-up read got ahead of the feed.
         return true;
       }
       int held = queue.bytes();
@@ -245,7 +242,7 @@ final class ClientStream {
     return isLive();
   }
 
-  /** Whether what waits may wait for more; then it is certain to be written soon. */
+  /** Returns whether to delay the write for batching, and if so schedules it. */
   private boolean gathers() {
     long left = writtenNanos + GATHER_NANOS - System.nanoTime();
     if (left <= 0 || queue.bytes() > streams.memory().share() / 4) {
@@ -265,7 +262,7 @@ final class ClientStream {
     drain();
   }
 
-  /** The feed has caught up with the log. */
+  /** Handles the feed reaching the head. Returns false if the stream is not live. */
   boolean caughtUp(long position) {
     synchronized (this) {
       if (mode != Mode.LIVE) {
@@ -278,7 +275,7 @@ final class ClientStream {
     return true;
   }
 
-  /** The feed has come so far. */
+  /** Advances to the feed's position. Returns false if the stream is not live. */
   boolean passed(long position, long nowNanos) {
     synchronized (this) {
       if (mode != Mode.LIVE) {
@@ -311,7 +308,7 @@ final class ClientStream {
         skipped >= Math.max(1, streams.options().checkpointPositions() / 2)
             || (skipped > 0
                 && nowNanos - toldNanos >= streams.options().checkpointInterval().toNanos());
-    // A client that takes nothing is told when it does: words for it must not pile up.
+    // Wait for an empty queue, so that checkpoints do not pile up for a stalled client.
     if (due && !queue.hasWaiting()) {
       add(Frame.checkpoint(upTo));
       told(upTo, nowNanos);
@@ -331,9 +328,9 @@ final class ClientStream {
     }
   }
 
-  // ---- time ----
+  // ---- periodic checks ----
 
-  /** Looks after what time brings. Called by the streams' thread. */
+  /** Checks for due heartbeats, timeouts and token expiry. Runs on the stream thread. */
   void tick(long nowNanos, Instant now) {
     StreamOptions options = streams.options();
     boolean cut = false;
@@ -358,8 +355,7 @@ final class ClientStream {
       if (left.isNegative() || left.isZero()) {
         end(List.of(Frame.reauthenticate(expires)));
       } else if (known.caller().renewable()) {
-        // Again and again: the login may not be renewed yet, or another gateway was shown the new
-        // one.
+        // Keep asking: the login may not be renewed yet, or the renewal went to another gateway.
         if (known.isEnding(now) && nowNanos - askedToRenewNanos >= RENEW_EVERY.toNanos()) {
           askedToRenewNanos = nowNanos;
           addUnlessEnding(Frame.renew(expires));
@@ -384,14 +380,14 @@ final class ClientStream {
     }
   }
 
-  /** Does without the notice: the token was about to end when the stream began. */
+  /** Suppresses the expiry notice, for a token that was already about to expire at the start. */
   void expectExpiry() {
     toldOfExpiry = true;
   }
 
   // ---- ending ----
 
-  /** Says nothing of the log any more; {@link #end} is to follow. */
+  /** Stops sending log data. The caller must then call {@link #end}. */
   synchronized void halt() {
     if (mode != Mode.ENDING && mode != Mode.ENDED) {
       queue.clear();
@@ -400,8 +396,8 @@ final class ClientStream {
   }
 
   /**
-   * Says last words and ends. What has not gone out yet is left out: the client resumes behind what
-   * it has got.
+   * Sends the final frames and ends the stream. Queued frames are dropped; the client resumes from
+   * the last position it received.
    */
   void end(List<Frame> last) {
     synchronized (this) {
@@ -416,12 +412,12 @@ final class ClientStream {
     schedule();
   }
 
-  /** Ends the connection, or the stream of it, at once. */
+  /** Aborts the connection, or the HTTP/2 stream. */
   void cut() {
     out.abort();
   }
 
-  /** The connection has ended, from whichever side. */
+  /** Releases buffers after either side has ended the connection. */
   synchronized void ended() {
     queue.clear();
     queue.taken();
@@ -440,9 +436,7 @@ final class ClientStream {
     loop.execute(this::drain);
   }
 
-  /**
-   * Hands the next piece to the connection if it has taken the last. On the connection's thread.
-   */
+  /** Writes the next chunk if the previous one was consumed. Runs on the event loop. */
   private void drain() {
     List<Frame> taken;
     boolean close = false;
@@ -477,7 +471,7 @@ final class ClientStream {
   private void write(List<Frame> frames, long live) {
     HttpData data = FrameQueue.joined(frames);
     if (!out.tryWrite(data)) {
-      // It is over; whoever waits for that is told by the connection.
+      // The response is closed; its completion callback cleans up.
       return;
     }
     CompletableFuture<Void> unused =

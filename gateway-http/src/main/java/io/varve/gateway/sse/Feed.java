@@ -20,16 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One upstream subscription, and the streams that follow it live. It begins at the head; what lies
- * before, streams read for themselves. Everything happens on the streams' thread, so an event is
- * offered to each member exactly once, between the events before and behind it.
+ * One upstream subscription, fanned out to live streams (its members). A feed starts at the head;
+ * streams read older events themselves. All work runs on the stream thread, so each member is
+ * offered each event exactly once, in order.
  */
 final class Feed {
   private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
 
-  /**
-   * Items under way from the client to the streams' thread; the client fetches no more than those.
-   */
+  /** Backpressure: the maximum items in flight from the subscription to the stream thread. */
   private static final int DEMAND = 8;
 
   private final StreamContext streams;
@@ -52,9 +50,9 @@ final class Feed {
   private long idleSinceNanos = System.nanoTime();
 
   /**
-   * A feed that is to be opened.
+   * Creates an unopened feed.
    *
-   * @param ringBytes how many bytes of recent events it keeps
+   * @param ringBytes the size of the buffer of recent events
    */
   Feed(
       StreamContext streams,
@@ -77,12 +75,12 @@ final class Feed {
     return closed;
   }
 
-  /** A stream will come back to this feed whenever it has caught up. */
+  /** Counts a stream that will join this feed whenever it has caught up. */
   void attach() {
     attached++;
   }
 
-  /** A stream has ended. */
+  /** Removes a stream that has ended. */
   void detach(ClientStream stream) {
     attached--;
     members.remove(stream);
@@ -90,22 +88,24 @@ final class Feed {
     idleSinceNanos = System.nanoTime();
   }
 
-  /** Whether no stream has needed it for a time. */
+  /** Whether no stream has been attached for {@code linger}. */
   boolean isIdle(Duration linger, long nowNanos) {
     return attached == 0 && nowNanos - idleSinceNanos >= linger.toNanos();
   }
 
-  /** What became of a wish to join. */
+  /** The outcome of {@link #join}. */
   enum Join {
-    /** The stream was given what it lacked and is a member now, or got the next part of it. */
+    /** The stream received its whole backlog and joined, or received the next page. */
     SERVED,
     /** The feed is not open yet; the stream will fetch again when it is. */
     WAITS,
-    /** What the stream lacks is not in memory: it has to be read. */
+    /** The backlog is not in memory and must be read from the log. */
     MISSED
   }
 
-  /** Makes a stream a member if what it lacks is in memory. */
+  /**
+   * Serves a stream's backlog from memory if possible, and adds the stream once it is caught up.
+   */
   Join join(ClientStream stream) {
     Ring recent = ring;
     if (recent == null) {
@@ -137,12 +137,12 @@ final class Feed {
     return Join.SERVED;
   }
 
-  /** How far it is: a read must reach that for the stream to join. */
+  /** Returns the feed's position, which a catch-up read must reach for its stream to join. */
   long upTo() {
     return upTo;
   }
 
-  /** Tells members how far the log is without anything for them. */
+  /** Reports the feed's position to all members, so that they can send checkpoints. */
   void sweep(long nowNanos) {
     sweptUpTo = upTo;
     if (ring != null) {
@@ -152,7 +152,7 @@ final class Feed {
 
   // ---- upstream ----
 
-  /** Begins at the head. */
+  /** Subscribes at the current head. */
   void open() {
     if (closed) {
       return;
@@ -222,7 +222,7 @@ final class Feed {
     }
   }
 
-  /** The client goes on with another node by itself; what it gives up is tried again from here. */
+  /** Handles a failure that the client's own failover did not resolve, retrying if transient. */
   private void failed(Throwable failure, Runnable again) {
     if (closed) {
       return;
@@ -238,7 +238,7 @@ final class Feed {
       followers.addAll(waiting);
       waiting.clear();
       close();
-      // What has expired under the feed need not be theirs: each finds that out by reading.
+      // The expired events may not affect every stream; each finds out when it reads again.
       Throwable told =
           Problems.unwrap(failure) instanceof EventsGoneException
               ? new UnavailableException("the feed fell behind", failure)
@@ -257,7 +257,7 @@ final class Feed {
     history.feeds.closed(selection, this);
   }
 
-  /** Hands what the client delivers to the streams' thread, a few items at a time. */
+  /** Forwards subscription items to the stream thread, a few at a time. */
   private final class Upstream implements Flow.Subscriber<SubscriptionItem> {
     private Flow.@Nullable Subscription subscription;
 
@@ -295,7 +295,7 @@ final class Feed {
 
     @Override
     public void onComplete() {
-      // The client was closed: the history is over, or the gateway stops.
+      // The client was closed because the log was replaced or the gateway is stopping.
       streams
           .thread()
           .execute(

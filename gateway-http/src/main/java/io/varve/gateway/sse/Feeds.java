@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The subscriptions of one log that streams share.
+ * The shared upstream subscriptions of one log.
  *
- * <p>A selection is followed by a subscription of its own as long as there are few of them; past
- * that, streams share one subscription of the whole log, out of which the gateway picks. So a few
- * followers of a huge log cost what they need, and very many cost the log, once.
+ * <p>Each selection gets its own subscription, up to a limit. Beyond that, streams share one
+ * subscription to the whole log, which the gateway filters. A few streams thus transfer only their
+ * own events, and many streams transfer the log only once.
  *
- * <p>Used by the streams' thread, but for {@link #count}.
+ * <p>Confined to the stream thread, except for {@link #count}.
  */
 final class Feeds {
   private static final Selection WHOLE_LOG = new Selection.WholeLog();
@@ -23,21 +23,18 @@ final class Feeds {
   private final Map<Selection, Feed> bySelection = new HashMap<>();
   private volatile int count;
 
-  /** Makes a feed that is not open yet, which keeps so many bytes of recent events. */
+  /** Creates an unopened feed that buffers {@code ringBytes} of recent events. */
   @FunctionalInterface
   interface Maker {
-    /** The feed. */
     Feed make(Selection selection, long ringBytes);
   }
 
-  /** What one log's feeds may take: see the constructor. */
+  /** The limits for one log's feeds, as passed to the constructor. */
   record Share(int maxSelections, long ringBytes) {}
 
   /**
-   * No feeds yet.
-   *
-   * @param maxSelections how many selections may have one of their own
-   * @param ringBytes how many bytes of recent events all feeds keep: half of them the whole log's
+   * @param maxSelections the maximum number of selections with their own feed
+   * @param ringBytes the total size of the feeds' buffers; half is for the whole-log feed
    */
   Feeds(int maxSelections, long ringBytes, Maker maker) {
     this.maxSelections = maxSelections;
@@ -45,7 +42,7 @@ final class Feeds {
     this.maker = maker;
   }
 
-  /** The feed that a stream of a selection follows; opens one if there is none. */
+  /** Returns the feed for a selection, opening one if necessary. */
   Feed of(Selection selection) {
     Feed existing = bySelection.get(selection);
     if (existing != null) {
@@ -74,17 +71,15 @@ final class Feeds {
     return feed;
   }
 
-  /** How many there are. Any thread may ask. */
+  /** Returns the number of feeds. Thread-safe. */
   int count() {
     return count;
   }
 
-  /** Tells all who follow how far the log is without anything for them. */
   void sweep(long nowNanos) {
     bySelection.values().forEach(feed -> feed.sweep(nowNanos));
   }
 
-  /** Closes those that no stream has needed for a time. */
   void closeIdle(Duration linger, long nowNanos) {
     for (Feed feed : List.copyOf(bySelection.values())) {
       if (feed.isIdle(linger, nowNanos)) {
@@ -97,7 +92,7 @@ final class Feeds {
     List.copyOf(bySelection.values()).forEach(Feed::close);
   }
 
-  /** A feed has closed. */
+  /** Removes a feed that has closed. */
   void closed(Selection selection, Feed feed) {
     bySelection.remove(selection, feed);
     count = bySelection.size();

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives streams the events they lack: from the memory of their feed if they are there, else by
- * reading them, which waits on a few threads of its own.
+ * Supplies streams with their backlog: from the feed's buffer if possible, otherwise by blocking
+ * reads on a small thread pool.
  */
 final class Fetcher {
   private static final Logger LOG = LoggerFactory.getLogger(Fetcher.class);
 
-  /** How long a page waits when memory is short. */
+  /** The delay of a fetch while the memory budget is exceeded. */
   private static final Duration SHORTAGE = Duration.ofMillis(100);
 
   private final StreamContext streams;
@@ -28,7 +28,7 @@ final class Fetcher {
 
   Fetcher(StreamContext streams) {
     this.streams = streams;
-    // At most one task of each stream waits here.
+    // The queue holds at most one task per stream.
     this.readers =
         new ThreadPoolExecutor(
             streams.options().readers(),
@@ -39,12 +39,12 @@ final class Fetcher {
             StreamThread.daemon("varve-gateway-reads"));
   }
 
-  /** A stream lacks events. Any thread may say so. */
+  /** Schedules {@link #fetch} from any thread. */
   void fetchSoon(ClientStream stream) {
     streams.thread().execute(() -> fetch(stream));
   }
 
-  /** Gives a stream what it lacks, or has it read. On the streams' thread. */
+  /** Serves the backlog from the feed, or submits a read. Runs on the stream thread. */
   void fetch(ClientStream stream) {
     if (stream.isOver() || stream.history().isOver()) {
       return;
@@ -97,11 +97,11 @@ final class Fetcher {
     }
   }
 
-  /** Ends a stream that cannot be given what it lacks. */
+  /** Ends a stream whose backlog cannot be fetched. */
   void fail(ClientStream stream, Throwable failure) {
     stream.history().noticed(failure);
     if (stream.history().isOver()) {
-      // Another log: it is told so.
+      // The log was replaced; Streams sends the reset.
       return;
     }
     Problem problem = Problems.of(failure);
@@ -111,7 +111,7 @@ final class Fetcher {
             : List.of(Frame.problem(problem)));
   }
 
-  /** Ends what is being read. */
+  /** Interrupts running reads. */
   void close() {
     readers.shutdownNow();
   }

@@ -12,18 +12,17 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Something a stream says, as the bytes that go out; shared by all streams that say it. By the
- * format of server-sent events (WHATWG HTML, section 9.2).
+ * An encoded Server-Sent Events message (WHATWG HTML, section 9.2), shared by all streams that send
+ * it.
  *
- * @param position the log's event, or 0
- * @param recorded when it was recorded; only with an event of the log
- * @param subject what a stream that leaves things out goes by; only with an event that an
- *     application wrote
- * @param data the bytes; on the heap, so that nobody has to release them
+ * @param position the event's position, or 0 for a control frame
+ * @param recorded the event's recorded time; empty for a control frame
+ * @param subject the attributes that {@link Omissions} tests; only for application events
+ * @param data the encoded bytes; on the heap, so they need no release
  */
 record Frame(long position, Optional<Instant> recorded, Optional<Subject> subject, HttpData data) {
 
-  /** What an event is about, and who pushed it. */
+  /** An event's source, key, origin and payload size. */
   record Subject(
       String source,
       String key,
@@ -34,10 +33,10 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
 
   static final Frame HEARTBEAT = of(": heartbeat\n\n");
 
-  /** What a frame costs beside its bytes. */
+  /** A frame's memory use in addition to its data. */
   private static final int OVERHEAD_BYTES = 64;
 
-  /** An event of the log. Its JSON has no line breaks: strings have them escaped. */
+  /** Encodes an event. Its JSON fits on one line, since line breaks in strings are escaped. */
   static Frame of(Event event) {
     boolean tellsOfGone = event.isErased() || event.isErasureNotice() || event.isMissing();
     return new Frame(
@@ -57,8 +56,8 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
   }
 
   /**
-   * This event for the device that pushed it: without its payload, and with the name of the field
-   * that is left out.
+   * Returns a copy for the device that pushed the event, which omits the payload and names the
+   * omitted field.
    */
   Frame withoutPayload() {
     String text = data.toStringUtf8();
@@ -137,7 +136,7 @@ record Frame(long position, Optional<Instant> recorded, Optional<Subject> subjec
     return named("problem", problem.toJson());
   }
 
-  /** What it takes in memory, in bytes. */
+  /** Returns the memory use in bytes. */
   int size() {
     return data.length() + OVERHEAD_BYTES;
   }

@@ -8,12 +8,12 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * What one stream still has to send: frames that wait, and the piece of them that its connection is
- * taking. Counted in {@link StreamMemory}. Not thread-safe.
+ * One stream's unsent data: queued frames and the chunk in flight, both charged to {@link
+ * StreamMemory}. Not thread-safe.
  */
 final class FrameQueue {
 
-  /** How much goes to the connection at once, in bytes; a larger frame goes alone. */
+  /** The maximum chunk size. A larger frame is sent alone. */
   private static final int PIECE_BYTES = 64 << 10;
 
   private final StreamMemory memory;
@@ -32,22 +32,21 @@ final class FrameQueue {
     memory.add(frame.size());
   }
 
-  /** Whether frames wait to be taken. */
   boolean hasWaiting() {
     return !waiting.isEmpty();
   }
 
-  /** Whether the connection has taken everything. */
+  /** Whether nothing is queued or in flight. */
   boolean isEmpty() {
     return waiting.isEmpty() && pieceBytes == 0;
   }
 
-  /** What lies here for the client, in bytes. */
+  /** Returns the bytes queued or in flight. */
   int bytes() {
     return waitingBytes + pieceBytes;
   }
 
-  /** The next piece; nothing while the connection has not taken the last one. */
+  /** Dequeues the next chunk, or nothing while the previous one is in flight. */
   List<Frame> take() {
     List<Frame> piece = new ArrayList<>();
     if (pieceBytes > 0) {
@@ -69,31 +68,31 @@ final class FrameQueue {
     return piece;
   }
 
-  /** The connection has taken the last piece. */
+  /** Marks the chunk in flight as consumed. */
   void taken() {
     memory.add(-pieceBytes);
     pieceBytes = 0;
     activeNanos = System.nanoTime();
   }
 
-  /** Drops what waits. */
+  /** Drops the queued frames, but not the chunk in flight. */
   void clear() {
     waiting.clear();
     memory.add(-waitingBytes);
     waitingBytes = 0;
   }
 
-  /** For how long the connection has not taken what it was given, in nanoseconds. */
+  /** Returns how long the current chunk has been in flight. */
   long stalledNanos(long nowNanos) {
     return pieceBytes > 0 ? nowNanos - activeNanos : 0;
   }
 
-  /** Whether there was nothing to send for some time. */
+  /** Whether the queue has been empty for the given time. */
   boolean isSilent(Duration time, long nowNanos) {
     return isEmpty() && nowNanos - activeNanos >= time.toNanos();
   }
 
-  /** The bytes of a piece. A single frame's are shared with other streams. */
+  /** Concatenates a chunk's frames. A single frame's bytes are shared, not copied. */
   static HttpData joined(List<Frame> piece) {
     if (piece.size() == 1) {
       return piece.get(0).data();

@@ -4,7 +4,7 @@ import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import java.util.function.Consumer;
 
-/** Knows which history the log has now, and tells when it is replaced. Thread-safe. */
+/** Tracks a log's current {@link LogHistory} and reports its replacement. Thread-safe. */
 final class LogHistories {
   private final Cluster cluster;
   private final StreamContext streams;
@@ -14,9 +14,7 @@ final class LogHistories {
   private volatile LogHistory current;
 
   /**
-   * Begins with the log as it is.
-   *
-   * @param ended is told each history that is over, once, by any thread
+   * @param ended called once for each replaced history, on any thread
    */
   LogHistories(
       Cluster cluster,
@@ -30,7 +28,7 @@ final class LogHistories {
     this.fetcher = fetcher;
     this.ended = ended;
     this.current = new LogHistory(cluster.client(), this, streams, fetcher, share);
-    // Told before asked: one that takes this one's place in between is not missed.
+    // Register before checking, so that a replacement in between is not missed.
     cluster.onReplaced(this::look);
     look();
   }
@@ -43,10 +41,10 @@ final class LogHistories {
     return current;
   }
 
-  /** A call with a history's client failed. */
+  /** Handles the failure of a call made with a history's client. */
   void noticed(LogHistory used, Throwable failure) {
     cluster.noticed(used.client, failure);
-    look(); // Whoever noticed it first may not have told it yet.
+    look(); // Another thread may have replaced the client but not yet run the callbacks.
   }
 
   private void look() {

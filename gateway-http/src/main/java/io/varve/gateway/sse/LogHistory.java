@@ -5,9 +5,8 @@ import io.varve.gateway.cluster.Cluster;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The log for as long as it has one identity: the client that insists on it, and the subscriptions
- * that streams share. When the log gets another identity, this is over and a new one begins, so
- * that no stream mixes two.
+ * The client and feeds bound to one log identity. When the identity changes, this history ends and
+ * a new one starts, so that no stream mixes events from both.
  */
 final class LogHistory {
   final VarveClient client;
@@ -55,7 +54,7 @@ final class LogHistory {
     over = true;
   }
 
-  /** A call with its client failed. Afterwards it is over if that was because it is. */
+  /** Handles a failed call. On return, {@link #isOver} is true if the log was replaced. */
   void noticed(Throwable failure) {
     all.noticed(this, failure);
   }

@@ -11,9 +11,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The streams that follow one feed live, found by what an event says: its source and that source's
- * beginnings are looked up, and each different filter is asked once, however many streams there
- * are. Used by one thread.
+ * A feed's live streams, indexed for fan-out. Sources and prefixes are hash lookups, and each
+ * distinct filter is evaluated once per event. Not thread-safe.
  */
 final class Members {
   private final Selection ofFeed;
@@ -24,9 +23,7 @@ final class Members {
   private final Map<Selection, Set<ClientStream>> byFilter = new HashMap<>();
 
   /**
-   * No streams yet.
-   *
-   * @param ofFeed what the feed follows: streams of just that take all of it
+   * @param ofFeed the feed's selection; streams with the same selection need no filtering
    */
   Members(Selection ofFeed) {
     this.ofFeed = ofFeed;
@@ -78,7 +75,7 @@ final class Members {
     }
   }
 
-  /** Offers an event to those it is for; those who cannot take it are no members any more. */
+  /** Offers an event to the matching streams and removes those that decline it. */
   void offer(Event event, Supplier<Frame> frame) {
     List<ClientStream> full = new ArrayList<>(0);
     offer(takeEverything, frame, full);
@@ -99,7 +96,7 @@ final class Members {
     full.forEach(this::remove);
   }
 
-  /** Tells all; those who answer false are no members any more. */
+  /** Calls {@code told} on every stream and removes those for which it returns false. */
   void tell(Predicate<ClientStream> told) {
     List<ClientStream> gone = new ArrayList<>(0);
     for (ClientStream stream : all) {
@@ -110,7 +107,7 @@ final class Members {
     gone.forEach(this::remove);
   }
 
-  /** All of them; none is a member afterwards. */
+  /** Removes and returns all streams. */
   List<ClientStream> dismiss() {
     List<ClientStream> dismissed = List.copyOf(all);
     all.clear();

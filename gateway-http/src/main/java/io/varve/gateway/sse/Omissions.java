@@ -9,15 +9,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What one client has asked its stream to leave out. Unlike a {@link Selection} it does not decide
- * what is read, so streams that differ in it still share their feed and its frames.
+ * The events and payloads that one client asked to omit. Unlike a {@link Selection}, omissions do
+ * not affect reads, so streams that differ only here share a feed and its frames.
  *
- * @param parts the sources and prefixes of the stream, if only some keys of some are wanted
- * @param own the buffer whose payloads the client has
+ * @param parts the keys wanted from each source and prefix; empty if all are wanted
+ * @param own the buffer whose payloads the client already has
  */
 record Omissions(List<Part> parts, Optional<Own> own) {
 
-  /** A smaller payload is sent: leaving it out would save next to nothing. */
+  /** Smaller payloads are always sent, since omitting them saves almost nothing. */
   static final int LEAST_PAYLOAD_BYTES = 64;
 
   /** The keys that begin with {@code keyPrefix} in a source, or in all sources of a prefix. */
@@ -28,7 +28,7 @@ record Omissions(List<Part> parts, Optional<Own> own) {
     }
   }
 
-  /** The events of a buffer from a number on. */
+  /** A buffer's events, starting at sequence number {@code from}. */
   record Own(String clientId, String bufferId, long from) {
     boolean has(Frame.Subject event) {
       return event.bufferId().equals(bufferId)
@@ -37,12 +37,12 @@ record Omissions(List<Part> parts, Optional<Own> own) {
     }
   }
 
-  /** Reads them from the query of a stream of these sources and prefixes. */
+  /** Parses the omissions for a stream of the given sources and prefixes. */
   static Omissions of(Query query, Set<String> sources, Set<String> prefixes) {
     return new Omissions(parts(query, sources, prefixes), own(query));
   }
 
-  /** What the client is sent of a frame. */
+  /** Returns the frame to send, possibly without its payload, or empty to skip it. */
   Optional<Frame> apply(Frame frame) {
     if (frame.subject().isEmpty()) {
       return Optional.of(frame);

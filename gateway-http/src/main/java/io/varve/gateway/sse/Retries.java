@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Which failures pass by themselves, and how soon the gateway tries again. */
+/** Classifies transient failures and defines the retry backoff. */
 final class Retries {
 
   static final RetryPolicy POLICY =
@@ -23,13 +23,13 @@ final class Retries {
 
   private Retries() {}
 
-  /** Of the cluster: for the gateway to try again. */
+  /** Whether the gateway should retry a failed cluster call. */
   static boolean isWorthwhile(Throwable failure) {
     return Problems.unwrap(failure) instanceof VarveException varve
         && PASSING.contains(varve.code());
   }
 
-  /** Of the cluster or of the gateway itself: for its clients to come again. */
+  /** Whether an HTTP client should retry after this problem. */
   static boolean isWorthwhile(Problem problem) {
     return PASSING_PROBLEMS.contains(problem.code());
   }

@@ -12,12 +12,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest events of a feed: all of those behind a position, the floor. Each is serialized once,
- * when somebody first wants it. Used by one thread.
+ * A buffer of a feed's recent events: all events after a position called the floor. Each event is
+ * serialized once, on first use. Not thread-safe.
  */
 final class Ring {
 
-  /** What an event takes beside its payload and metadata, roughly, in bytes. */
+  /** An event's approximate memory use, excluding payload and metadata. */
   private static final int OVERHEAD_BYTES = 768;
 
   private final long limitBytes;
@@ -26,26 +26,24 @@ final class Ring {
   private long floor;
 
   /**
-   * An empty ring.
+   * Creates an empty ring.
    *
-   * @param limitBytes how many bytes of events it keeps, roughly; one event is kept whatever its
-   *     size
-   * @param floor it will hold all events behind this position
+   * @param limitBytes the approximate capacity; one event is kept regardless of size
+   * @param floor the exclusive start position
    */
   Ring(long limitBytes, long floor) {
     this.limitBytes = limitBytes;
     this.floor = floor;
   }
 
-  /** The position behind which it has everything. */
   long floor() {
     return floor;
   }
 
-  /** Adds the next event, and drops the oldest while there is too much. */
+  /** Adds the next event and evicts the oldest while over capacity. */
   Recent add(Event event) {
     if (event.isErasureNotice()) {
-      // Whoever lacks some of these reads them from the log, where the erased ones are stubs.
+      // Buffered events may have been erased. Make streams read the log, which has the stubs.
       events.clear();
       bytes = 0;
       floor = event.position() - 1;
@@ -62,7 +60,7 @@ final class Ring {
   }
 
   /**
-   * The events behind a position that are wanted, in order.
+   * Returns the matching events after a position, in order.
    *
    * @param after at or above the floor
    */
@@ -81,7 +79,7 @@ final class Ring {
     return found;
   }
 
-  /** An event, and what goes out for it. */
+  /** An event and its lazily encoded frame. */
   static final class Recent {
     private Event event;
     private @Nullable Frame frame;
@@ -89,7 +87,7 @@ final class Ring {
 
     private Recent(Event event) {
       this.event = event;
-      // As an event it is as large as its payload; as text at most a third larger, base64.
+      // Base64 makes the frame up to a third larger than the payload.
       this.size = OVERHEAD_BYTES + 4L * (event.data().size() + event.metadata().size()) / 3;
     }
 
@@ -102,7 +100,7 @@ final class Ring {
       if (made == null) {
         made = Frame.of(event);
         frame = made;
-        // Its labels still tell who wants it; what it carries lies in the frame now.
+        // The frame now holds the payload, so keep only the labels needed for matching.
         event = labelsOf(event);
       }
       return made;

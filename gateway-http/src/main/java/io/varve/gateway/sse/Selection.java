@@ -18,27 +18,26 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What a stream is about. Two that select the same by the same words are equal, whatever the order
- * they were named in, so that their streams share what is upstream.
+ * The events that a stream selects. Equality ignores the order of names and filter items, so that
+ * equivalent streams share a feed.
  */
 sealed interface Selection {
 
-  /** What the log takes as items of one filter. */
+  /** The node's limit on items in a subscription filter. */
   int MAX_FILTER_ITEMS = 16;
 
-  /** Whether an event is one of them. */
   boolean includes(Event event);
 
-  /** A subscription of exactly these events; empty when one subscription cannot name them. */
+  /** Returns a subscription to exactly these events, or empty if one cannot express them. */
   Optional<SubscribeOptions.Builder> subscription();
 
   /** Reads that together give exactly these events. */
   List<ReadOptions.Builder> reads();
 
   /**
-   * Passes if the caller may read all of this.
+   * Checks that the caller may read the whole selection.
    *
-   * @throws ProblemException if not
+   * @throws ProblemException otherwise
    */
   void requireRead(Caller caller);
 
@@ -66,8 +65,8 @@ sealed interface Selection {
   }
 
   /**
-   * Those of some sources, and of all sources of some prefixes. What a prefix covers is not named
-   * again, so an event is selected for one reason at most.
+   * Selects by source name and source prefix. Entries that a prefix covers are dropped, so an event
+   * matches at most one entry.
    */
   record Sources(SortedSet<String> names, SortedSet<String> prefixes) implements Selection {
     Sources(SortedSet<String> names) {
@@ -143,10 +142,7 @@ sealed interface Selection {
     }
   }
 
-  /**
-   * Those that a filter matches, and perhaps the notices of erasures in the sources that it can
-   * select from.
-   */
+  /** Selects by filter, optionally adding the erasure notices of sources that it could match. */
   record Matching(Filter filter, boolean notices) implements Selection {
     Matching(Filter filter) {
       this(filter, false);

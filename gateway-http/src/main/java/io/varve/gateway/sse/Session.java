@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** The streams that were opened with the same credentials. Used by the streams' thread. */
+/** The streams opened with the same credentials. Confined to the stream thread. */
 final class Session {
   private static final Duration RENEWAL_TIME = Duration.ofSeconds(12);
 
@@ -26,7 +26,7 @@ final class Session {
     this.caller = caller;
   }
 
-  /** Of a request, what tells who makes it. */
+  /** Returns only the request's credential headers. */
   static RequestHeaders credentials(RequestHeaders headers) {
     RequestHeadersBuilder kept = RequestHeaders.builder(HttpMethod.GET, "/v1/stream");
     headers
@@ -50,7 +50,7 @@ final class Session {
     return caller.expires();
   }
 
-  /** Whether its token can be renewed, and it is time for that. */
+  /** Whether the token is renewable and due for renewal. */
   boolean isEnding(Instant now) {
     return caller.renewable() && expires().filter(now.plus(RENEWAL_TIME)::isAfter).isPresent();
   }

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose streams are open: those with the same credentials are one {@link Session}, which is shown
- * to the authenticator again and again, so that who is revoked is told nothing more. Used by the
- * streams' thread.
+ * Groups open streams into a {@link Session} per set of credentials, and periodically
+ * reauthenticates each so that revoked callers stop receiving events. Confined to the stream
+ * thread.
  */
 final class Sessions {
   private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
@@ -32,7 +32,6 @@ final class Sessions {
     this.streams = streams;
   }
 
-  /** A stream begins. */
   void add(ClientStream stream, RequestHeaders credentials, Caller caller) {
     Session session =
         byCredentials.computeIfAbsent(credentials, unknown -> new Session(unknown, caller));
@@ -46,7 +45,6 @@ final class Sessions {
     }
   }
 
-  /** A stream has ended. */
   void remove(ClientStream stream) {
     Session session = stream.session;
     if (session == null) {
@@ -58,10 +56,7 @@ final class Sessions {
     }
   }
 
-  /**
-   * Asks the authenticator about those it has not seen for a time, and those that may have been
-   * renewed.
-   */
+  /** Reauthenticates sessions that are due for a check or may have been renewed. */
   void recheck(long nowNanos) {
     for (Session session : List.copyOf(byCredentials.values())) {
       if (!session.checking

@@ -4,13 +4,9 @@ import java.time.Clock;
 import java.time.Instant;
 
 /**
- * What every part of the streams needs.
+ * Dependencies shared by all stream components.
  *
- * @param options their bounds
- * @param clock what time it is: tokens end by it
- * @param thread owns what they share
- * @param memory what lies here for their clients
- * @param metrics where they count
+ * @param clock the clock for token expiry
  */
 record StreamContext(
     StreamOptions options,

@@ -2,10 +2,7 @@ package io.varve.gateway.sse;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * How much lies here for the clients of all streams, and how much of it one stream may hold.
- * Thread-safe.
- */
+/** The memory budget for all streams' send queues, and each stream's share. Thread-safe. */
 final class StreamMemory {
   private final long limit;
   private final int mostOfOne;
@@ -13,10 +10,10 @@ final class StreamMemory {
   private volatile int share;
 
   /**
-   * Memory of which nothing is taken.
+   * Creates an empty memory budget.
    *
-   * @param limit what all streams together should hold at most, in bytes
-   * @param mostOfOne what one stream may hold however few there are, in bytes
+   * @param limit the soft limit for all streams, in bytes
+   * @param mostOfOne the maximum share of one stream, in bytes
    */
   StreamMemory(long limit, int mostOfOne) {
     this.limit = limit;
@@ -24,28 +21,27 @@ final class StreamMemory {
     this.share = mostOfOne;
   }
 
-  /** Divides it among so many streams. Their shares never get so small that nothing moves. */
+  /** Recomputes the share, keeping it large enough for every stream to make progress. */
   void divideAmong(int streams) {
     long each = Math.min(limit / Math.max(1, streams), mostOfOne);
     share = (int) Math.max(StreamOptions.LEAST_SHARE_BYTES, each);
   }
 
-  /** How much one stream may hold now, in bytes. */
+  /** Returns the current per-stream limit in bytes. */
   int share() {
     return share;
   }
 
-  /** So many bytes more lie here; fewer, if negative. */
+  /** Charges bytes to the budget, or releases them if negative. */
   void add(long more) {
     bytes.addAndGet(more);
   }
 
-  /** How many bytes lie here. */
   long bytes() {
     return bytes.get();
   }
 
-  /** How many bytes there are too many; 0 or less when there is room. */
+  /** Returns the bytes over the limit; zero or negative when within it. */
   long excess() {
     return bytes.get() - limit;
   }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
-/** What streams cost and how late they are. Thread-safe. */
+/** Stream throughput and latency metrics. Thread-safe. */
 final class StreamMetrics {
   private final Counter events;
   private final Counter bytes;
@@ -31,13 +31,13 @@ final class StreamMetrics {
     delivery = registry.timer("varve_gateway_stream_delivery");
   }
 
-  /** Events and bytes were handed to a connection. */
+  /** Counts events and bytes handed to a connection. */
   void sent(int count, long size) {
     events.inc(count);
     bytes.inc(size);
   }
 
-  /** A live event was handed to a connection. */
+  /** Records the delivery latency of a live event. */
   void delivered(Instant recorded, Instant now) {
     // The leader's clock may be ahead of this one.
     Duration lag = Duration.between(recorded, now);

@@ -5,33 +5,32 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Bounds of {@link StreamService}. Immutable.
+ * Limits and timeouts of {@link StreamService}. Immutable.
  *
- * @param maxStreams how many streams may be open; a further one is answered 429. Default 10,000
- * @param maxStreamsPerClient how many of them one client may have open; in open mode, where nobody
- *     knows who asks, only {@code maxStreams} counts. Default 32
- * @param maxSelections how many different selections (a source, a set of up to 16 sources, a
- *     filter) are followed by an upstream subscription of their own; streams of further ones share
- *     one subscription of the whole log, out of which the gateway picks. Default 64
- * @param bufferBytes how many bytes may lie here for all clients together, beside the rings; each
- *     stream's share is this by the number of streams, at least 4 KiB, at most {@code
- *     streamBufferBytes}. Past its share a stream is caught up at its client's pace. Default 64 MiB
- * @param streamBufferBytes how many of them one stream may take. Default 256 KiB
- * @param ringBytes how many bytes of recent events are kept for those who join or were slow: half
- *     of them for the whole log, the rest for the selections. Default 32 MiB
- * @param readers how many threads read older events. Default 4
- * @param heartbeat after how much silence a comment is sent. Default 15 s
- * @param recheck how often each token in use is shown to the authenticator again. Default 5 s
- * @param expiryNotice how long before its token ends a client is told, once. Default 60 s
- * @param checkpointPositions how many positions may go by without a match before a checkpoint tells
- *     of it. Default 10,000
- * @param checkpointInterval after how long a shorter stretch is told of. Default 30 s
- * @param linger how long an upstream subscription without streams is kept for the next one. Default
- *     10 s
- * @param stallLimit after how long a client that takes nothing of what was sent loses its
- *     connection; it resumes when it comes back. One that vanished without a word holds its place
- *     as long. Default 2 min
- * @param drain how long a stream that is to end may take for its last words. Default 5 s
+ * @param maxStreams the maximum number of open streams; further requests get 429. Default 10,000
+ * @param maxStreamsPerClient the maximum per client; ignored in open mode, where callers are
+ *     anonymous. Default 32
+ * @param maxSelections how many distinct selections (a source, up to 16 sources, or a filter) get
+ *     their own upstream subscription; the rest share one subscription to the whole log, filtered
+ *     by the gateway. Default 64
+ * @param bufferBytes the total size of send buffers, excluding {@code ringBytes}. Streams get equal
+ *     shares, from 4 KiB to {@code streamBufferBytes}. A stream that exceeds its share catches up
+ *     at its client's pace. Default 64 MiB
+ * @param streamBufferBytes the maximum send buffer of one stream. Default 256 KiB
+ * @param ringBytes the size of the buffers of recent events for new and slow streams: half for the
+ *     whole log, half for the selections. Default 32 MiB
+ * @param readers the number of threads for catch-up reads. Default 4
+ * @param heartbeat the idle time before a heartbeat comment is sent. Default 15 s
+ * @param recheck the interval for reauthenticating each token in use. Default 5 s
+ * @param expiryNotice how long before token expiry the client is notified, once. Default 60 s
+ * @param checkpointPositions the maximum positions without a match before a checkpoint is sent.
+ *     Default 10,000
+ * @param checkpointInterval the time after which a checkpoint is sent for fewer positions. Default
+ *     30 s
+ * @param linger how long an unused upstream subscription is kept for reuse. Default 10 s
+ * @param stallLimit how long a client may consume nothing before it is disconnected; it can resume
+ *     later. A dead peer holds its slot for this long. Default 2 min
+ * @param drain the timeout for sending a stream's final frames. Default 5 s
  */
 public record StreamOptions(
     int maxStreams,
@@ -50,7 +49,7 @@ public record StreamOptions(
     Duration stallLimit,
     Duration drain) {
 
-  /** The least a stream may buffer, however many there are, in bytes. */
+  /** The minimum buffer share of a stream. */
   static final int LEAST_SHARE_BYTES = 4 << 10;
 
   private static final int MIB = 1 << 20;
@@ -73,7 +72,7 @@ public record StreamOptions(
     requirePositive(drain, "drain");
   }
 
-  /** The defaults stated at each component. */
+  /** Returns the default options. */
   public static StreamOptions defaults() {
     return new StreamOptions(
         10_000,
@@ -93,7 +92,7 @@ public record StreamOptions(
         Duration.ofSeconds(5));
   }
 
-  /** These, with other numbers of streams. */
+  /** Returns a copy with the given stream limits. */
   public StreamOptions withMaxStreams(int newMaxStreams, int newMaxStreamsPerClient) {
     return with(
         copy -> {
@@ -102,12 +101,12 @@ public record StreamOptions(
         });
   }
 
-  /** These, with another number of selections that have their own subscription. */
+  /** Returns a copy with the given {@link #maxSelections}. */
   public StreamOptions withMaxSelections(int newMaxSelections) {
     return with(copy -> copy.maxSelections = newMaxSelections);
   }
 
-  /** These, with other sizes of what lies here for clients. */
+  /** Returns a copy with the given send buffer sizes. */
   public StreamOptions withBufferBytes(long newBufferBytes, int newStreamBufferBytes) {
     return with(
         copy -> {
@@ -116,22 +115,22 @@ public record StreamOptions(
         });
   }
 
-  /** These, with another size of what is kept of recent events. */
+  /** Returns a copy with the given {@link #ringBytes}. */
   public StreamOptions withRingBytes(long newRingBytes) {
     return with(copy -> copy.ringBytes = newRingBytes);
   }
 
-  /** These, with another number of threads that read older events. */
+  /** Returns a copy with the given number of catch-up threads. */
   public StreamOptions withReaders(int newReaders) {
     return with(copy -> copy.readers = newReaders);
   }
 
-  /** These, with another time of silence before a comment is sent. */
+  /** Returns a copy with the given heartbeat interval. */
   public StreamOptions withHeartbeat(Duration newHeartbeat) {
     return with(copy -> copy.heartbeat = newHeartbeat);
   }
 
-  /** These, with another time between looks at a token, and another notice before it ends. */
+  /** Returns a copy with the given {@link #recheck} and {@link #expiryNotice}. */
   public StreamOptions withRecheck(Duration newRecheck, Duration newExpiryNotice) {
     return with(
         copy -> {
@@ -140,7 +139,7 @@ public record StreamOptions(
         });
   }
 
-  /** These, with other stretches without a match before a checkpoint. */
+  /** Returns a copy with the given checkpoint thresholds. */
   public StreamOptions withCheckpoints(int newCheckpointPositions, Duration newCheckpointInterval) {
     return with(
         copy -> {
@@ -149,17 +148,17 @@ public record StreamOptions(
         });
   }
 
-  /** These, with another time that a subscription without streams is kept. */
+  /** Returns a copy with the given linger time. */
   public StreamOptions withLinger(Duration newLinger) {
     return with(copy -> copy.linger = newLinger);
   }
 
-  /** These, with another time that a client may take nothing. */
+  /** Returns a copy with the given stall timeout. */
   public StreamOptions withStallLimit(Duration newStallLimit) {
     return with(copy -> copy.stallLimit = newStallLimit);
   }
 
-  /** These, with another time for last words. */
+  /** Returns a copy with the given drain timeout. */
   public StreamOptions withDrain(Duration newDrain) {
     return with(copy -> copy.drain = newDrain);
   }
@@ -183,7 +182,7 @@ public record StreamOptions(
     return copy.build();
   }
 
-  /** The same components, to be changed. */
+  /** A mutable copy for the {@code with} methods. */
   private static final class Copy {
     private int maxStreams;
     private int maxStreamsPerClient;

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Bounds how many streams are open, in all and of one client. Thread-safe. */
+/** Limits the number of open streams, in total and per client. Thread-safe. */
 final class StreamPlaces {
 
-  /** How soon to try again: streams end when pages are closed. */
+  /** The suggested retry delay. Slots free up as users close pages. */
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   private final int limit;
@@ -21,11 +21,8 @@ final class StreamPlaces {
   private final Map<String, Integer> takenByClient = new ConcurrentHashMap<>();
 
   /**
-   * Places of which none is taken.
-   *
-   * @param limit how many there are
-   * @param limitPerClient how many of them one client may take; in open mode, where nobody knows
-   *     who asks, only {@code limit} counts
+   * @param limit the total number of slots
+   * @param limitPerClient the slots per client; ignored in open mode, where callers are anonymous
    */
   StreamPlaces(int limit, int limitPerClient) {
     this.limit = limit;
@@ -33,9 +30,9 @@ final class StreamPlaces {
   }
 
   /**
-   * Takes a place, until the returned action is run, once.
+   * Acquires a slot and returns its release action, which must run exactly once.
    *
-   * @throws ProblemException {@code OVERLOADED} when there is none left
+   * @throws ProblemException {@code OVERLOADED} if no slot is free
    */
   Runnable take(Caller caller) {
     if (taken.incrementAndGet() > limit) {

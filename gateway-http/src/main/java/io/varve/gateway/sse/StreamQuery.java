@@ -15,15 +15,13 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What a request for a stream asks for.
+ * The parameters of a stream request.
  *
- * @param selection what to follow
- * @param filter the filter as it was asked for, if that is what to follow
- * @param after events behind this position; empty = behind the head
- * @param afterField the parameter or header that said so, for errors
- * @param logIdentity the log identity that the caller expects; empty = any
- * @param missing whether an event may stand for expired ones
- * @param omissions what to leave out of the selection
+ * @param filter the filter as requested, before normalization
+ * @param after the exclusive start position; empty means the head
+ * @param afterField the parameter or header that supplied {@code after}, for error messages
+ * @param logIdentity the expected log identity; empty accepts any
+ * @param missing whether to send gap markers for expired events
  */
 record StreamQuery(
     Selection selection,
@@ -40,13 +38,12 @@ record StreamQuery(
   /** How long a source's name may be, in bytes of UTF-8. */
   private static final int MAX_SOURCE_BYTES = 512;
 
-  /** The header of a client that comes back. */
+  /** The header sent by a reconnecting client. */
   static final String LAST_EVENT_ID = "last-event-id";
 
-  /** The same where a client can set no header: the name that polyfills of EventSource agree on. */
+  /** The equivalent query parameter, which EventSource polyfills use. */
   private static final String LAST_EVENT_ID_PARAMETER = "lastEventId";
 
-  /** The operation that takes such queries. */
   static Operation operation(Endpoint endpoint) {
     return Operation.of(
             "stream",
@@ -59,15 +56,15 @@ record StreamQuery(
             "ownClient",
             "ownBuffer",
             "ownFrom")
-        // Some polyfills add each lastEventId behind the last one.
+        // Some polyfills append another lastEventId on each reconnect.
         .repeating("source", "under", "partOf", "keyPrefix", LAST_EVENT_ID_PARAMETER)
         .streaming();
   }
 
   /**
-   * Reads a request.
+   * Parses a request.
    *
-   * @throws ProblemException of 400, naming the field, if it asks for anything else
+   * @throws ProblemException 400, naming the invalid field
    */
   static StreamQuery of(Query query, RequestHeaders headers) {
     requireNoGaps(headers.path());
@@ -84,7 +81,7 @@ record StreamQuery(
       throw ProblemException.invalid(
           "Last-Event-ID", "the header Last-Event-ID stands more than once");
     }
-    // Checked even when another goes before it.
+    // Validated even when a last event id overrides it.
     OptionalLong after =
         query.text("after").map(StreamQuery::after).orElseGet(() -> OptionalLong.of(0));
     String afterField = "after";
@@ -94,7 +91,7 @@ record StreamQuery(
       afterField = LAST_EVENT_ID_PARAMETER;
     }
     if (!headers.get(LAST_EVENT_ID, "").isEmpty()) {
-      // The newer one: an EventSource goes on sending the address it was made with.
+      // The header is newer, because an EventSource reconnects to its original URL.
       resumed = headers.get(LAST_EVENT_ID, "");
       afterField = "Last-Event-ID";
     }
@@ -111,14 +108,12 @@ record StreamQuery(
         Omissions.of(query, sources, prefixes));
   }
 
-  /** Whether a request's path, with its query, says that an {@code EventSource} asks. */
+  /** Whether the path's query string identifies an {@code EventSource} polyfill. */
   static boolean isOfEventSource(String path) {
     return path.replace('?', '&').contains("&" + LAST_EVENT_ID_PARAMETER + "=");
   }
 
-  /**
-   * Polyfills leave a gap where they took out an older lastEventId; from others it is a mistake.
-   */
+  /** Rejects empty parameters, except from polyfills, which leave one when removing lastEventId. */
   private static void requireNoGaps(String path) {
     String query = path.substring(path.indexOf('?') + 1);
     boolean gaps = query.startsWith("&") || query.endsWith("&") || query.contains("&&");
@@ -166,14 +161,14 @@ record StreamQuery(
         : OptionalLong.of(position(value, "after", "a position, 0 or more, or head"));
   }
 
-  /** Unlike elsewhere, zeros may stand before a number: they always could. */
+  /** Unlike other routes, accepts leading zeros for backward compatibility. */
   private static long position(String value, String field, String wanted) {
     try {
       if (value.chars().allMatch(c -> c >= '0' && c <= '9')) {
         return Long.parseLong(value);
       }
     } catch (NumberFormatException tooLargeOrEmpty) {
-      // Told below.
+      // Reported below.
     }
     throw ProblemException.invalid(
         field, field + " must be " + wanted + ": '" + Query.shortened(value) + "'");

@@ -36,19 +36,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * {@code GET /v1/stream}: events that exist and those to come, as server-sent events. Resuming with
- * the last position that came (an event's, a checkpoint's) misses nothing and repeats nothing, on
- * whichever gateway.
+ * {@code GET /v1/stream}: past and live events as Server-Sent Events. A client can resume on any
+ * gateway from the last event or checkpoint position, without gaps or duplicates.
  *
- * <p>Clients that follow the same share one upstream subscription and the bytes that go out. A slow
- * client is slowed, and read for at its own pace, within {@link StreamOptions#bufferBytes}. The
- * loss of nodes ends no stream. Never blocks; thread-safe.
+ * <p>Streams with the same selection share an upstream subscription and encoded frames. A slow
+ * client catches up at its own pace, within {@link StreamOptions#bufferBytes}. Streams survive node
+ * failures. Never blocks; thread-safe.
  */
 public final class StreamService implements Endpoint {
   private static final MediaType EVENT_STREAM =
       MediaType.EVENT_STREAM.withParameter("charset", "utf-8");
 
-  /** Clients come back after 1 to 3 s: not all at once when a line is cut. */
+  /** The reconnect delay is jittered from 1 to 3 s to avoid a thundering herd. */
   private static final long RETRY_LEAST_MILLIS = 1_000;
 
   private static final long RETRY_MOST_MILLIS = 3_000;
@@ -59,12 +58,10 @@ public final class StreamService implements Endpoint {
   private final StreamPlaces places;
 
   /**
-   * Streams of one cluster.
+   * Creates the service for one cluster.
    *
-   * @param logs where events come from
-   * @param authenticator finds out every now and then who those are whose streams are open
-   * @param options bounds
-   * @param metrics where figures go, named {@code varve_gateway_stream…}
+   * @param authenticator periodically rechecks the credentials of open streams
+   * @param metrics the registry for the {@code varve_gateway_stream…} metrics
    */
   public StreamService(
       ServedLogs logs, Authenticator authenticator, StreamOptions options, MetricRegistry metrics) {
@@ -83,16 +80,16 @@ public final class StreamService implements Endpoint {
     this.places = new StreamPlaces(options.maxStreams(), options.maxStreamsPerClient());
   }
 
-  /** Adds its route to a server. */
+  /** Adds the stream route to a server. */
   public void addTo(ServerBuilder server, Router router) {
     server.service("/v1/stream", router.get(logs.onAny(StreamQuery.operation(this))));
   }
 
   /**
-   * Hands its clients over: each is told to reconnect, at a time of its own, and its stream ends;
-   * those that take nothing are cut off after {@link StreamOptions#drain}. New ones are answered
-   * 503, or, as an {@code EventSource} would give up at that, told the same in a stream. Completes
-   * when no stream is left. May be called again.
+   * Ends all streams, asking each client to reconnect after a random delay. Stalled clients are
+   * disconnected after {@link StreamOptions#drain}. New requests get 503, except that an {@code
+   * EventSource}, which would not retry, gets a reconnect frame. Completes when no streams remain.
+   * Safe to repeat.
    */
   public CompletableFuture<Void> shutdown() {
     return streams.shutdown();
@@ -131,10 +128,10 @@ public final class StreamService implements Endpoint {
   }
 
   /**
-   * An {@code EventSource} gives up for good at any answer but a stream. What will pass is told it
-   * in one, so that it comes back by itself; so is one that was away until its token had ended. It
-   * is known by what it accepts, and by having no way to send a header of its own. Polyfills that
-   * have one are known by their {@code lastEventId}.
+   * An {@code EventSource} never reconnects after an error status, so it gets transient errors, and
+   * token expiry on resuming, as frames in a short stream. It is recognized by its {@code Accept}
+   * header and the lack of {@code Authorization}, which it cannot send. Polyfills that can are
+   * recognized by {@code lastEventId}.
    */
   @Override
   public HttpResponse refuse(RequestHeaders request, Problem problem) {
@@ -196,7 +193,7 @@ public final class StreamService implements Endpoint {
         exchange.caller(),
         first,
         start.reset().isPresent());
-    // Asked last, so that the streams hear of the beginning before the end.
+    // Registered last, so that Streams sees begin() before ended().
     CompletableFuture<Void> unused =
         out.whenComplete()
             .handle(
@@ -209,8 +206,8 @@ public final class StreamService implements Endpoint {
   }
 
   /**
-   * Left to itself, the system drops a connection whose client takes nothing for the time that an
-   * idle one may last, some seconds. How long a client may do so is for the options to say.
+   * Sets TCP_USER_TIMEOUT to {@link StreamOptions#stallLimit}. Otherwise the kernel would drop a
+   * stalled client after the idle timeout.
    */
   private void bearSlowness(ServiceRequestContext ctx) {
     if (!ctx.log().isAvailable(RequestLogProperty.SESSION)) {

@@ -13,21 +13,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Where a stream begins.
+ * A stream's starting point.
  *
- * @param history the log it is of
- * @param logIdentity the log's identity
- * @param head the head, a moment ago
- * @param after the stream begins behind it
- * @param reset why it cannot: the client's history is another one
+ * @param head a recent head
+ * @param after the exclusive start position
+ * @param reset the reason for a reset, if the client comes from another history
  */
 record StreamStart(
     LogHistory history, UUID logIdentity, long head, long after, Optional<String> reset) {
 
-  /** How many times a log is looked at that is being replaced. */
+  /** The maximum attempts when the log is replaced concurrently. */
   private static final int LOOKS = 2;
 
-  /** Looks where the log is, and whether it takes the query's filter. */
+  /** Fetches the head and validates the query's filter. */
   static CompletableFuture<StreamStart> find(Supplier<LogHistory> current, StreamQuery query) {
     return find(current, query, LOOKS);
   }
@@ -51,7 +49,7 @@ record StreamStart(
         .thenCompose(
             head ->
                 query.after().orElse(0) > head
-                    // A local head may be old.
+                    // A local head may be stale.
                     ? client.headAsync(ReadConsistency.linearizable()).thenApply(Head::position)
                     : CompletableFuture.completedFuture(head))
         .thenCompose(head -> probe(client, query.filter(), head).thenApply(fine -> head))
@@ -80,7 +78,7 @@ record StreamStart(
     return new StreamStart(history, identity, head, after, reset);
   }
 
-  /** Without a majority, what a node has applied is as good a beginning. */
+  /** Reads the head, falling back to a local read when there is no majority. */
   private static CompletableFuture<Long> head(LogHistory history) {
     return history
         .client
@@ -97,7 +95,7 @@ record StreamStart(
             });
   }
 
-  /** The log itself says whether a filter is one, before the stream begins. */
+  /** Has the node validate the filter through a one-event read before the stream starts. */
   private static CompletableFuture<List<Event>> probe(
       VarveClient client, Optional<Filter> filter, long head) {
     return filter

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that owns what streams share: sessions, feeds and who follows them. Its tasks
- * never wait. Any thread may hand it one.
+ * The single thread that owns shared stream state: sessions, feeds and their members. Any thread
+ * may submit tasks, which must not block.
  */
 final class StreamThread {
   private static final Logger LOG = LoggerFactory.getLogger(StreamThread.class);
@@ -24,7 +24,6 @@ final class StreamThread {
     thread.setRemoveOnCancelPolicy(true);
   }
 
-  /** Makes threads that do not keep the process alive. */
   static ThreadFactory daemon(String name) {
     return task -> {
       Thread thread = new Thread(task, name);
@@ -33,7 +32,7 @@ final class StreamThread {
     };
   }
 
-  /** Runs a task; once this is closed, never. */
+  /** Submits a task. Does nothing after {@link #close}. */
   void execute(Runnable task) {
     try {
       thread.execute(guarded(task));
@@ -42,7 +41,7 @@ final class StreamThread {
     }
   }
 
-  /** Runs a task after a time; once this is closed, never. */
+  /** Schedules a task. Does nothing after {@link #close}. */
   void later(Runnable task, Duration wait) {
     try {
       ScheduledFuture<?> unused =
@@ -52,14 +51,14 @@ final class StreamThread {
     }
   }
 
-  /** Runs a task again and again until this is closed. */
+  /** Runs a task periodically until {@link #close}. */
   void every(Duration pause, Runnable task) {
     ScheduledFuture<?> unused =
         thread.scheduleWithFixedDelay(
             guarded(task), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Lets tasks that were to run at once run, and no others. */
+  /** Shuts down. Tasks already due still run; delayed ones are dropped. */
   void close() {
     thread.shutdown();
   }

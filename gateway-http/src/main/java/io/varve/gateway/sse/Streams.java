@@ -27,24 +27,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The open streams of a gateway, from their beginning to their end. {@link Sessions} knows whose
- * they are, {@link Fetcher} and {@link Feeds} bring events, {@link StreamMemory} says how much each
- * may hold. Never waits; thread-safe.
+ * Manages the lifecycle of a gateway's streams. {@link Sessions} tracks their credentials, {@link
+ * Fetcher} and {@link Feeds} supply events, and {@link StreamMemory} limits their buffers. Never
+ * blocks; thread-safe.
  */
 final class Streams {
 
-  /** How often time is looked at; a tenth of that when some time of the options is short. */
+  /** The interval of periodic checks, unless a tenth of a configured interval is shorter. */
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private static final Duration SHORTEST_TICK = Duration.ofMillis(10);
 
-  /** Who takes nothing for this long gives way when memory is short. */
+  /** Streams stalled for this long may be disconnected under memory pressure. */
   private static final Duration SLOW = Duration.ofSeconds(10);
 
-  /** How many logs beside the gateway's own have streams at a time; each is a subscription. */
+  /** The maximum number of other logs with open streams; each needs a subscription. */
   private static final int MOST_FOLLOWED = 1_000;
 
-  /** How long to look for the new identity of a log that was replaced. */
+  /** The timeout for fetching a replaced log's new identity. */
   private static final Duration IDENTITY_LIMIT = Duration.ofSeconds(5);
 
   private final StreamContext context;
@@ -58,7 +58,7 @@ final class Streams {
   private volatile int behind;
   private volatile int followedLogs;
 
-  // Touched by the streams' thread only.
+  // Confined to the stream thread.
   private final Set<ClientStream> open = new LinkedHashSet<>();
   private long closingNanos;
 
@@ -110,7 +110,7 @@ final class Streams {
     return fetcher;
   }
 
-  /** The history that a log has now. */
+  /** Returns the log's current history. */
   LogHistory history(Cluster log) {
     return histories
         .computeIfAbsent(
@@ -119,7 +119,7 @@ final class Streams {
         .current();
   }
 
-  /** The streams of each other log share one subscription, and all those logs one budget. */
+  /** Logs other than the main log get one feed each and split a single buffer budget. */
   private Feeds.Share shareOf(Cluster log) {
     StreamOptions options = context.options();
     return log == own
@@ -127,7 +127,7 @@ final class Streams {
         : new Feeds.Share(0, 2 * options.ringBytes() / MOST_FOLLOWED);
   }
 
-  /** Refuses a stream of yet another log if too many are followed. */
+  /** Rejects a stream on an additional log if too many logs have streams. */
   void requireRoomFor(Cluster log) {
     if (log != own && followedLogs >= MOST_FOLLOWED && history(log).feeds.count() == 0) {
       context.metrics().refused();
@@ -152,9 +152,9 @@ final class Streams {
   // ---- beginning and ending ----
 
   /**
-   * A stream begins. Any thread may say so.
+   * Registers and starts a stream, from any thread.
    *
-   * @param firstAndLast whether its first words are its last
+   * @param firstAndLast whether to end the stream after the initial frames
    */
   void begin(
       ClientStream stream,
@@ -188,7 +188,7 @@ final class Streams {
             });
   }
 
-  /** A stream's connection has ended. Any thread may say so. */
+  /** Unregisters a stream whose connection has ended, from any thread. */
   void ended(ClientStream stream) {
     stream.ended();
     count.decrementAndGet();
@@ -209,7 +209,7 @@ final class Streams {
             });
   }
 
-  // ---- another log ----
+  // ---- log replacement ----
 
   private void replaced(LogHistory ended) {
     context
@@ -222,7 +222,7 @@ final class Streams {
             });
   }
 
-  /** Tells streams of a log that was replaced that it was, and ends them. */
+  /** Ends the streams of a replaced log with a reset frame. */
   private void reset(Cluster log, List<ClientStream> ended) {
     ended.forEach(ClientStream::halt);
     CompletableFuture<Void> unused =
@@ -242,7 +242,7 @@ final class Streams {
                 });
   }
 
-  // ---- time ----
+  // ---- periodic checks ----
 
   private void tick() {
     long nowNanos = System.nanoTime();
@@ -267,7 +267,7 @@ final class Streams {
     }
   }
 
-  /** When memory is short, those who have taken nothing for longest give way. */
+  /** Disconnects the longest-stalled streams while the memory budget is exceeded. */
   private void relieve(long nowNanos) {
     long excess = context.memory().excess();
     if (excess <= 0) {
@@ -293,7 +293,7 @@ final class Streams {
 
   // ---- closing ----
 
-  /** Hands all clients over to whoever takes them next, and closes. */
+  /** Asks all clients to reconnect, then closes. */
   CompletableFuture<Void> shutdown() {
     closing = true;
     context
@@ -307,7 +307,7 @@ final class Streams {
     return over;
   }
 
-  /** They come back spread over 2 to 10 s, the more of them the longer. */
+  /** Returns frames that spread reconnects over 2 to 10 s, depending on the number of streams. */
   private List<Frame> handOver() {
     long spread = Math.max(2_000, Math.min(10_000, 2L * open.size()));
     long retry = 500 + ThreadLocalRandom.current().nextLong(spread);

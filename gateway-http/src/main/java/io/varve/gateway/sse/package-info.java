@@ -1,4 +1,4 @@
-/** Streams: one upstream subscription shared by many followers. */
+/** Server-Sent Events: fans out shared upstream subscriptions to many client streams. */
 @NullMarked
 package io.varve.gateway.sse;
 

@@ -9,49 +9,45 @@ import io.varve.sources.OwnSource;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks what callers may do, and tells them why not: each check passes, or throws a 403. */
+/** Authorization checks. A failed check throws a 403 that gives the reason. */
 public final class Access {
   private Access() {}
 
-  /** Passes if every source may be read. */
+  /** Requires read access to every source. */
   public static void requireReadEverything(Caller caller, String what) {
     if (!caller.grants().mayReadEverything()) {
       throw denied(what + " needs the grant to read every source ('*')", "");
     }
   }
 
-  /** Passes if the caller's grants are for a log whose name is no secret to it. */
+  /** Requires access to a log. The error reveals the log's name, so it must not be secret. */
   public static void requireLog(Caller caller, String log) {
     if (!caller.grants().mayUse(log)) {
       throw ungranted(caller, "no grant lets this client use the log '" + log + "'", "log");
     }
   }
 
-  /** Passes if the cluster may be looked at, which is not for the tenant of a log. */
+  /** Requires read access to the whole default log, which tenants of other logs lack. */
   public static void requireOperator(Caller caller, String what) {
     requireReadEverything(caller, what);
     requireLog(caller, LogNames.DEFAULT);
   }
 
-  /**
-   * Passes for those who may read and append to every source: a reader must not take others' work.
-   */
+  /** Requires read and append access to every source, so that a reader cannot take others' work. */
   public static void requireService(Caller caller, String what) {
     if (!caller.grants().mayReadEverything() || !caller.grants().mayAppend("")) {
       throw denied(what + " needs the grants to read and to append to every source ('*')", "");
     }
   }
 
-  /**
-   * Passes for the clients that are named, and for anybody in open mode, where nobody has an id.
-   */
+  /** Requires an administrator. Always passes in open mode, where callers have no id. */
   public static void requireAdministrator(Caller caller, Set<String> administrators, String what) {
     if (caller.clientId().filter(id -> !administrators.contains(id)).isPresent()) {
       throw denied("only the clients in the gateway's identity.administrators may " + what, "");
     }
   }
 
-  /** Passes if a source may be read. Every client may read its own verdicts. */
+  /** Requires read access to a source. Every client may read its own verdicts. */
   public static void requireRead(Caller caller, String source, String field) {
     if (caller.clientId().map(id -> Intents.VERDICT_SOURCES + id).equals(Optional.of(source))) {
       return;
@@ -63,7 +59,7 @@ public final class Access {
     }
   }
 
-  /** Passes if everything that a filter could match may be read. */
+  /** Requires read access to every source that the filter could match. */
   public static void requireRead(Caller caller, Filter filter, String field) {
     if (caller.grants().mayReadEverything()) {
       return;
@@ -83,7 +79,7 @@ public final class Access {
     }
   }
 
-  /** Whether a filter has no items because any event matches, but for some types. */
+  /** Whether the filter has no items and only excludes types. */
   public static boolean matchesAnySource(Filter filter) {
     return filter.anyOf().isEmpty() && filter.exceptTypes().isPresent();
   }
@@ -94,7 +90,7 @@ public final class Access {
         field);
   }
 
-  /** Passes if sources of a prefix may be listed. */
+  /** Requires read access to all sources under a prefix. */
   public static void requireReadPrefix(Caller caller, String prefix, String field) {
     if (!caller.grants().mayReadPrefix(prefix)) {
       throw ungranted(
@@ -105,9 +101,9 @@ public final class Access {
   }
 
   /**
-   * Passes if an event may be appended.
+   * Requires permission to append an event.
    *
-   * @param path the event's place in the request, such as {@code events[3]}
+   * @param path the event's path in the request, such as {@code events[3]}
    */
   public static void requireAppend(Caller caller, NewEvent event, String path) {
     String source = event.source();
@@ -127,7 +123,7 @@ public final class Access {
     requireType(caller, event, path);
   }
 
-  /** Passes if a client may write an intent, which must be in its own source. */
+  /** Requires permission to write an intent, which must be in the client's own intent source. */
   public static void requireIntent(Caller caller, String client, NewEvent intent, String path) {
     if (!intent.source().equals(Intents.SOURCES + client)) {
       throw denied(
@@ -150,7 +146,7 @@ public final class Access {
     }
   }
 
-  /** Passes if a condition on a source may be asked for: its conflict tells of the source. */
+  /** Requires access to a condition's source, because a conflict reveals the source's state. */
   public static void requireCondition(Caller caller, String source, String field) {
     if (!mayReadOrAppend(caller, source)) {
       throw ungranted(
@@ -158,7 +154,7 @@ public final class Access {
     }
   }
 
-  /** Whether a caller may know how far a source is: who appends to it learns it anyway. */
+  /** Whether the caller may see a source's version. Appending reveals it anyway. */
   public static boolean mayReadOrAppend(Caller caller, String source) {
     return caller.grants().mayRead(source) || caller.grants().mayAppend(source);
   }
@@ -169,9 +165,9 @@ public final class Access {
   }
 
   /**
-   * A refusal.
+   * Returns a 403 error.
    *
-   * @param field the request's field at fault; empty when no one field is
+   * @param field the offending request field, or empty
    */
   public static ProblemException denied(String detail, String field) {
     return new ProblemException(Problem.of(ProblemCode.PERMISSION_DENIED, detail, field));

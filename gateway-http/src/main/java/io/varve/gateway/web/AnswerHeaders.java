@@ -9,10 +9,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 
-/**
- * Headers that every answer has: the log's identity, once known, and that its type is not to be
- * guessed.
- */
+/** Adds {@code nosniff} and, once known, the log identity to every response's headers. */
 final class AnswerHeaders implements DecoratingHttpServiceFunction {
   private final Function<ServiceRequestContext, Optional<UUID>> logIdentity;
 

@@ -12,23 +12,23 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Answers as routes give them. */
+/** Builds HTTP responses. */
 public final class Answers {
 
-  /** The log's identity, in every answer once it is known. */
+  /** The header that carries the log identity in every response, once known. */
   public static final String LOG_IDENTITY = "Varve-Log-Identity";
 
-  /** The id that names an append. */
+  /** The header that carries the append id. */
   public static final String APPEND_ID = "Varve-Append-Id";
 
   private Answers() {}
 
-  /** JSON that a client may keep only to ask whether it is still so. */
+  /** Returns a JSON response that caches must revalidate. */
   public static HttpResponse json(UUID identity, String body) {
     return json(identity, body, headers -> {});
   }
 
-  /** JSON with further headers. */
+  /** Returns a JSON response with additional headers. */
   public static HttpResponse json(
       UUID identity, String body, Consumer<ResponseHeadersBuilder> further) {
     return bytes(
@@ -40,7 +40,7 @@ public final class Answers {
         });
   }
 
-  /** Bytes of a type, to be asked for again each time unless {@code further} says otherwise. */
+  /** Returns a 200 response, marked {@code no-cache} unless {@code further} overrides that. */
   public static HttpResponse bytes(
       MediaType type, HttpData body, Consumer<ResponseHeadersBuilder> further) {
     ResponseHeadersBuilder headers =
@@ -51,7 +51,7 @@ public final class Answers {
     return HttpResponse.of(headers.build(), body);
   }
 
-  /** What the client has is still so. */
+  /** Returns a 304 response. */
   public static HttpResponse notModified(String tag, Consumer<ResponseHeadersBuilder> further) {
     ResponseHeadersBuilder headers =
         ResponseHeaders.builder(HttpStatus.NOT_MODIFIED)
@@ -61,14 +61,14 @@ public final class Answers {
     return HttpResponse.of(headers.build());
   }
 
-  /** JSON with an entity tag, or that it is the one the client has already. */
+  /** Returns JSON with an ETag, or 304 if {@code If-None-Match} matches it. */
   public static HttpResponse tagged(Exchange exchange, UUID identity, String tag, String body) {
     return EntityTags.matches(exchange, tag)
         ? notModified(tag, headers -> headers.set(LOG_IDENTITY, identity.toString()))
         : json(identity, body, headers -> headers.set(HttpHeaderNames.ETAG, tag));
   }
 
-  /** An object of the log: {@code logIdentity} and the fields. */
+  /** Returns a JSON object with {@code logIdentity} and the given fields. */
   public static String object(UUID identity, Json.Writing fields) {
     return Json.object(
         out -> {
@@ -77,15 +77,15 @@ public final class Answers {
         });
   }
 
-  /** Adds the log's identity to an object that was written without. */
+  /** Inserts {@code logIdentity} into a serialized JSON object. */
   public static String withIdentity(UUID identity, String object) {
     String field = "{\"logIdentity\":\"" + identity + '"';
     return object.equals("{}") ? field + "}" : field + "," + object.substring(1);
   }
 
   /**
-   * The media type under which a payload may be served: what the event says, if that is one; a text
-   * that is not could end the header it stands in.
+   * Returns an event's content type if valid, otherwise {@code application/octet-stream}.
+   * Unvalidated text would allow header injection.
    */
   public static MediaType payloadType(String contentType) {
     if (contentType.isEmpty()) {
@@ -96,7 +96,7 @@ public final class Answers {
       try {
         type = Optional.of(MediaType.parse(contentType));
       } catch (IllegalArgumentException e) {
-        // Not a media type: bytes.
+        // Fall back to octet-stream.
       }
     }
     return type.filter(parsed -> !parsed.hasWildcard()).orElse(MediaType.OCTET_STREAM);

@@ -8,10 +8,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Checks what a body is said to be, and reads it as text. */
+/** Validates a request body's content headers and decodes its text. */
 public final class Bodies {
 
-  /** The field of a problem that is the body's as a whole. */
+  /** The field name for problems with the body as a whole. */
   public static final String BODY = "body";
 
   private static final String CONTENT_TYPE = "Content-Type";
@@ -20,9 +20,9 @@ public final class Bodies {
   private Bodies() {}
 
   /**
-   * The media type that a request says its body has.
+   * Returns the request's {@code Content-Type}.
    *
-   * @throws ProblemException 415 when it says none, or something else
+   * @throws ProblemException 415 if it is missing or malformed
    */
   public static MediaType type(RequestHeaders headers) {
     List<String> all = headers.getAll(HttpHeaderNames.CONTENT_TYPE);
@@ -41,15 +41,14 @@ public final class Bodies {
     }
   }
 
-  /** Whether a type is that of JSON. */
   public static boolean isJson(MediaType type) {
     return type.type().equals("application") && type.subtype().equals("json");
   }
 
   /**
-   * Passes a body that is said to be JSON.
+   * Requires a JSON content type.
    *
-   * @throws ProblemException 415 when it is said to be something else, or nothing
+   * @throws ProblemException 415 otherwise
    */
   public static void requireJson(RequestHeaders headers) {
     MediaType type = type(headers);
@@ -63,10 +62,10 @@ public final class Bodies {
   }
 
   /**
-   * Passes a body that is as it is, not compressed: to unpack it, who knows how large, is no work
-   * for a gateway, and to keep it packed would give its readers something else than was meant.
+   * Rejects compressed bodies. Decompression has unbounded cost, and storing the compressed bytes
+   * would give readers the wrong payload.
    *
-   * @throws ProblemException 415 when it has a Content-Encoding other than {@code identity}
+   * @throws ProblemException 415 for a Content-Encoding other than {@code identity}
    */
   public static void requirePlain(RequestHeaders headers) {
     String encoding = String.join(", ", headers.getAll(HttpHeaderNames.CONTENT_ENCODING)).strip();

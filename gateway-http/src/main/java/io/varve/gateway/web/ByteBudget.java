@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds the bytes that requests hold in memory together. Thread-safe. */
+/** Limits the total bytes that concurrent requests hold in memory. Thread-safe. */
 public final class ByteBudget {
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -13,10 +13,10 @@ public final class ByteBudget {
   private final AtomicLong taken = new AtomicLong();
 
   /**
-   * A budget of which nothing is taken.
+   * Creates an empty budget.
    *
-   * @param what what the bytes are, for people
-   * @param limit how many there are
+   * @param what describes the data in overload errors
+   * @param limit the capacity in bytes
    */
   public ByteBudget(String what, long limit) {
     this.what = what;
@@ -24,9 +24,9 @@ public final class ByteBudget {
   }
 
   /**
-   * Takes bytes, until the returned action is run (a second time changes nothing).
+   * Reserves bytes and returns an idempotent release action.
    *
-   * @throws ProblemException {@code OVERLOADED} when there are not as many left
+   * @throws ProblemException {@code OVERLOADED} if the limit would be exceeded
    */
   public Runnable take(long bytes) {
     if (taken.addAndGet(bytes) > limit) {
@@ -45,7 +45,7 @@ public final class ByteBudget {
     };
   }
 
-  /** How many are taken now. */
+  /** Returns the bytes currently reserved. */
   public long taken() {
     return taken.get();
   }

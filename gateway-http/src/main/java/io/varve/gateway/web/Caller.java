@@ -9,15 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Who makes a request. {@link Access} checks what they may do.
+ * The principal of a request, which {@link Access} authorizes.
  *
- * @param clientId the client its token names; empty in open mode, where callers may name any
- * @param grants what it may do
- * @param expires when its token ends; empty in open mode
- * @param user who has logged in; empty for a client that has only its key
- * @param ungranted why claims of the login grant nothing, for refusals; empty = all do
- * @param renewable whether its token ends with its login, and lasts longer if the client shows a
- *     newer one
+ * @param clientId the token's client; empty in open mode, where callers may claim any id
+ * @param grants the caller's permissions
+ * @param expires the token's expiry time; empty in open mode
+ * @param user the logged-in user; empty for a client that has only a key
+ * @param ungranted why some login claims granted nothing, for error messages; otherwise empty
+ * @param renewable whether the token expires with its login and a newer login can extend it
  */
 public record Caller(
     Optional<String> clientId,
@@ -38,7 +37,7 @@ public record Caller(
     this(clientId, grants, expires, Optional.empty(), "", false);
   }
 
-  /** An event as it enters the log: tagged with its user, and with no other that it claims. */
+  /** Removes any client-supplied user tags and adds the authenticated user's tag, if any. */
   public NewEvent attributed(NewEvent event) {
     if (user.isEmpty()
         && event.tags().stream().noneMatch(tag -> tag.startsWith(Intents.USER_TAG))) {
@@ -53,11 +52,10 @@ public record Caller(
   }
 
   /**
-   * The client whose origin an event may carry: the token's, or in open mode the one named.
+   * Returns the client id for event origins: the token's, or in open mode the request's.
    *
-   * @param named the client that the request names, if it names one
-   * @throws ProblemException if the request names another client than the token does, or none in
-   *     open mode
+   * @param named the client id in the request, if any
+   * @throws ProblemException if that id differs from the token's, or is missing in open mode
    */
   public String origin(Optional<String> named) {
     if (clientId.isEmpty()) {

@@ -14,9 +14,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Which other origins' pages may use the gateway: exactly those that are configured, by default
- * none. A page of another origin gets the same answers and no leave to read them, and its
- * preflights are refused.
+ * Applies CORS for the configured origins, by default none. Other origins get normal responses
+ * without CORS permission, and their preflights are rejected.
  */
 final class Cors implements DecoratingHttpServiceFunction {
   private static final String METHODS = "GET, HEAD, POST, DELETE";
@@ -27,7 +26,7 @@ final class Cors implements DecoratingHttpServiceFunction {
       "ETag, Retry-After, " + Answers.LOG_IDENTITY + ", " + Answers.APPEND_ID;
   private static final String MAX_AGE_SECONDS = "600";
 
-  /** What else stands behind a host is no port, and nothing that a browser sends. */
+  /** Matches only a numeric port; browsers send nothing else after the host. */
   private static final Pattern PORT = Pattern.compile(":[0-9]{1,5}$");
 
   private final Set<String> origins;
@@ -71,7 +70,7 @@ final class Cors implements DecoratingHttpServiceFunction {
             .build());
   }
 
-  /** The origin as it is configured when any of its host's ports is meant. */
+  /** Returns the origin with a wildcard port, as written in the configuration. */
   private static String anyPort(String origin) {
     return PORT.matcher(origin).replaceFirst("") + ":*";
   }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.DoubleAdder;
 
 /**
- * Durations counted in fixed buckets, which can be added up over gateways as quantiles cannot.
+ * A fixed-bucket duration histogram. Unlike quantiles, buckets can be aggregated across gateways.
  * Thread-safe.
  */
 public final class DurationHistogram implements Metric {
@@ -35,7 +35,6 @@ public final class DurationHistogram implements Metric {
   private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_SECONDS.length);
   private final DoubleAdder sum = new DoubleAdder();
 
-  /** Counts one duration. */
   public void record(long nanos) {
     double seconds = nanos / 1e9;
     int found = Arrays.binarySearch(BOUNDS_SECONDS, seconds);
@@ -43,7 +42,7 @@ public final class DurationHistogram implements Metric {
     sum.add(seconds);
   }
 
-  /** How many took at most so many seconds; the last bound is infinite. */
+  /** Returns cumulative counts by upper bound in seconds. The last bound is infinite. */
   public NavigableMap<Double, Long> buckets() {
     NavigableMap<Double, Long> buckets = new TreeMap<>();
     long count = 0;
@@ -54,7 +53,6 @@ public final class DurationHistogram implements Metric {
     return buckets;
   }
 
-  /** All durations together. */
   public double sumSeconds() {
     return sum.sum();
   }

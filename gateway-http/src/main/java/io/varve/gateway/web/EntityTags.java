@@ -10,21 +10,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Entity tags: made of bodies, and compared with those that clients send back.
+ * Computes and compares ETags.
  *
- * <p>A proxy that compresses answers hands their tags on changed, and clients send back what they
- * got: nginx, Envoy and others make {@code W/"4"} of {@code "4"}, Apache {@code "4-gzip"} or {@code
- * "4-br"}, Jetty {@code "4--gzip"}. Here a tag stands for what it was made of, however it was
- * packed on the way, so all of these are the same.
+ * <p>Compressing proxies rewrite tags, and clients send the rewritten form back: nginx, Envoy and
+ * others turn {@code "4"} into {@code W/"4"}, Apache into {@code "4-gzip"} or {@code "4-br"}, and
+ * Jetty into {@code "4--gzip"}. A tag identifies the uncompressed content, so all these forms
+ * match.
  */
 public final class EntityTags {
 
-  /** 128 bits of a digest: two bodies with the same one will not be met. */
+  /** 128 bits make collisions negligible. */
   private static final int DIGEST_BYTES = 16;
 
   private static final Pattern TAG = Pattern.compile("(?:W/)?\"([\\x21\\x23-\\x7e]*)\"");
 
-  /** What a proxy adds at a tag's end. */
+  /** Matches a tag with a proxy's compression suffix. */
   private static final Pattern PACKED =
       Pattern.compile("(.+?)(?:--?|;)(?:gzip|gunzip|deflate|br|zstd)");
 
@@ -49,13 +49,13 @@ public final class EntityTags {
     }
   }
 
-  /** Whether {@code If-None-Match} names a tag (compared weakly, as RFC 9110 says) or any. */
+  /** Whether {@code If-None-Match} is {@code *} or weakly matches the tag (RFC 9110). */
   public static boolean matches(Exchange exchange, String tag) {
     return exchange.headers().getAll(HttpHeaderNames.IF_NONE_MATCH).stream()
         .anyMatch(header -> matches(header, tag));
   }
 
-  /** Whether a list of tags has one, or is {@code *}. */
+  /** Whether the header lists the tag or is {@code *}. */
   static boolean matches(String header, String tag) {
     if (header.strip().equals("*")) {
       return true;
@@ -63,7 +63,7 @@ public final class EntityTags {
     String own = tag.substring(tag.indexOf('"') + 1, tag.length() - 1);
     Matcher tags = TAG.matcher(header);
     while (tags.find()) {
-      // As it is, too: a digest may itself end like something that was added.
+      // Also compare verbatim: a digest may happen to end like a compression suffix.
       if (tags.group(1).equals(own) || unpacked(tags.group(1)).equals(own)) {
         return true;
       }
@@ -72,8 +72,8 @@ public final class EntityTags {
   }
 
   /**
-   * What a header says that is one tag: without its quotes, and without what proxies add. Empty if
-   * it is anything else.
+   * Returns a header's single tag without quotes or proxy additions, or empty if the header is not
+   * exactly one tag.
    */
   public static Optional<String> only(String header) {
     Matcher tag = TAG.matcher(header);

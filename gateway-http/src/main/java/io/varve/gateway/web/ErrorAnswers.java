@@ -16,9 +16,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Errors that the server itself answers, before or instead of a route: problems like all others.
- */
+/** Renders errors raised by the server itself, outside any route, as problem details. */
 final class ErrorAnswers implements ServerErrorHandler {
   @Override
   public HttpResponse onServiceException(ServiceRequestContext context, Throwable failure) {
@@ -39,7 +37,7 @@ final class ErrorAnswers implements ServerErrorHandler {
                   + context.requestTimeoutMillis()
                   + " ms")
           .toResponse()
-          // What is left of a body that dawdles is not waited for on this connection.
+          // Close the connection rather than wait for the rest of a slow body.
           .mapHeaders(
               headers -> headers.toBuilder().set(HttpHeaderNames.CONNECTION, "close").build());
     }
@@ -67,7 +65,7 @@ final class ErrorAnswers implements ServerErrorHandler {
     return problem(status, description == null ? "" : description).aggregated();
   }
 
-  /** What the server says by a status alone. */
+  /** Converts a bare HTTP status to a problem. */
   private static Problem problem(HttpStatus status, String description) {
     if (status.code() == 404) {
       return Problem.nothingHere();

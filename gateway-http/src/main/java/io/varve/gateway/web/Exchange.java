@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** One request under way, as its endpoint sees it. */
+/** An endpoint's view of one request. */
 public final class Exchange {
   private final ServiceRequestContext context;
   private final HttpRequest request;
@@ -22,11 +22,9 @@ public final class Exchange {
   private final ByteBudget bodies;
 
   /**
-   * A request.
-   *
-   * @param query its query, already checked for what the route knows
-   * @param caller who makes it; empty where anybody may
-   * @param bodies bounds the bodies in memory
+   * @param query the query, already checked against the route's parameters
+   * @param caller the authenticated caller; empty on public routes
+   * @param bodies the memory budget for request bodies
    */
   Exchange(
       ServiceRequestContext context,
@@ -41,25 +39,23 @@ public final class Exchange {
     this.bodies = bodies;
   }
 
-  /** The server's context of it. */
   public ServiceRequestContext context() {
     return context;
   }
 
-  /** Its headers. */
   public RequestHeaders headers() {
     return request.headers();
   }
 
-  /** Its query, without anything that the route does not know. */
+  /** Returns the query, which has only parameters that the route accepts. */
   public Query query() {
     return query;
   }
 
   /**
-   * Who makes it.
+   * Returns the authenticated caller.
    *
-   * @throws IllegalStateException on a route that anybody may use
+   * @throws IllegalStateException on a public route
    */
   public Caller caller() {
     return caller.orElseThrow(() -> new IllegalStateException("nobody was asked who they are"));
@@ -70,7 +66,7 @@ public final class Exchange {
     return query.uuid("logIdentity");
   }
 
-  /** The log identity that the query or the body expects, which may not expect different ones. */
+  /** Returns the log identity expected by the query or the body, rejecting a disagreement. */
   public Optional<UUID> expectedIdentity(Optional<UUID> ofBody) {
     Optional<UUID> expected = expectedIdentity();
     if (expected.isPresent() && ofBody.isPresent() && !expected.equals(ofBody)) {
@@ -79,7 +75,7 @@ public final class Exchange {
     return expected.or(() -> ofBody);
   }
 
-  /** A header that may stand once. */
+  /** Returns a header's value, rejecting duplicates. */
   public Optional<String> header(String name) {
     List<String> all = request.headers().getAll(name);
     if (all.size() > 1) {
@@ -111,7 +107,7 @@ public final class Exchange {
     return bytes().thenApply(Bodies::text);
   }
 
-  /** The body's bytes, at most as many as the route takes. */
+  /** Reads the body, enforcing the route's size limit. */
   public CompletableFuture<byte[]> bytes() {
     Bodies.requirePlain(request.headers());
     long declared = request.headers().contentLength();
@@ -119,7 +115,7 @@ public final class Exchange {
     if (declared > most) {
       throw new ProblemException(tooLarge(most));
     }
-    // Held until the request is over: what was parsed of a body is about as large as the body.
+    // Reserved until the request completes, since the parsed form is about as large as the body.
     Runnable release = bodies.take(declared >= 0 ? declared : most);
     var unused = context.log().whenComplete().thenRun(release);
     return SlowLinks.whileReceiving(context, request)

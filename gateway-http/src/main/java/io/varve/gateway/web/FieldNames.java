@@ -3,16 +3,16 @@ package io.varve.gateway.web;
 import io.varve.client.VarveException;
 import java.util.concurrent.CancellationException;
 
-/** Fields of the log's own API in the words of HTTP's. */
+/** Translates field names in errors from the gRPC API to the HTTP API. */
 public final class FieldNames {
   private static final String APPEND = "append.";
 
-  /** Where the log has the parts of a filter that leaves out types. */
+  /** The gRPC field path of a filter that excludes types. */
   private static final String BROAD = "filter.broad.";
 
   private FieldNames() {}
 
-  /** A field of the log's own API, such as {@code source_type}, as HTTP names it. */
+  /** Converts a gRPC field name such as {@code source_type} to camel case. */
   public static String camel(String field) {
     StringBuilder camel = new StringBuilder(field.length());
     for (int i = 0; i < field.length(); i++) {
@@ -22,10 +22,10 @@ public final class FieldNames {
     return camel.toString();
   }
 
-  /** The problem that a failure is, its field as the request has it. */
+  /** Converts a failure to a problem that uses the HTTP request's field name. */
   public static Problem problem(Throwable failure) {
     if (Problems.unwrap(failure) instanceof CancellationException) {
-      // Nobody is there to read it, and it is no fault.
+      // The client has gone, so this is not an error to log.
       return Problem.of(ProblemCode.UNAVAILABLE, "the request was cancelled");
     }
     Problem problem = Problems.of(failure);
@@ -37,8 +37,8 @@ public final class FieldNames {
   }
 
   /**
-   * Payloads, metadata and whole appends have no limit but their size: what is over it is too large
-   * rather than wrong.
+   * Maps {@code INVALID_ARGUMENT} to {@code PAYLOAD_TOO_LARGE} for payloads, metadata and whole
+   * appends, whose only limit is their size.
    */
   public static ProblemCode code(ProblemCode code, String field) {
     boolean size = field.equals("append") || field.endsWith(".data") || field.endsWith(".metadata");

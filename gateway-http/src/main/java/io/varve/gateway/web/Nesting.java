@@ -8,26 +8,26 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/** How deep JSON may be nested, and where it was too deep. */
+/** Limits JSON nesting depth and locates violations. */
 public final class Nesting {
 
-  /** The most objects and arrays within each other, those around all of it included. */
+  /** The maximum depth of objects and arrays, counted from the root. */
   public static final int MAX_DEPTH = 1_000;
 
-  /** {@code events[0].data} and the like: what lies deeper is the payload's own affair. */
+  /** Enough for {@code events[0].data}; deeper levels belong to the payload. */
   private static final int NAMED_LEVELS = 3;
 
   private Nesting() {}
 
-  /** Has parsers fail at what is nested deeper. */
+  /** Makes the factory's parsers enforce {@link #MAX_DEPTH}. */
   public static JsonFactoryBuilder bounded(JsonFactoryBuilder factory) {
     return factory.streamReadConstraints(
         StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
   }
 
   /**
-   * Where a parser that has failed was too deep, as a path of at most three steps such as {@code
-   * events[0].data}; empty if it has failed for another reason.
+   * Returns the path, up to three levels such as {@code events[0].data}, at which a parser exceeded
+   * the limit; empty if it failed for another reason.
    */
   public static Optional<String> tooDeepAt(JsonParser parser) {
     JsonStreamContext context = parser.getParsingContext();
@@ -52,7 +52,7 @@ public final class Nesting {
     return Optional.of(path.indexOf("[") == 0 ? Bodies.BODY : path.toString());
   }
 
-  /** What to say of it. */
+  /** Returns the error message for excessive nesting at a path. */
   public static String tooDeep(String path) {
     return "'"
         + path

@@ -10,17 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * One method of one route. Immutable.
+ * Describes one HTTP method of a route. Immutable.
  *
- * @param name what metrics call it
- * @param parameters the query parameters it knows
- * @param repeatable those of them that may stand more than once
- * @param open whether anybody may ask; {@link Exchange#caller()} is not there then
- * @param readsQuery whether a query means anything to it; otherwise it is read over
- * @param streams whether its answer goes on for as long as the client stays. It has no {@code HEAD}
- *     then, and is counted as soon as it begins
- * @param bodyBytes the largest body; empty = what the server takes at most
- * @param endpoint what answers
+ * @param name the route label in metrics
+ * @param parameters the accepted query parameters
+ * @param repeatable the parameters that may be repeated
+ * @param open whether authentication is skipped, leaving {@link Exchange#caller()} unavailable
+ * @param readsQuery whether the query is parsed or ignored
+ * @param streams whether the response is an open-ended stream, which has no {@code HEAD} and is
+ *     counted when it starts
+ * @param bodyBytes the body size limit; if empty, the server's
+ * @param endpoint the handler
  */
 public record Operation(
     String name,
@@ -45,19 +45,19 @@ public record Operation(
         endpoint);
   }
 
-  /** An operation that anybody may ask for. */
+  /** Returns an operation that needs no authentication. */
   public static Operation open(String name, Endpoint endpoint) {
     return new Operation(
         name, Set.of(), Set.of(), true, true, false, OptionalLong.empty(), endpoint);
   }
 
-  /** A page that anybody may load, whatever a shared link's query says. */
+  /** Returns a public page operation that ignores the query, as shared links may add one. */
   public static Operation page(Endpoint endpoint) {
     return new Operation(
         "page", Set.of(), Set.of(), true, false, false, OptionalLong.empty(), endpoint);
   }
 
-  /** The same with further parameters, which may stand more than once. */
+  /** Returns a copy that also accepts these repeatable parameters. */
   public Operation repeating(String... further) {
     return new Operation(
         name,
@@ -70,7 +70,7 @@ public record Operation(
         endpoint);
   }
 
-  /** The same with one more parameter. */
+  /** Returns a copy that also accepts this parameter. */
   public Operation taking(String parameter) {
     return new Operation(
         name,
@@ -83,7 +83,7 @@ public record Operation(
         endpoint);
   }
 
-  /** The same, answered only once a step has succeeded. */
+  /** Returns a copy that calls the endpoint only after {@code step} succeeds. */
   public Operation after(Function<Exchange, CompletableFuture<Void>> step) {
     Endpoint later =
         new Endpoint() {
@@ -100,13 +100,13 @@ public record Operation(
     return new Operation(name, parameters, repeatable, open, readsQuery, streams, bodyBytes, later);
   }
 
-  /** The same with smaller bodies. */
+  /** Returns a copy with the given body size limit. */
   public Operation withBodyBytes(long most) {
     return new Operation(
         name, parameters, repeatable, open, readsQuery, streams, OptionalLong.of(most), endpoint);
   }
 
-  /** The same, answered by a stream. */
+  /** Returns a copy whose response is a stream. */
   public Operation streaming() {
     return new Operation(name, parameters, repeatable, open, readsQuery, true, bodyBytes, endpoint);
   }

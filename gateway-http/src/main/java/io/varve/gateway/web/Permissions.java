@@ -3,8 +3,8 @@ package io.varve.gateway.web;
 import java.util.List;
 
 /**
- * What a caller may do. Nobody may append to the sources that are Varve's own, and only who may
- * read every source may read those. Immutable.
+ * A caller's permissions. System sources cannot be appended to, and reading them requires read
+ * access to every source. Immutable.
  */
 public interface Permissions {
 
@@ -20,7 +20,7 @@ public interface Permissions {
   /** Whether a source may be appended to. */
   boolean mayAppend(String source);
 
-  /** Whether events of a type may be appended, where the source may. */
+  /** Whether events of this type may be appended to the permitted sources. */
   boolean mayAppendType(String type);
 
   /** Whether a client may write intents. */
@@ -29,12 +29,12 @@ public interface Permissions {
   /** The prefixes of the sources that may be read; {@code *} = all. */
   List<String> read();
 
-  /** Those of the sources that may be appended to. */
+  /** The prefixes of the sources that may be appended to. */
   List<String> append();
 
-  /** Whether the other grants are for a log. */
+  /** Whether these permissions apply to the log. */
   boolean mayUse(String log);
 
-  /** The names and prefixes of those logs; the empty text = all. */
+  /** The names and prefixes of the permitted logs; an empty string means all. */
   List<String> usableLogs();
 }

@@ -22,20 +22,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What went wrong, as problem details (RFC 9457): {@code application/problem+json} with {@code
- * type}, {@code title}, {@code status} and {@code detail}, and Varve's own members: the code, the
- * field when one field of the request is at fault, the milliseconds to wait, the sequence numbers
- * below, and a conflict's conditions as the command line prints them. Immutable.
+ * An error as RFC 9457 problem details ({@code application/problem+json}). Varve's extension
+ * members follow the standard {@code type}, {@code title}, {@code status} and {@code detail}.
+ * Immutable.
  *
- * @param status the status
- * @param code what kind of problem
- * @param detail for people: names the field, the limit and the value
- * @param field the request's field or header at fault; empty when no one field is
- * @param retryAfter how long to wait before trying again
- * @param expectedSeq with {@link ProblemCode#SEQUENCE_GAP}: the number the log expects next
- * @param clientSeq the number of the buffered event that is refused for good
- * @param conflict with {@link ProblemCode#CONFLICT}: every condition that failed
- * @param violation how the event that the field names breaks its schema
+ * @param status the HTTP status
+ * @param code the kind of problem
+ * @param detail a human-readable message that names the field, the limit and the value
+ * @param field the offending request field or header, or empty
+ * @param retryAfter the delay before a retry; milliseconds in JSON
+ * @param expectedSeq for {@link ProblemCode#SEQUENCE_GAP}, the next expected sequence number
+ * @param clientSeq the sequence number of the permanently rejected event
+ * @param conflict for {@link ProblemCode#CONFLICT}, the failed conditions, in the CLI's JSON format
+ * @param violation how the event at {@code field} violates its schema
  */
 public record Problem(
     HttpStatus status,
@@ -48,7 +47,7 @@ public record Problem(
     Optional<Conflict> conflict,
     Optional<SchemaViolation> violation) {
 
-  /** The field of a problem with a body that is compressed. */
+  /** The field name for problems with a compressed body. */
   public static final String CONTENT_ENCODING = "Content-Encoding";
 
   private static final MediaType PROBLEM_JSON = MediaType.create("application", "problem+json");
@@ -65,12 +64,12 @@ public record Problem(
     Objects.requireNonNull(violation, "violation");
   }
 
-  /** A problem with the status its code usually has. */
+  /** Returns a problem with the code's default status. */
   public static Problem of(ProblemCode code, String detail) {
     return of(code, detail, "");
   }
 
-  /** A problem of one field. */
+  /** Returns a problem with a specific field. */
   public static Problem of(ProblemCode code, String detail, String field) {
     return new Problem(
         code.status(),
@@ -84,17 +83,17 @@ public record Problem(
         Optional.empty());
   }
 
-  /** A field that cannot be what it is. */
+  /** Returns a 400 for an invalid field. */
   public static Problem invalid(String field, String detail) {
     return of(ProblemCode.INVALID_ARGUMENT, detail, field);
   }
 
-  /** No route is there. */
+  /** Returns a 404 for an unknown path. */
   public static Problem nothingHere() {
     return of(ProblemCode.NOT_FOUND, "there is nothing at this address");
   }
 
-  /** A condition did not hold. */
+  /** Returns a 412 for failed append conditions. */
   public static Problem conflict(Conflict conflict) {
     return new Problem(
         ProblemCode.CONFLICT.status(),
@@ -110,7 +109,7 @@ public record Problem(
         Optional.empty());
   }
 
-  /** The same with a time to wait before trying again. */
+  /** Returns a copy with a retry delay. */
   public Problem retryAfter(Duration wait) {
     return new Problem(
         status,
@@ -124,7 +123,7 @@ public record Problem(
         violation);
   }
 
-  /** The same with the number that the log expects next. */
+  /** Returns a copy with the next expected sequence number. */
   public Problem expectedSeq(long number) {
     return new Problem(
         status,
@@ -138,7 +137,7 @@ public record Problem(
         violation);
   }
 
-  /** The same, about one buffered event. */
+  /** Returns a copy with the rejected event's sequence number. */
   public Problem clientSeq(long number) {
     return new Problem(
         status,
@@ -152,7 +151,7 @@ public record Problem(
         violation);
   }
 
-  /** The same with another code and field. */
+  /** Returns a copy with the given code, its status, and the given field. */
   public Problem renamed(ProblemCode newCode, String newField) {
     return new Problem(
         newCode.status(),
@@ -166,7 +165,7 @@ public record Problem(
         violation);
   }
 
-  /** The same, about an event that breaks its schema. */
+  /** Returns a copy with a schema violation. */
   public Problem violation(SchemaViolation how) {
     return new Problem(
         status,
@@ -180,7 +179,7 @@ public record Problem(
         Optional.of(how));
   }
 
-  /** The problem on one line. */
+  /** Returns single-line JSON. */
   public String toJson() {
     return Json.object(this::write);
   }
@@ -193,7 +192,7 @@ public record Problem(
     return aggregated().toHttpResponse();
   }
 
-  /** The same, for those who need it whole. */
+  /** Like {@link #toResponse}, but aggregated. */
   AggregatedHttpResponse aggregated() {
     ResponseHeadersBuilder headers =
         ResponseHeaders.builder(status)
@@ -208,7 +207,7 @@ public record Problem(
       headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer realm=\"varve\"");
     }
     if (code == ProblemCode.UNSUPPORTED_MEDIA_TYPE && field.equals(CONTENT_ENCODING)) {
-      // RFC 9110, 12.5.3: tells this 415 from those about the media type.
+      // RFC 9110, 12.5.3: distinguishes this 415 from one about the media type.
       headers.set(HttpHeaderNames.ACCEPT_ENCODING, "identity");
     }
     return AggregatedHttpResponse.of(headers.build(), HttpData.ofUtf8(toJson()));

@@ -16,16 +16,16 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What failures are as problems. Thread-safe. */
+/** Maps exceptions to problems. Thread-safe. */
 public final class Problems {
   private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
 
-  /** How soon to try again when the cluster has no leader: an election takes about that long. */
+  /** The retry delay when the cluster has no leader: about the length of an election. */
   private static final Duration ELECTION = Duration.ofSeconds(1);
 
   private Problems() {}
 
-  /** The problem that a failure is. What nobody expected is logged and told as {@code INTERNAL}. */
+  /** Maps a failure to a problem. Unexpected failures are logged and become {@code INTERNAL}. */
   public static Problem of(Throwable failure) {
     Throwable cause = unwrap(failure);
     if (cause instanceof ProblemException known) {
@@ -58,7 +58,7 @@ public final class Problems {
     return Problem.of(ProblemCode.INTERNAL, "the gateway's log says what happened");
   }
 
-  /** The failure itself, without what futures wrap around it. */
+  /** Removes the exceptions that futures wrap around a failure. */
   public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -83,9 +83,7 @@ public final class Problems {
     return problem.code() == ProblemCode.UNAVAILABLE ? problem.retryAfter(ELECTION) : problem;
   }
 
-  /**
-   * The gateway's own standing with the cluster is no business of its clients: that is INTERNAL.
-   */
+  /** The cluster rejecting the gateway itself is not the caller's error, so it maps to INTERNAL. */
   private static ProblemCode code(VarveException failure) {
     return switch (failure.code()) {
       case INVALID_ARGUMENT -> ProblemCode.INVALID_ARGUMENT;

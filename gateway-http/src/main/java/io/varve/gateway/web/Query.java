@@ -18,13 +18,13 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * A request's query, read strictly: what a route does not know, or what stands twice, is refused
- * rather than read over, so that a mistyped parameter never silently widens a request. {@code +} is
- * a blank, as browsers' {@code URLSearchParams} write it. Immutable.
+ * A strictly parsed query string. Unknown and duplicate parameters are rejected, so that a typo
+ * cannot silently widen a request. {@code +} decodes to a space, as in {@code URLSearchParams}.
+ * Immutable.
  */
 public final class Query {
 
-  /** More parameters than any route knows, with room for repeated tags. */
+  /** Enough for any route, including repeated tags. */
   private static final int MAX_PARAMETERS = 256;
 
   private final Map<String, List<String>> values;
@@ -34,12 +34,12 @@ public final class Query {
   }
 
   /**
-   * Reads a query.
+   * Parses a query.
    *
-   * @param path the request's target as it was sent
-   * @param known the parameters the route knows
-   * @param repeatable those of them that may stand more than once
-   * @throws ProblemException naming the parameter that cannot be
+   * @param path the raw request target
+   * @param known the accepted parameters
+   * @param repeatable the parameters that may be repeated
+   * @throws ProblemException naming the invalid parameter
    */
   public static Query of(String path, Set<String> known, Set<String> repeatable) {
     int mark = path.indexOf('?');
@@ -80,12 +80,11 @@ public final class Query {
     return new Query(values);
   }
 
-  /** A parameter's value. */
   public Optional<String> text(String name) {
     return Optional.ofNullable(values.get(name)).map(all -> all.get(0));
   }
 
-  /** A parameter's value, which must be there and not be empty. */
+  /** Returns a required, non-empty parameter. */
   public String required(String name) {
     String value =
         text(name)
@@ -97,7 +96,7 @@ public final class Query {
     return value;
   }
 
-  /** A parameter's value, which must not be empty if it is there. */
+  /** Returns an optional parameter, rejecting an empty value. */
   public Optional<String> name(String name) {
     return text(name).isPresent() ? Optional.of(required(name)) : Optional.empty();
   }
@@ -107,7 +106,6 @@ public final class Query {
     return List.copyOf(values.getOrDefault(name, List.of()));
   }
 
-  /** Whether a parameter is there. */
   public boolean has(String name) {
     return values.containsKey(name);
   }
@@ -125,12 +123,11 @@ public final class Query {
     return number(name, 0, Long.MAX_VALUE);
   }
 
-  /** A UUID. */
   public Optional<UUID> uuid(String name) {
     return text(name).map(text -> uuid(name, text));
   }
 
-  /** One of a few words. */
+  /** Returns a parameter that must be one of {@code words}, or {@code preset} if absent. */
   public String word(String name, String preset, String... words) {
     String word = text(name).orElse(preset);
     if (!List.of(words).contains(word)) {
@@ -147,7 +144,7 @@ public final class Query {
     return word;
   }
 
-  /** A parameter that is true or false; false if it is not there. */
+  /** Returns a boolean parameter, or false if absent. */
   public boolean flag(String name) {
     return word(name, "false", "true", "false").equals("true");
   }
@@ -157,7 +154,7 @@ public final class Query {
     return text(name).map(json -> filter(name, json));
   }
 
-  /** What {@code filter} and {@code prefix} select together; neither goes with {@code source}. */
+  /** Combines {@code filter} and {@code prefix}. Rejects {@code prefix} with {@code source}. */
   public Optional<Filter> filterAndPrefix() {
     Optional<Filter> filter = filter("filter");
     Optional<String> prefix = name("prefix");
@@ -190,9 +187,9 @@ public final class Query {
   }
 
   /**
-   * A whole number within bounds.
+   * Parses an integer within inclusive bounds.
    *
-   * @param field what to name when it is none
+   * @param field the field name for errors
    */
   public static long number(String field, String text, long min, long max) {
     if (text.length() <= 19 && text.matches("0|[1-9][0-9]*")) {
@@ -202,7 +199,7 @@ public final class Query {
           return number;
         }
       } catch (NumberFormatException e) {
-        // Nineteen digits can be above 2^63-1: refused below as anything else out of bounds.
+        // Nineteen digits can overflow a long; reported below as out of range.
       }
     }
     throw ProblemException.invalid(
@@ -219,9 +216,9 @@ public final class Query {
   }
 
   /**
-   * A UUID in its usual form.
+   * Parses a hyphenated UUID.
    *
-   * @param field what to name when it is none
+   * @param field the field name for errors
    */
   public static UUID uuid(String field, String text) {
     if (!text.matches(
@@ -237,7 +234,7 @@ public final class Query {
     return UUID.fromString(text);
   }
 
-  /** What a caller sent, short enough to be sent back. */
+  /** Truncates caller input for use in an error message. */
   public static String shortened(String text) {
     return text.length() <= 80 ? text : text.substring(0, 80) + "…";
   }

@@ -14,13 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts requests, and how long their answers took, by the name of their {@link Operation}. The
- * registry's names carry labels as Prometheus writes them. Thread-safe.
+ * Request counts and latencies by {@link Operation} name. Registry names include labels in
+ * Prometheus syntax. Thread-safe.
  */
 public final class RequestMetrics {
   private final MetricRegistry registry;
 
-  /** Routes and statuses are few, so these are. */
+  /** These maps are bounded by the number of routes and statuses. */
   private final Map<String, Timer> timers = new ConcurrentHashMap<>();
 
   private final Map<String, DurationHistogram> durations = new ConcurrentHashMap<>();
@@ -31,7 +31,7 @@ public final class RequestMetrics {
     this.registry = registry;
   }
 
-  /** Counts a request once it is answered; one that is answered by a stream, once this begins. */
+  /** Records a request when its response completes, or when its stream starts. */
   void count(RequestLogAccess log, Operation operation) {
     var unused =
         operation.streams()
@@ -67,22 +67,22 @@ public final class RequestMetrics {
         .inc();
   }
 
-  /** All routes that were asked for, by name. */
+  /** Returns the sorted names of the routes that have served requests. */
   public Set<String> routes() {
     return new TreeSet<>(routes);
   }
 
-  /** How many requests were counted. */
+  /** Returns the total request count. */
   public long total() {
     return timers.values().stream().mapToLong(Timer::getCount).sum();
   }
 
-  /** How long a route's answers took. */
+  /** Returns a route's latency timer. */
   public Timer timer(String route) {
     return timers.getOrDefault(route, new Timer());
   }
 
-  /** How often a route answered with each status. */
+  /** Returns a route's response counts by status. */
   public Map<Integer, Long> statuses(String route) {
     Map<Integer, Long> statuses = new TreeMap<>();
     String prefix = route + "\",status=\"";

@@ -11,22 +11,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes an HTTP/2 connection that floods the gateway with requests which it resets at once: they
- * cost the gateway their work, and the sender nothing. The server's own guard counts every reset,
- * also of the streams that the users of a proxy leave, so it is only the last resort. Thread-safe.
+ * Closes HTTP/2 connections that mount a rapid reset attack: immediately reset requests cost the
+ * gateway work and the sender nothing. Armeria's own limit is only a backstop, because it also
+ * counts the legitimate resets of users behind a proxy. Thread-safe.
  */
 public final class ResetFloods {
   private static final Logger LOG = LoggerFactory.getLogger(ResetFloods.class);
 
   private static final int WINDOW_SECONDS = 10;
 
-  /** How many requests of one connection may be reset before their answer, within the window. */
+  /** The maximum number of rapid resets per connection and window. */
   private static final int MAX_HASTY = 500;
 
-  /** A request that has lasted so long was waited for. */
+  /** A reset is rapid if it comes within this time and before any response data. */
   private static final Duration HASTY = Duration.ofSeconds(1);
 
-  /** How many resets of any kind there may be, besides one for every stream that can be open. */
+  /** Armeria's reset limit per window, in addition to one reset per allowed stream. */
   private static final int MAX_OTHERS = 5_000;
 
   private static final AttributeKey<Window> WINDOW =
@@ -36,12 +36,12 @@ public final class ResetFloods {
 
   private ResetFloods() {}
 
-  /** Lets all of a gateway's streams be left at once, should one connection carry them. */
+  /** Sets Armeria's limit so that one connection may reset all the gateway's streams at once. */
   public static void allowFor(ServerBuilder server, int streams) {
     server.http2MaxResetFramesPerWindow(streams + MAX_OTHERS, WINDOW_SECONDS);
   }
 
-  /** Counts a request if it is reset in haste. */
+  /** Counts the request if it ends in a rapid reset. */
   static void watch(ServiceRequestContext context) {
     if (!context.sessionProtocol().isMultiplex()) {
       return;
@@ -61,7 +61,7 @@ public final class ResetFloods {
                 });
   }
 
-  /** On the connection's own thread. */
+  /** Runs on the connection's event loop. */
   private static void count(Channel connection) {
     long now = System.nanoTime();
     Window last = connection.attr(WINDOW).get();
@@ -76,7 +76,7 @@ public final class ResetFloods {
           connection.remoteAddress(),
           MAX_HASTY,
           WINDOW_SECONDS);
-      // Below the HTTP/2 handler, which would wait for the streams that are left.
+      // Bypass the HTTP/2 handler, which would wait for the remaining streams.
       var unused = connection.pipeline().firstContext().close();
     }
   }

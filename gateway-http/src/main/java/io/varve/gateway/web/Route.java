@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * One route: finds the operation for a request's method, finds out who asks, checks the query, lets
- * the operation answer, makes a problem of whatever fails, and counts. Thread-safe.
+ * The request pipeline of one route: selects the operation by method, authenticates, validates the
+ * query, calls the endpoint, maps failures to problems and records metrics. Thread-safe.
  */
 final class Route implements HttpService {
   private final Map<HttpMethod, Operation> operations;
@@ -53,7 +53,7 @@ final class Route implements HttpService {
     return Map.copyOf(all);
   }
 
-  /** An answer that is no stream goes out in one write, with its headers. */
+  /** Lets a non-streaming response go out with its headers in one write. */
   @Override
   public ExchangeType exchangeType(RoutingContext routing) {
     Operation operation = operations.get(routing.method());
@@ -87,11 +87,11 @@ final class Route implements HttpService {
   private CompletableFuture<HttpResponse> begin(
       ServiceRequestContext context, HttpRequest request, Operation operation) {
     operation.bodyBytes().ifPresent(most -> bound(context, request, most));
-    // Browsers cannot send headers with an event stream: whoever puts a token into the address is
-    // told first that it is not read there.
+    // EventSource cannot send headers, so callers may try a token in the URL. Validate the query
+    // first, so that the error names the unsupported parameter.
     Optional<Query> checked =
         operation.streams() ? Optional.of(query(request, operation)) : Optional.empty();
-    // Otherwise who asks comes first: strangers are told nothing about what they asked for.
+    // Other routes authenticate first, so that unauthenticated callers learn nothing.
     CompletableFuture<Optional<Caller>> caller =
         operation.open()
             ? CompletableFuture.completedFuture(Optional.empty())
@@ -112,7 +112,7 @@ final class Route implements HttpService {
 
   private static void bound(ServiceRequestContext context, HttpRequest request, long most) {
     if (request.headers().contentLength() > most) {
-      // Before the server is told of the bound: it would cut the connection.
+      // Check before setting the limit, which would make Armeria close the connection.
       throw new ProblemException(Exchange.tooLarge(most));
     }
     context.setMaxRequestLength(most);

@@ -12,8 +12,8 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Makes the routes of a server. All of them find out who asks, read queries and bodies, fail and
- * are counted in the same way. Thread-safe.
+ * Creates a server's routes, with common authentication, parsing, error handling and metrics.
+ * Thread-safe.
  */
 public final class Router {
   private final Authenticator authenticator;
@@ -21,11 +21,9 @@ public final class Router {
   private final RequestMetrics requests;
 
   /**
-   * For one server.
+   * Creates a router for one server.
    *
-   * @param authenticator finds out who asks
-   * @param heldBodyBytes how many bytes the bodies of all requests under way may have together
-   * @param registry where requests are counted
+   * @param heldBodyBytes the total size limit for request bodies in flight
    */
   public Router(Authenticator authenticator, long heldBodyBytes, MetricRegistry registry) {
     this.authenticator = authenticator;
@@ -34,32 +32,28 @@ public final class Router {
     registry.registerGauge("held_body_bytes", bodies::taken);
   }
 
-  /** A route that is only read. */
   public HttpService get(Operation operation) {
     return route(Map.of(HttpMethod.GET, operation));
   }
 
-  /** A route that is only posted to. */
   public HttpService post(Operation operation) {
     return route(Map.of(HttpMethod.POST, operation));
   }
 
-  /** A route by its methods; {@code GET} answers {@code HEAD} too. */
+  /** Returns a route with one operation per method. A non-streaming GET also serves HEAD. */
   public HttpService route(Map<HttpMethod, Operation> operations) {
     return new Route(operations, authenticator, bodies, requests);
   }
 
-  /** What was counted of all its routes. */
   public RequestMetrics requests() {
     return requests;
   }
 
   /**
-   * Gives a server what all its answers have, whichever route they come from or none: problems for
-   * errors, the log's identity, leave for pages of other origins.
+   * Installs server-wide response handling: problem details, the log identity header and CORS.
    *
-   * @param logIdentity the identity of a request's log, once known
-   * @param allowedOrigins origins whose pages may use the server from other addresses
+   * @param logIdentity returns the identity of a request's log, once known
+   * @param allowedOrigins the CORS origins
    */
   public static void prepare(
       ServerBuilder server,

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.reactivestreams.Publisher;
 
 /**
- * Gives a request more time while its bytes move, so that a large event gets through a slow link. A
- * body that stops, or trickles in at less than 4 kbit/s, still runs out of time.
+ * Extends a request's timeout while data is flowing, so that large events can cross slow links. A
+ * body that stalls or arrives at under 4 kbit/s still times out.
  */
 final class SlowLinks {
   private static final long MILLIS_A_BYTE = 2;
@@ -21,7 +21,7 @@ final class SlowLinks {
 
   private SlowLinks() {}
 
-  /** The request, whose time is extended by what arrives of its body. */
+  /** Wraps the request so that incoming body data extends the timeout. */
   static HttpRequest whileReceiving(ServiceRequestContext context, HttpRequest request) {
     long declared = request.headers().contentLength();
     if (declared >= 0 && declared <= SMALL_BYTES) {
@@ -32,7 +32,8 @@ final class SlowLinks {
     HttpRequest watched =
         request.peekData(
             data -> {
-              // Never more than has passed: silence from now on ends it within the timeout.
+              // Cap the extension at the elapsed time, so that a stall still fails within one
+              // timeout.
               long passed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
               long more = Math.min(data.length() * MILLIS_A_BYTE, passed - granted.get());
               if (more > 0) {
@@ -40,15 +41,13 @@ final class SlowLinks {
                 extend(context, more);
               }
             });
-    // As a mere publisher: aggregating a peeked request peeks only when all of it has arrived.
+    // Wrap as a plain Publisher; otherwise aggregate() peeks only once the whole body has arrived.
     @SuppressWarnings("UnnecessaryMethodReference")
     Publisher<HttpObject> parts = watched::subscribe;
     return HttpRequest.of(request.headers(), parts);
   }
 
-  /**
-   * Extends the time by what an answer takes to send. The system drops a peer that takes nothing.
-   */
+  /** Extends the timeout in proportion to the response size. The kernel drops a stalled peer. */
   static void whileSending(ServiceRequestContext context) {
     var unused =
         context
@@ -63,7 +62,7 @@ final class SlowLinks {
                 });
   }
 
-  /** Armeria's own {@code EXTEND} counts the whole timeout anew from now. */
+  /** Avoids Armeria's {@code EXTEND} mode, which restarts the whole timeout. */
   private static void extend(ServiceRequestContext context, long millis) {
     long timeout = context.requestTimeoutMillis();
     if (timeout > 0) {

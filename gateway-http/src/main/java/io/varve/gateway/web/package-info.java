@@ -1,6 +1,6 @@
 /**
- * What every route of the gateway is made of: reading queries and bodies, finding out who asks and
- * what they may do, answers and problems, and counting requests.
+ * HTTP infrastructure shared by all routes: request parsing, authentication, authorization,
+ * responses, errors and metrics.
  */
 @NullMarked
 package io.varve.gateway.web;
