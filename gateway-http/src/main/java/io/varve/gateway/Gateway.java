@@ -136,7 +136,7 @@ public final class Gateway implements AutoCloseable {
     try {
       parts.handOver().get(config.drain().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      LOG.warn("not all who follow streams could be told that the gateway stops", e);
+      LOG.warn("could not notify all stream clients of the shutdown", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -147,7 +147,7 @@ public final class Cluster implements AutoCloseable {
       old = connection.client;
       connection.client = connection.clients.get();
     }
-    LOG.warn("the cluster has another log identity than before: {}", mismatch.getMessage());
+    LOG.warn("the cluster's log identity has changed: {}", mismatch.getMessage());
     connection.replaced.forEach(Runnable::run);
     // The old client's calls in flight would fail for the same reason.
     old.close();

@@ -215,7 +215,7 @@ final class IdentityCache implements AutoCloseable {
       shown = NOT_FOLLOWING;
       entries.invalidateAll();
     }
-    LOG.info("cannot follow the identity records, trying again: {}", failure.toString());
+    LOG.info("the subscription to identity records failed, retrying: {}", failure.toString());
     cluster.noticed(client, failure);
     try {
       var unused =
@@ -228,7 +228,7 @@ final class IdentityCache implements AutoCloseable {
               RESTART_MILLIS,
               TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.debug("closed meanwhile", e);
+      LOG.debug("not resubscribing: the identity cache is closed", e);
     }
   }
 

@@ -95,7 +95,7 @@ final class PrivateKeys {
         return;
       }
     } catch (JOSEException | RuntimeException e) {
-      LOG.debug("a key that cannot sign", e);
+      LOG.debug("the key failed its test signature", e);
     }
     throw new IdentityFormatException("d", "'d' does not belong to 'x' and 'y'");
   }

@@ -55,7 +55,7 @@ public final class SigningKeys {
     if (createIfMissing && !Files.exists(file)) {
       try {
         create(file);
-        LOG.info("made a file of signing keys, {}: every gateway of this cluster needs it", file);
+        LOG.info("created signing key file {}: every gateway of this cluster needs it", file);
       } catch (IdentityFormatException e) {
         // Another gateway may have created the file first.
         if (!Files.exists(file)) {
@@ -112,7 +112,7 @@ public final class SigningKeys {
         Keys next = parse(file, text);
         keys = next;
         LOG.info(
-            "read {} again: key {} signs, and there are {} to verify with",
+            "reloaded {}: signing with key {}, verifying with {} keys",
             file,
             next.all().get(0).getKeyID(),
             next.all().size());
@@ -122,7 +122,7 @@ public final class SigningKeys {
       String message = String.valueOf(e.getMessage());
       if (!message.equals(complaint)) {
         complaint = message;
-        LOG.error("the signing keys stay as they were: {}", message);
+        LOG.error("cannot reload the signing keys, keeping the current ones: {}", message);
       }
     }
   }

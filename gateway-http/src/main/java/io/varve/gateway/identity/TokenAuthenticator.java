@@ -124,7 +124,7 @@ final class TokenAuthenticator implements Authenticator {
 
   /** Logs a malformed record and returns the error for the caller. */
   static ProblemException unreadable(Fact.Unreadable record) {
-    LOG.error("nobody is let in by a record that cannot be read: {}", record.why());
+    LOG.error("denying access because of a malformed identity record: {}", record.why());
     return new ProblemException(
         Problem.of(ProblemCode.INTERNAL, "the client's record in the log cannot be read"));
   }

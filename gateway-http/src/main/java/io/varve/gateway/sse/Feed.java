@@ -231,7 +231,8 @@ final class Feed {
     if (history.isOver()) {
       close();
     } else if (Retries.isWorthwhile(failure)) {
-      LOG.info("an upstream subscription is tried again: {}", Problems.unwrap(failure).toString());
+      LOG.info(
+          "an upstream subscription failed, retrying: {}", Problems.unwrap(failure).toString());
       streams.thread().later(again, backoff.nextSpaced());
     } else {
       List<ClientStream> followers = new ArrayList<>(members.dismiss());

@@ -108,7 +108,7 @@ final class Sessions {
 
   private void refused(Session session, Throwable failure) {
     if (!(failure instanceof ProblemException refusal)) {
-      LOG.warn("a token could not be checked; its streams go on until it ends", failure);
+      LOG.warn("could not recheck a token; its streams stay open until it expires", failure);
       return;
     }
     Problem problem = refusal.problem();
@@ -117,7 +117,7 @@ final class Sessions {
       case 401 -> last = List.of(Frame.reauthenticate(session.expires().orElseGet(streams::now)));
       case 403 -> last = List.of(Frame.problem(problem));
       default -> {
-        LOG.info("a token could not be checked; its streams go on: {}", problem.detail());
+        LOG.info("could not recheck a token; its streams stay open: {}", problem.detail());
         return;
       }
     }

@@ -68,7 +68,7 @@ final class StreamThread {
       try {
         task.run();
       } catch (RuntimeException | Error fault) {
-        LOG.error("a fault in the streams", fault);
+        LOG.error("unexpected error on the stream thread", fault);
         if (fault instanceof Error error) {
           throw error;
         }

@@ -50,7 +50,7 @@ public final class Problems {
       return Problem.of(ProblemCode.UNAVAILABLE, "the gateway is stopping: ask another one")
           .retryAfter(ELECTION);
     }
-    return internal("a request failed for a reason that nobody expected", cause);
+    return internal("unexpected error while handling a request", cause);
   }
 
   private static Problem internal(String what, Throwable cause) {

@@ -72,7 +72,7 @@ public final class ResetFloods {
     connection.attr(WINDOW).set(window);
     if (window.resets() == MAX_HASTY + 1 && connection.isActive()) {
       LOG.warn(
-          "closed the connection of {}: it reset over {} requests at once within {} s",
+          "closed the connection from {}: more than {} rapid HTTP/2 resets within {} s",
           connection.remoteAddress(),
           MAX_HASTY,
           WINDOW_SECONDS);
