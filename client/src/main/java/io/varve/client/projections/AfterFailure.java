@@ -12,16 +12,16 @@ import io.varve.client.UnimplementedException;
 
 /** What a partition does after a failure. */
 enum AfterFailure {
-  /** Try the same again after a while. */
+  /** Retry after a backoff. */
   RETRY,
 
-  /** The event is to be parked, but no more may be: wait for room, and try it meanwhile. */
+  /** The limit on parked sources is reached: keep retrying until the source can be parked. */
   WAIT,
 
-  /** Set the event's source aside, and go on with the others. */
+  /** Park the event's source and continue with the others. */
   PARK,
 
-  /** Nothing mends this: the projection ends. */
+  /** The failure is permanent: stop the projection. */
   STOP;
 
   /** Counts the failures of one event, and decides after each. Not thread-safe. */
@@ -37,7 +37,7 @@ enum AfterFailure {
     }
 
     /**
-     * After a handler has failed to apply the event once more.
+     * Counts a failed attempt and returns the next step.
      *
      * @param room whether another source may be parked
      */
@@ -59,9 +59,7 @@ enum AfterFailure {
     }
   }
 
-  /**
-   * After the log or the store has failed: {@link #RETRY} from the checkpoint, or {@link #STOP}.
-   */
+  /** Classifies a log or store failure: {@link #RETRY} from the checkpoint, or {@link #STOP}. */
   static AfterFailure ofLogOrStore(RuntimeException failure) {
     boolean lasts =
         failure instanceof LogIdentityMismatchException

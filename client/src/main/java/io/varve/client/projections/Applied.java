@@ -3,11 +3,11 @@ package io.varve.client.projections;
 import java.util.Set;
 
 /**
- * Everything up to a position has been applied, but for what is parked.
+ * Confirms that all events up to a position have been applied, except parked ones.
  *
- * @param position the position that was awaited
- * @param parked sources that had events at or before that position parked when it was reached:
- *     whoever reads one of them does not see them. Empty in all but bad times
+ * @param position the awaited position
+ * @param parked the sources that had parked events at or before that position when it was reached;
+ *     readers do not see those events. Normally empty
  */
 public record Applied(long position, Set<String> parked) {
   public Applied {

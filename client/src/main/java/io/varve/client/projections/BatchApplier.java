@@ -17,11 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies batches of events: each in as few transactions as can be, each transaction with its
- * checkpoint. An event that cannot be applied is tried again alone, and then parked with its
- * source. For the partition's own thread only.
+ * Applies each batch in as few transactions as possible, each with its checkpoint. A failing event
+ * is retried alone, then parked with its source. Confined to the partition's thread.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class BatchApplier<T> {
 
@@ -50,10 +49,10 @@ final class BatchApplier<T> {
   }
 
   /**
-   * Applies or parks all events of a batch, or some first ones if it is told to stop.
+   * Applies or parks all events of a batch, or only a prefix if the worker is stopped.
    *
-   * @throws io.varve.client.serialization.NewerEventException if a newer program has written an
-   *     event that this one cannot read; those before it are applied
+   * @throws io.varve.client.serialization.NewerEventException if an event was written by a newer
+   *     application version and cannot be read; the preceding events are applied
    */
   void apply(PartitionFeed.Batch batch) throws Exception {
     List<Event> events = batch.events();
@@ -70,11 +69,11 @@ final class BatchApplier<T> {
         from = end;
         continue;
       }
-      // What came before it is committed without it.
+      // Commit the events that precede the failed one.
       int failed = failure.index();
       while (failed > from) {
         long before = events.get(failed - 1).position();
-        // Without a transaction its effects are there already.
+        // A non-transactional store rolled nothing back, so do not call the handler again.
         HandlerFailure earlier =
             tryCommit(events, from, failed, before, projection.store().transactional());
         if (earlier == null) {
@@ -95,7 +94,7 @@ final class BatchApplier<T> {
     partition.reached(Math.max(partition.position(), batch.upTo()));
   }
 
-  /** How far a run can go before more of some source would be parked than may be. */
+  /** Returns the end of the longest run within {@code maxParkedEvents}; waits while it is empty. */
   private int fitting(List<Event> events, int from) throws Exception {
     while (true) {
       Map<String, Long> counts = new HashMap<>();
@@ -121,11 +120,10 @@ final class BatchApplier<T> {
   }
 
   /**
-   * Applies one run of events in one transaction, but for those of parked sources, which are
-   * parked.
+   * Applies a run of events in one transaction. Events of parked sources are parked instead.
    *
-   * @param handle whether handlers are called
-   * @return what failed, if a handler did: nothing is committed then
+   * @param handle whether to call the handler
+   * @return the handler's failure, in which case nothing was committed, or null
    */
   private @Nullable HandlerFailure tryCommit(
       List<Event> events, int from, int end, long to, boolean handle) throws Exception {
@@ -160,7 +158,7 @@ final class BatchApplier<T> {
     return null;
   }
 
-  /** Whether the event is behind us: applied or parked; if not, the worker is to stop. */
+  /** Returns true once the event is applied or parked, false if the worker was stopped. */
   private boolean retryOrPark(List<Event> events, int index, HandlerFailure first)
       throws Exception {
     Event event = events.get(index);

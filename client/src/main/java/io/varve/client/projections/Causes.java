@@ -10,26 +10,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells from a failure's causes what it lies with. */
+/** Classifies a failure by its cause chain. */
 final class Causes {
 
-  /** Causes may form a circle. */
+  /** A cause chain may be cyclic. */
   private static final int MAX_DEPTH = 100;
 
   /**
-   * SQL states: connection lost; rolled back by the database (deadlock); out of resources;
-   * shutdown; a standby that is not promoted yet; a lock that somebody holds.
+   * Transient SQL states: connection lost, transaction rolled back (deadlock), insufficient
+   * resources, shutdown, standby not yet promoted, lock not available.
    */
   private static final List<String> PASSING = List.of("08", "40", "53", "57", "25006", "55P03");
 
   private Causes() {}
 
-  /** The failure or the first of its causes that is of a class. */
+  /** Returns the first throwable of the given type in the chain, starting with the failure. */
   static <E> Optional<E> find(Throwable failure, Class<E> type) {
     return chain(failure).filter(type::isInstance).map(type::cast).findFirst();
   }
 
-  /** Whether the database was away or busy, so that the same may succeed later. */
+  /** Whether the database was unavailable or busy, so that a retry may succeed. */
   static boolean isPassing(Throwable failure) {
     return chain(failure)
         .anyMatch(
@@ -40,13 +40,13 @@ final class Causes {
                     || PASSING.stream().anyMatch(state(cause)::startsWith));
   }
 
-  /** Whether a statement took too long. */
+  /** Whether a statement timed out. */
   static boolean isTimeout(Throwable failure) {
     return chain(failure)
         .anyMatch(cause -> cause instanceof SQLTimeoutException || state(cause).equals("57014"));
   }
 
-  /** Whether the database has answered, with an error that is not passing. */
+  /** Whether the database returned a non-transient error or a statement timeout. */
   static boolean isRefusal(Throwable failure) {
     return chain(failure).anyMatch(cause -> !state(cause).isEmpty())
         && (isTimeout(failure) || !isPassing(failure));

@@ -3,12 +3,12 @@ package io.varve.client.projections;
 import java.util.List;
 
 /**
- * How far one partition of a projection has come.
+ * The stored progress of one partition of a projection.
  *
- * @param partition which partition
- * @param token the fencing token of its owner; 0 = it never had one
- * @param position every event of the partition up to here was applied, parked or left out
- * @param parked its parked sources, by source
+ * @param partition the partition
+ * @param token the owner's fencing token; 0 if the partition was never claimed
+ * @param position all events of the partition up to this position are applied, parked or skipped
+ * @param parked the partition's parked sources, ordered by source
  */
 public record Checkpoint(
     ProjectionPartition partition, long token, long position, List<ParkedSource> parked) {

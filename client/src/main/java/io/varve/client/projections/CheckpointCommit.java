@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What a runner asks a store to store, all of it or nothing.
+ * A checkpoint update that a store must apply atomically.
  *
- * @param partition which partition
- * @param token the fencing token under which the runner owns it
- * @param fromPosition where the checkpoint stands now; anything else means that somebody else was
- *     here
- * @param toPosition where it is to stand; not before {@code fromPosition}
- * @param changes of its parked sources, in order
+ * @param partition the partition
+ * @param token the runner's fencing token for the partition
+ * @param fromPosition the expected current position; a mismatch means that another runner has moved
+ *     the checkpoint
+ * @param toPosition the new position; at least {@code fromPosition}
+ * @param changes the changes to parked sources, in order
  */
 public record CheckpointCommit(
     ProjectionPartition partition,
@@ -29,16 +29,15 @@ public record CheckpointCommit(
     }
   }
 
-  /** A change of one parked source. */
+  /** A change to one parked source. */
   public sealed interface Change {}
 
   /**
-   * A source is parked, or is parked from elsewhere on: all of it is stored. Its action too, unless
-   * the source is parked already and has another one than was acted on: that was asked for
-   * meanwhile, and stays.
+   * Parks a source, or replaces the record of a parked one. If the stored action differs from
+   * {@code acted}, it was requested in the meantime and must be kept.
    *
-   * @param parked the source, as it is to be stored
-   * @param acted the action that this comes of
+   * @param parked the record to store
+   * @param acted the action that led to this change
    */
   public record Park(ParkedSource parked, ParkedAction acted) implements Change {
     public Park {
@@ -48,11 +47,11 @@ public record CheckpointCommit(
   }
 
   /**
-   * More events of a source that is parked already; whatever action was asked for stays asked for.
+   * Adds events to an already parked source, keeping any requested action.
    *
    * @param source the source
-   * @param lastPosition the newest event that is parked
-   * @param events how many are parked now
+   * @param lastPosition the position of the newest parked event
+   * @param events the new total of parked events
    */
   public record Extend(String source, long lastPosition, long events) implements Change {
     public Extend {
@@ -61,7 +60,7 @@ public record CheckpointCommit(
   }
 
   /**
-   * A source is no longer parked.
+   * Unparks a source.
    *
    * @param source the source
    */

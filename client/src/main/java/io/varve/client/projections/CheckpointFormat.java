@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.zip.CRC32;
 
-/** The bytes of a file in which {@link FileCheckpointStore} keeps one projection. */
+/** The file format of {@link FileCheckpointStore}; one file holds one projection. */
 final class CheckpointFormat {
 
   private static final long MAGIC = 0x5641525645505231L; // "VARVEPR1"
@@ -59,10 +59,10 @@ final class CheckpointFormat {
   }
 
   /**
-   * Reads what {@link #encode} wrote.
+   * Decodes the output of {@link #encode}.
    *
-   * @param file where it stood, for the message
-   * @throws CheckpointStoreException if a byte is missing or is another
+   * @param file used only in error messages
+   * @throws CheckpointStoreException if the bytes are truncated or corrupt
    */
   static LocalProjection decode(Path file, byte[] bytes) {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {

@@ -6,97 +6,98 @@ import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
- * Keeps how far projections have come, and which sources are parked. Thread-safe.
+ * Stores the checkpoints and parked sources of projections. Thread-safe.
  *
- * <p>Every owner of a partition has a <em>fencing token</em>; a greater one ends the ownership of
- * all smaller ones. A commit is stored only if the store still has the same token and the same
- * position, checked within the commit's own transaction: a runner that was paused for however long
- * and wakes up stores nothing.
+ * <p>Each owner of a partition has a <em>fencing token</em>, and a greater token fences all smaller
+ * ones. A commit succeeds only if the stored token and position still match, which is checked in
+ * the commit's own transaction. A replaced runner that resumes after a pause of any length
+ * therefore stores nothing.
  *
- * <p>Methods throw {@link CheckpointStoreException} when the store cannot be reached; they wait a
- * bounded time for locks of others.
+ * <p>Methods throw {@link CheckpointStoreException} if the store is unreachable. Lock waits are
+ * bounded.
  *
- * @param <T> the transaction that commits hand out: {@link NoTransaction} if there is none
+ * @param <T> the transaction type passed to handlers; {@link NoTransaction} if there is none
  */
 public interface CheckpointStore<T> {
 
   /**
-   * Whether what is done through the transaction is committed together with the checkpoint. If so,
-   * events are applied exactly once, else at least once.
+   * Returns whether the handler's writes commit atomically with the checkpoint. If so, events are
+   * applied exactly once, otherwise at least once.
    */
   boolean transactional();
 
   /**
-   * Makes a generation known, with checkpoints at position 0, or checks that it is the one that is
-   * known. The first generation of a projection is live at once.
+   * Registers a generation with checkpoints at position 0, or checks the arguments against its
+   * existing registration. The first generation of a projection is live immediately.
    *
-   * @param partitions how many partitions it has; fixed for the life of the generation
-   * @param shared whether several runners share it; fixed for the life of the generation
-   * @param logIdentity the log its positions belong to
-   * @throws ProjectionException if it is known with other partitions or of another log, or if a
-   *     newer generation is live
+   * @param partitions the number of partitions; fixed for the generation
+   * @param shared whether several runners share the partitions; fixed for the generation
+   * @param logIdentity the log that the positions refer to
+   * @throws ProjectionException if the generation is registered with different partitioning or for
+   *     another log, or if a newer generation is live
    */
   void open(String projection, int generation, int partitions, boolean shared, UUID logIdentity);
 
   /**
-   * Takes a partition over from whoever had it, with a token greater than any before.
+   * Claims a partition with a token greater than any before, fencing the previous owner.
    *
    * @throws FencedException if the generation was retired
    */
   Checkpoint claimNext(ProjectionPartition partition);
 
   /**
-   * Takes a partition over with a token from elsewhere, or claims again under the token one has.
+   * Claims a partition with the given token: one from a lease, or one the caller already holds.
    *
    * @throws FencedException if the store has seen a greater token, or the generation was retired
    */
   Checkpoint claim(ProjectionPartition partition, long token);
 
   /**
-   * Stores the commit together with what the work does through the transaction.
+   * Runs {@code work} and stores the commit in the same transaction.
    *
-   * <p>The token and the position are checked <em>before</em> the work runs and stay locked until
-   * the end.
+   * <p>The token and position are checked <em>before</em> the work runs and stay locked until the
+   * transaction ends.
    *
-   * @throws FencedException if token or position are others; the work did not run
-   * @throws CheckpointStoreException if the store failed. If that is after the work, and caused by
-   *     an {@link java.sql.SQLException} that is not passing, it counts as a failure of the events
-   * @throws Exception what the work threw, unchanged; nothing was stored
+   * @throws FencedException if the token or position does not match; the work did not run
+   * @throws CheckpointStoreException if the store failed. A non-transient {@link
+   *     java.sql.SQLException} after the work has run counts as a failure of the events
+   * @throws Exception any exception from the work, unchanged; nothing was stored
    */
   void commit(CheckpointCommit commit, TransactionalWork<? super T> work) throws Exception;
 
-  /** All checkpoints of a generation, by partition; empty if the generation is not known. */
+  /** Returns a generation's checkpoints in partition order; empty if the generation is unknown. */
   List<Checkpoint> checkpoints(String projection, int generation);
 
   /**
-   * Asks for something to be done with a parked source, by whatever runner has its partition.
+   * Requests an action on a parked source. The runner that owns its partition performs it.
    *
    * @return whether the source is parked
    */
   boolean request(String projection, int generation, String source, ParkedAction action);
 
-  /** Which generation readers are to use; empty if the projection is not known. */
+  /** Returns the generation that readers should use; empty if the projection is unknown. */
   OptionalInt liveGeneration(String projection);
 
   /**
-   * Makes another generation live, in one transaction: the old one's owners are fenced, then it
-   * waits until the new one has come as far as the old one ever did, then the work runs (swap a
-   * view, rename tables). Readers that go by the live generation never go back in time.
+   * Makes another generation live in one transaction. Fences the old generation's owners, waits
+   * until the new generation reaches the old one's highest position, then runs {@code work} (for
+   * example, to swap a view or rename tables). Readers of the live generation never see its state
+   * go back in time.
    *
    * @param deadline how long to wait for the new generation
-   * @throws ProjectionException if {@code from} is not live or {@code to} is not known
-   * @throws java.util.concurrent.TimeoutException if the new generation did not come as far in
-   *     time; nothing has changed
-   * @throws Exception what the work threw, unchanged; nothing has changed
+   * @throws ProjectionException if {@code from} is not live or {@code to} is unknown
+   * @throws java.util.concurrent.TimeoutException if the new generation did not catch up in time;
+   *     nothing has changed
+   * @throws Exception any exception from the work, unchanged; nothing has changed
    */
   void switchOver(
       String projection, int from, int to, Duration deadline, TransactionalWork<? super T> work)
       throws Exception;
 
   /**
-   * Forgets a generation that is not live.
+   * Deletes a generation with its checkpoints and parked sources.
    *
-   * @throws ProjectionException if it is live
+   * @throws ProjectionException if the generation is live
    */
   void forget(String projection, int generation);
 }

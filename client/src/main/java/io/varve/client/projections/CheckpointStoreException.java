@@ -3,18 +3,18 @@ package io.varve.client.projections;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A checkpoint store could not be read or written: the database is away, the disk is full. Says
- * nothing of whether a commit that was under way happened. A runner tries again; see {@link
+ * A checkpoint store could not be read or written, for example because the database is down or the
+ * disk is full. The outcome of a commit in progress is unknown. The runner retries; see {@link
  * Projection.Builder#storeAttempts}.
  */
 public final class CheckpointStoreException extends ProjectionException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Implementations of stores make them.
+   * Creates the exception; for store implementations.
    *
-   * @param message for people
-   * @param cause what led to it, if anything did
+   * @param message a human-readable description
+   * @param cause the cause, or null
    */
   public CheckpointStoreException(String message, @Nullable Throwable cause) {
     super(message, cause);

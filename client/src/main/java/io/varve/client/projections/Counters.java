@@ -2,7 +2,7 @@ package io.varve.client.projections;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a runner counts. Thread-safe. */
+/** A runner's metric counters. Thread-safe. */
 final class Counters {
   final LongAdder applied = new LongAdder();
   final LongAdder retried = new LongAdder();

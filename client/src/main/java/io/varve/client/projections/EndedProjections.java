@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.WeakHashMap;
 
-/** The projections whose runners have ended by a failure, for each client. Thread-safe. */
+/** Tracks, per client, the projections whose runners have failed. Thread-safe. */
 final class EndedProjections {
 
   // Guarded by the class.

@@ -3,17 +3,17 @@ package io.varve.client.projections;
 import io.varve.client.ErasureNotice;
 
 /**
- * Drops what a projection keeps of erased events.
+ * Deletes a projection's copies of erased events.
  *
- * @param <T> the transaction of the projection's store
+ * @param <T> the store's transaction type
  */
 @FunctionalInterface
 public interface ErasureHandler<T> {
   /**
-   * Drops it.
+   * Deletes the data derived from the events that the notice covers.
    *
    * @param transaction see {@link TransactionalHandler}
-   * @throws Exception if it could not be done: it is tried again, and then its source is parked
+   * @throws Exception on failure; the notice is retried, then its source is parked
    */
   void onErased(ErasureNotice notice, T transaction) throws Exception;
 }

@@ -12,7 +12,7 @@ public interface EventHandler {
   /**
    * Applies an event.
    *
-   * @throws Exception if it could not be applied: it is tried again, and then parked
+   * @throws Exception on failure; the event is retried, then its source is parked
    */
   void handle(Event event) throws Exception;
 }

@@ -1,16 +1,16 @@
 package io.varve.client.projections;
 
 /**
- * The partition has another owner by now, or its checkpoint is not where this owner left it.
- * Nothing was stored, and nothing of the transaction remains.
+ * The partition has a new owner, or its checkpoint is not at the expected position. Nothing was
+ * stored, and the transaction was rolled back.
  */
 public final class FencedException extends ProjectionException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Implementations of stores make them.
+   * Creates the exception; for store implementations.
    *
-   * @param message for people
+   * @param message a human-readable description
    */
   public FencedException(String message) {
     super(message);

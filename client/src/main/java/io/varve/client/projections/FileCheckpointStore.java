@@ -12,12 +12,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
- * Keeps checkpoints in a directory, one file for each projection, which is replaced atomically and
- * fsynced with every commit. Events are applied at least once. One process at a time may use a
- * directory. Thread-safe.
+ * Keeps checkpoints in a directory, one file per projection. Events are applied at least once. Only
+ * one process at a time may use a directory. Thread-safe.
  *
- * <p>Every commit writes the whole file and waits for the disk twice (file and directory): a few
- * milliseconds, paid once a batch.
+ * <p>Each commit replaces the whole file atomically and fsyncs both the file and the directory,
+ * which costs a few milliseconds per batch.
  */
 public final class FileCheckpointStore extends LocalStore implements AutoCloseable {
 
@@ -49,7 +48,7 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
           return new FileCheckpointStore(directory, channel);
         }
       } catch (OverlappingFileLockException e) {
-        // Another store of this very process has it.
+        // Another store in this process holds the lock.
       } catch (IOException | RuntimeException e) {
         channel.close();
         throw e;
@@ -61,7 +60,7 @@ public final class FileCheckpointStore extends LocalStore implements AutoCloseab
     }
   }
 
-  /** Gives the directory back. Idempotent. Later commits fail. */
+  /** Releases the directory lock. Idempotent. Later commits fail. */
   @Override
   public void close() {
     try {

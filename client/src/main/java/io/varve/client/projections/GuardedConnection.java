@@ -9,8 +9,8 @@ import java.sql.SQLException;
 import java.util.Set;
 
 /**
- * A connection as handlers see it: whoever ended the transaction early would apply an event without
- * its checkpoint, or the other way round.
+ * A connection proxy that keeps handlers from ending the transaction, which would commit an event's
+ * effects without its checkpoint, or the reverse.
  */
 final class GuardedConnection implements InvocationHandler {
 
@@ -25,13 +25,12 @@ final class GuardedConnection implements InvocationHandler {
     this.connection = connection;
   }
 
-  /** What is done with a guarded connection. */
   @FunctionalInterface
   interface Use {
     void with(Connection guarded) throws Exception;
   }
 
-  /** Lends the connection, for as long as the use lasts; returns whether it was used. */
+  /** Runs {@code use} with a proxy valid only for that call; returns whether the proxy was used. */
   static boolean lend(Connection connection, Use use) throws Exception {
     GuardedConnection guard = new GuardedConnection(connection);
     try {

@@ -7,10 +7,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the handler of one partition, and commits what it did. All but {@link #watch} is for the
- * partition's own thread only.
+ * Calls one partition's handler and commits its writes. Confined to the partition's thread, except
+ * for {@link #watch}.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class HandlerCalls<T> {
 
@@ -18,10 +18,10 @@ final class HandlerCalls<T> {
   private final OwnedPartition<T> partition;
   private final StopSignal stop;
 
-  /** Whether the handler has returned for every event of the commit that is under way. */
+  /** Whether the handler has returned for every event of the current commit. */
   private boolean handled;
 
-  // The call that is under way. Guarded by this.
+  // The handler call in progress. Guarded by this.
   private @Nullable Thread caller;
   private long position;
   private long sinceNanos;
@@ -34,10 +34,10 @@ final class HandlerCalls<T> {
   }
 
   /**
-   * Applies events and stores a position and changes of parked sources, in one transaction.
+   * Applies events and stores the position and parked-source changes in one transaction.
    *
-   * @param indexes which of the events are applied
-   * @throws HandlerFailure if the events are why nothing was committed
+   * @param indexes the indexes of the events to apply
+   * @throws HandlerFailure if the events caused the commit to fail
    */
   void commit(long to, List<Change> changes, List<Event> events, List<Integer> indexes)
       throws Exception {
@@ -68,7 +68,7 @@ final class HandlerCalls<T> {
     try {
       projection.apply(event, transaction);
     } catch (Throwable thrown) {
-      // Also a lack of stack or heap: one event can ask for too much of either.
+      // Includes StackOverflowError and OutOfMemoryError: a single event can cause either.
       failure = thrown;
     }
     boolean interrupted = end();
@@ -84,7 +84,7 @@ final class HandlerCalls<T> {
     overdue = false;
   }
 
-  /** Whether {@link #watch} has interrupted the call. */
+  /** Ends the call and returns whether {@link #watch} interrupted it. */
   private synchronized boolean end() {
     caller = null;
     if (!stop.isGiven()) {
@@ -95,9 +95,9 @@ final class HandlerCalls<T> {
   }
 
   /**
-   * Interrupts a call that takes too long. Any thread.
+   * Interrupts a call that exceeds the handler timeout. Callable from any thread.
    *
-   * @throws ProjectionException if it has gone on for as long again since
+   * @throws ProjectionException if the call is still running a second timeout later
    */
   synchronized void watch() {
     long now = System.nanoTime();

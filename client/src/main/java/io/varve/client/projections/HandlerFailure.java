@@ -7,7 +7,7 @@ import java.util.Optional;
 final class HandlerFailure extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** Instead of an index: the commit of several events was refused, and any may be the cause. */
+  /** Index value for a rejected commit of several events, any of which may be the cause. */
   static final int ANY_EVENT = -1;
 
   private final int index;
@@ -17,22 +17,22 @@ final class HandlerFailure extends Exception {
     this.index = index;
   }
 
-  /** Which event of the batch, or {@link #ANY_EVENT}. */
+  /** The failed event's index in the batch, or {@link #ANY_EVENT}. */
   int index() {
     return index;
   }
 
   /**
-   * That a newer program has written the event, if that is why: trying again is of no use, and
-   * parking its source would leave to people what the newer program does by itself.
+   * Returns the cause if a newer application version wrote the event. Retrying is useless then, and
+   * parking would need manual action for an event that the newer version applies by itself.
    */
   Optional<NewerEventException> newerEvent() {
     return Causes.find(this, NewerEventException.class).filter(newer -> !newer.fromDevice());
   }
 
   /**
-   * Whether it seems to lie with the connection and not with the event. What takes too long now may
-   * take too long always, and so does not.
+   * Whether the connection rather than the event seems at fault. Timeouts do not qualify, because
+   * the same statement may time out every time.
    */
   boolean isTransient() {
     return Causes.isPassing(this) && !Causes.isTimeout(this);

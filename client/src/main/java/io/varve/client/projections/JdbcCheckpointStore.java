@@ -10,19 +10,19 @@ import java.util.UUID;
 import javax.sql.DataSource;
 
 /**
- * Keeps checkpoints in a relational database and hands every handler the {@link Connection} of the
- * transaction that stores its checkpoint: what the handler writes there and the checkpoint are
- * committed together, so that each event is applied exactly once. Thread-safe.
+ * Keeps checkpoints in a relational database and passes each handler the {@link Connection} of the
+ * checkpoint's transaction. The handler's writes commit with the checkpoint, so each event is
+ * applied exactly once. Thread-safe.
  *
- * <p>Fencing: the first statement of each transaction moves the checkpoint's row on condition that
- * it still has this owner's token and the position this owner left there. The row stays locked to
- * the end, so that nobody takes over in the middle; a zombie's statement finds no row, and its
- * transaction is rolled back before the handler was called.
+ * <p>Fencing: each transaction first updates the checkpoint row, on condition that it still holds
+ * this owner's token and expected position. The row lock prevents a takeover until the transaction
+ * ends. A stale owner's update matches no row, and its transaction is rolled back before the
+ * handler is called.
  *
- * <p>Made for PostgreSQL and H2, with plain SQL that other databases understand; the isolation
- * level is READ COMMITTED. Statements of the store's own wait at most 10 s. Each partition that is
- * worked on takes one connection at a time, and only while something is committed. The connections
- * must compare text by its bytes or case-sensitively, since sources are told apart by them.
+ * <p>Designed for PostgreSQL and H2, using portable SQL at isolation level READ COMMITTED. The
+ * store's own statements time out after 10 s. Each running partition uses one connection at a time,
+ * and only during a transaction. The collation must be binary or case-sensitive, because source
+ * names are used as keys.
  */
 public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
 
@@ -37,24 +37,24 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   }
 
   /**
-   * A store in the database of this data source, whose tables exist ({@link #ddl()}, {@link
-   * #createTables()}). Nothing is done yet.
+   * Creates a store without connecting. The tables must exist before it is used; see {@link #ddl()}
+   * and {@link #createTables()}.
    */
   public static JdbcCheckpointStore of(DataSource dataSource) {
     return new JdbcCheckpointStore(dataSource, true);
   }
 
-  /** The same store with a bug, for the test that finds it: nobody asks who the owner is. */
+  /** Returns a store that skips the ownership check: a seeded bug for tests. */
   JdbcCheckpointStore withoutFencing() {
     return new JdbcCheckpointStore(dataSource, false);
   }
 
-  /** The statements that make the tables, for migration tools; each may be repeated. */
+  /** Returns the idempotent statements that create the tables, for migration tools. */
   public static List<String> ddl() {
     return JdbcTables.DDL;
   }
 
-  /** Makes the tables that are missing, and returns this. */
+  /** Creates any missing tables and returns this store. */
   public JdbcCheckpointStore createTables() {
     JdbcTables.create(transactions);
     return this;
@@ -108,14 +108,13 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   }
 
   /**
-   * Runs the work, and checks that the transaction is still the one that moved the checkpoint.
-   * After an error that the work has swallowed, PostgreSQL answers a commit with a rollback, and no
-   * error.
+   * Runs the work and verifies that the checkpoint update has not been rolled back. If the work
+   * swallows an SQL error, PostgreSQL silently turns the commit into a rollback.
    */
   private static void lendWhole(
       Connection connection, CheckpointCommit commit, TransactionalWork<? super Connection> work)
       throws Exception {
-    // A checkpoint that does not move cannot show a rollback.
+    // An unchanged position cannot reveal a rollback, so use a savepoint.
     Savepoint before =
         commit.toPosition() == commit.fromPosition() ? connection.setSavepoint() : null;
     if (JdbcTransactions.lend(connection, work)) {
@@ -127,8 +126,8 @@ public final class JdbcCheckpointStore implements CheckpointStore<Connection> {
   }
 
   /**
-   * A handler that has committed behind the guard's back, as DDL does in many databases, has moved
-   * the checkpoint past events that then failed. It is moved back: no event is left out.
+   * Detects a handler that committed despite the guard (DDL does so in many databases) and then
+   * failed. Moves the checkpoint back so that no event is skipped, and throws.
    */
   private void refuseIfCommittedInPart(CheckpointCommit commit, HandlerFailure failure) {
     if (commit.toPosition() > commit.fromPosition()

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Who owns each partition and how far it has come: the rows of {@code varve_checkpoint}. An owner
- * is known by its token; whoever has an older one is refused with {@link FencedException}.
+ * Accesses {@code varve_checkpoint}, which holds each partition's owner token and position. A stale
+ * token is rejected with {@link FencedException}.
  */
 final class JdbcCheckpoints {
 
@@ -41,7 +41,7 @@ final class JdbcCheckpoints {
     return found;
   }
 
-  /** Makes the caller the owner under a token of its own, unless there was a newer one. */
+  /** Makes the caller the owner under the given token, unless a greater one is stored. */
   static Checkpoint claim(Connection connection, ProjectionPartition partition, long token)
       throws SQLException {
     int moved =
@@ -61,8 +61,8 @@ final class JdbcCheckpoints {
   }
 
   /**
-   * Moves a checkpoint forward if its owner and position are still those of the commit. To be done
-   * first in a transaction: the row's lock keeps others from taking over until that ends.
+   * Advances a checkpoint if its token and position match the commit's. Must run first in a
+   * transaction, because the row lock is what prevents a takeover.
    */
   static void move(Connection connection, CheckpointCommit commit) throws SQLException {
     requireMoved(
@@ -71,7 +71,7 @@ final class JdbcCheckpoints {
         moveIfAt(connection, commit, commit.fromPosition(), commit.toPosition()));
   }
 
-  /** Whether a checkpoint stands where a commit has moved it. */
+  /** Whether the checkpoint is at the commit's target position. */
   static boolean isMoved(Connection connection, CheckpointCommit commit) throws SQLException {
     ProjectionPartition partition = commit.partition();
     try (PreparedStatement select =
@@ -86,7 +86,7 @@ final class JdbcCheckpoints {
     }
   }
 
-  /** Takes back a commit that ought not to have happened; false if it has not. */
+  /** Reverts a premature commit's checkpoint update; returns false if it was not committed. */
   static boolean moveBack(Connection connection, CheckpointCommit commit) throws SQLException {
     return moveIfAt(connection, commit, commit.toPosition(), commit.fromPosition()) == 1;
   }
@@ -107,7 +107,7 @@ final class JdbcCheckpoints {
         from);
   }
 
-  /** Moves a checkpoint forward whoever owns it. */
+  /** Advances a checkpoint without checking its owner. */
   static void moveUnfenced(Connection connection, CheckpointCommit commit) throws SQLException {
     ProjectionPartition partition = commit.partition();
     int moved =
@@ -129,7 +129,7 @@ final class JdbcCheckpoints {
     }
   }
 
-  /** Fences all owners of a generation for good, and keeps its rows locked. */
+  /** Permanently fences all owners of a generation, and locks its rows. */
   static void retire(Connection connection, String projection, int generation) throws SQLException {
     update(
         connection,
@@ -160,7 +160,7 @@ final class JdbcCheckpoints {
     }
   }
 
-  /** All checkpoints of a generation, by the number of the partition. */
+  /** Returns a generation's checkpoints in partition order. */
   static List<Checkpoint> readAll(Connection connection, String projection, int generation)
       throws SQLException {
     List<Checkpoint> found = new ArrayList<>();
@@ -182,7 +182,7 @@ final class JdbcCheckpoints {
                 List.of()));
       }
     }
-    // Read last: otherwise an event that is parked between the two reads would pass for applied.
+    // Read these last, or an event parked between the two reads would appear applied.
     Map<Integer, List<ParkedSource>> parked =
         JdbcParkedSources.read(
             connection, projection, generation, JdbcParkedSources.ALL_PARTITIONS);
@@ -196,12 +196,12 @@ final class JdbcCheckpoints {
     return found;
   }
 
-  /** The lowest position of a generation's partitions; −1 = it is not known. */
+  /** The lowest position of a generation's partitions; −1 for an unknown generation. */
   static long lowest(Connection connection, String projection, int generation) throws SQLException {
     return extreme(connection, "MIN", projection, generation);
   }
 
-  /** The highest position of a generation's partitions; −1 = it is not known. */
+  /** The highest position of a generation's partitions; −1 for an unknown generation. */
   static long highest(Connection connection, String projection, int generation)
       throws SQLException {
     return extreme(connection, "MAX", projection, generation);

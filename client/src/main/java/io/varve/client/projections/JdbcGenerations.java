@@ -14,7 +14,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Which generation of a projection is live: the rows of {@code varve_projection}. */
+/** Accesses {@code varve_projection}, which holds each projection's live generation. */
 final class JdbcGenerations {
 
   private static final long POLL_MILLIS = 10;
@@ -26,7 +26,7 @@ final class JdbcGenerations {
     return live(connection, projection, "");
   }
 
-  /** The live generation, 0 if there is none; it stays so until the transaction ends. */
+  /** Returns the live generation, or 0, and locks its row until the transaction ends. */
   private static int lockLive(Connection connection, String projection) throws SQLException {
     return live(connection, projection, " FOR UPDATE").orElse(0);
   }
@@ -44,11 +44,10 @@ final class JdbcGenerations {
   }
 
   /**
-   * Makes another generation live once it has come as far as the old one, which stands still from
-   * here on.
+   * Fences the old generation and makes the new one live once it has caught up.
    *
-   * @param deadline how long the caller was ready to wait
-   * @param endNanos when that ends, in the time of {@code System.nanoTime()}
+   * @param deadline the caller's timeout, for the error message
+   * @param endNanos the {@code System.nanoTime()} at which the timeout expires
    */
   static void switchOver(
       Connection connection, String projection, int from, int to, Duration deadline, long endNanos)
@@ -73,7 +72,7 @@ final class JdbcGenerations {
         projection);
   }
 
-  /** Deletes everything that is known of a generation, unless it is live. */
+  /** Deletes all rows of a generation; throws if it is live. */
   static void forget(Connection connection, String projection, int generation) throws SQLException {
     if (lockLive(connection, projection) == generation) {
       throw StoreChecks.live(projection, generation);

@@ -18,15 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The parked sources in the database: the rows of {@code varve_parked}. */
+/** Accesses {@code varve_parked}, which holds the parked sources. */
 final class JdbcParkedSources {
 
-  /** Instead of a partition's number: those of all partitions. */
+  /** Partition number that selects all partitions. */
   static final int ALL_PARTITIONS = -1;
 
   private JdbcParkedSources() {}
 
-  /** Stores one change. */
   static void store(Connection connection, ProjectionPartition partition, Change change)
       throws SQLException {
     if (change instanceof Park park) {
@@ -86,12 +85,12 @@ final class JdbcParkedSources {
     }
   }
 
-  /** PostgreSQL stores no NUL, and an exception's message may have one. */
+  /** PostgreSQL cannot store NUL, which an exception message may contain. */
   private static String text(String error) {
     return error.replace('\0', ' ');
   }
 
-  /** Notes what is to become of a parked source; false if it is not parked. */
+  /** Records the requested action; returns false if the source is not parked. */
   static boolean request(
       Connection connection, String projection, int generation, String source, ParkedAction action)
       throws SQLException {

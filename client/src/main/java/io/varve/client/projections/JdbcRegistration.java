@@ -14,8 +14,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the rows of a generation when it is opened for the first time, and checks later that it is
- * opened as it was made. Several runners may do so at once.
+ * Inserts a generation's rows when it is first opened, and checks later opens against them. Safe
+ * for concurrent runners.
  */
 final class JdbcRegistration {
 
@@ -105,7 +105,7 @@ final class JdbcRegistration {
       if (!isIntegrityViolation(e.getCause())) {
         throw e;
       }
-      // Another runner was first with the same row.
+      // Another runner inserted the row first.
     }
   }
 

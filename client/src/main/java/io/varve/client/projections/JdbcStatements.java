@@ -4,14 +4,14 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 
-/** Statements of {@link JdbcCheckpointStore}'s own; each waits at most 10 s for the database. */
+/** Runs the statements of {@link JdbcCheckpointStore} with a 10 s query timeout. */
 final class JdbcStatements {
 
   private static final int TIMEOUT_SECONDS = 10;
 
   private JdbcStatements() {}
 
-  /** Runs a statement with these values, and answers how many rows it changed. */
+  /** Executes a statement and returns the number of rows changed. */
   static int update(Connection connection, String sql, Object... values) throws SQLException {
     try (PreparedStatement statement = prepare(connection, sql, values)) {
       return statement.executeUpdate();

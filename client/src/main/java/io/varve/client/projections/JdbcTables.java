@@ -3,10 +3,9 @@ package io.varve.client.projections;
 import java.sql.Statement;
 import java.util.List;
 
-/** The tables of {@link JdbcCheckpointStore}, and the conditions that name their rows. */
+/** The tables of {@link JdbcCheckpointStore}, and WHERE clauses for their keys. */
 final class JdbcTables {
 
-  /** Makes each table unless it exists. */
   static final List<String> DDL =
       List.of(
           """
@@ -46,18 +45,17 @@ final class JdbcTables {
             PRIMARY KEY (projection, generation, source)
           )""");
 
-  /** Takes the projection and the generation. */
   static final String OF_GENERATION = " WHERE projection = ? AND generation = ?";
 
-  /** Takes the projection, the generation and the partition's number. */
+  /** Parameters: projection, generation, partition number. */
   static final String OF_PARTITION = OF_GENERATION + " AND partition_number = ?";
 
-  /** Takes the projection, the generation and the source. */
+  /** Parameters: projection, generation, source. */
   static final String OF_SOURCE = OF_GENERATION + " AND source = ?";
 
   private JdbcTables() {}
 
-  /** Makes the tables that are missing. */
+  /** Creates any missing tables. */
   static void create(JdbcTransactions transactions) {
     for (String table : DDL) {
       try {
@@ -68,7 +66,7 @@ final class JdbcTables {
               }
             });
       } catch (CheckpointStoreException e) {
-        // Two processes that make one table at once: one of them may be told that it exists.
+        // CREATE can fail if another process runs it concurrently. Check that the table exists.
         transactions.run(
             connection ->
                 JdbcStatements.update(connection, "DELETE FROM " + name(table) + " WHERE 1 = 0"));

@@ -5,19 +5,18 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 
 /**
- * Transactions of {@link JdbcCheckpointStore}, at READ COMMITTED: what runs in one is committed
- * when it returns and rolled back when it throws. A failure of the database is a {@link
- * CheckpointStoreException}; what an application's work throws comes through unchanged.
- * Thread-safe.
+ * Runs the transactions of {@link JdbcCheckpointStore} at READ COMMITTED, committing on return and
+ * rolling back on an exception. Database failures become {@link CheckpointStoreException};
+ * application exceptions propagate unchanged. Thread-safe.
  */
 final class JdbcTransactions {
 
-  /** What is done in a transaction. */
+  /** The body of a transaction. */
   interface Transaction<R> {
     R in(Connection connection) throws Exception;
   }
 
-  /** Carries what the work threw past everything that looks for failures of the store's own. */
+  /** Wraps an application exception so that it is not mistaken for a store failure. */
   private static final class WorkFailed extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -32,7 +31,7 @@ final class JdbcTransactions {
     this.dataSource = dataSource;
   }
 
-  /** Runs a transaction of the store's own: only the store's exceptions leave it. */
+  /** Runs a transaction without application code; throws only the store's exceptions. */
   <R> R run(Transaction<R> transaction) {
     try {
       return inTransaction(transaction);
@@ -43,7 +42,7 @@ final class JdbcTransactions {
     }
   }
 
-  /** Runs a transaction that calls {@link #lend}; what that work threw leaves it unchanged. */
+  /** Runs a transaction that calls {@link #lend}, rethrowing the work's exception unchanged. */
   void runWithWork(Transaction<Boolean> transaction) throws Exception {
     try {
       boolean unused = inTransaction(transaction);
@@ -53,9 +52,9 @@ final class JdbcTransactions {
   }
 
   /**
-   * Lends the transaction's connection to an application's work, which cannot end it.
+   * Runs application work on a guarded connection that cannot end the transaction.
    *
-   * @return whether the work has used it
+   * @return whether the work used the connection
    */
   static boolean lend(Connection connection, TransactionalWork<? super Connection> work)
       throws Exception {
@@ -66,7 +65,7 @@ final class JdbcTransactions {
     }
   }
 
-  /** Fails unless what the transaction did before the application's work is still there. */
+  /** Throws if the transaction was rolled back during the application's work. */
   static void requireWhole(boolean stillThere) throws SQLException {
     if (!stillThere) {
       throw new SQLException(
@@ -106,7 +105,7 @@ final class JdbcTransactions {
       try {
         connection.commit();
       } catch (SQLException e) {
-        // It may have happened or not: the next claim reads what is true.
+        // The outcome is unknown; the next claim reads the stored checkpoint.
         rollBack(connection, e);
         throw failed(e);
       }
@@ -129,7 +128,7 @@ final class JdbcTransactions {
     }
   }
 
-  /** Pools hand connections on: they get them back as they were. */
+  /** Restores the connection's settings, because a pool will reuse it. */
   private static void restore(Connection connection, boolean autoCommit, int isolation) {
     try {
       if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
@@ -137,7 +136,7 @@ final class JdbcTransactions {
       }
       connection.setAutoCommit(autoCommit);
     } catch (SQLException e) {
-      // A connection that cannot be given back whole is broken; its pool finds out.
+      // The connection is broken, which its pool will detect.
     }
   }
 }

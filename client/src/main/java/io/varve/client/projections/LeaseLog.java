@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The leases of one projection, as events of the log: a source for each partition, whose version is
- * the fencing token, and a source whose keys are the runners that live. Thread-safe.
+ * Stores a projection's leases as events in the log. Each partition has a source whose version is
+ * the fencing token. One more source holds heartbeats, keyed by runner. Thread-safe.
  */
 final class LeaseLog {
 
@@ -29,10 +29,10 @@ final class LeaseLog {
   /**
    * The newest event of a lease.
    *
-   * @param version its version; 0 = nobody ever had the lease
-   * @param runner whose event it is
-   * @param released whether the lease was given back
-   * @param lease how long its holder may be silent
+   * @param version the event's version; 0 if the lease was never held
+   * @param runner the runner that wrote the event
+   * @param released whether the lease was released
+   * @param lease how long the lease lasts without renewal
    */
   record State(long version, String runner, boolean released, Duration lease) {
     static State never() {
@@ -52,7 +52,7 @@ final class LeaseLog {
         Projection.RESERVED_PREFIX + projection.name() + "/" + projection.generation() + "/";
     this.runner = runner;
     this.lease = projection.lease();
-    // Who cannot renew for a third of the time tries again; nothing waits longer than the lease.
+    // Time out after a third of the lease, which leaves time to retry a renewal.
     this.deadline = lease.dividedBy(3);
   }
 
@@ -65,7 +65,7 @@ final class LeaseLog {
     return prefix + "runners";
   }
 
-  /** What the log says last of a lease. May be old, never wrong. */
+  /** Reads the newest state of a lease. The result may be stale. */
   CompletableFuture<State> read(int partition, ReadConsistency consistency) {
     return client
         .readAsync(
@@ -83,7 +83,7 @@ final class LeaseLog {
                 return CompletableFuture.completedFuture(
                     events.isEmpty() ? State.never() : state(events.get(0)));
               }
-              // Its holder may live all the same, and gets the time to renew it.
+              // The event has expired, but the holder may be alive: allow it time to renew.
               return client
                   .sourceAsync(source(partition), consistency)
                   .thenApply(now -> new State(now.version(), "", false, lease));
@@ -101,9 +101,9 @@ final class LeaseLog {
   }
 
   /**
-   * Takes, renews or releases a lease, if its version is still this.
+   * Takes, renews or releases a lease if it still has the given version.
    *
-   * @return the new version; empty = somebody else was first
+   * @return the new version; empty if another write came first
    */
   CompletableFuture<Optional<Long>> append(int partition, String type, long version) {
     String source = source(partition);
@@ -128,7 +128,7 @@ final class LeaseLog {
         .contentType("text/plain");
   }
 
-  /** Says that this runner lives. */
+  /** Appends this runner's heartbeat. */
   CompletableFuture<?> live() {
     return client.appendAsync(
         AppendRequest.builder()
@@ -137,7 +137,7 @@ final class LeaseLog {
             .build());
   }
 
-  /** Says that a runner does not. */
+  /** Appends a tombstone for a runner's heartbeat. */
   CompletableFuture<?> gone(String which) {
     return client.appendAsync(
         AppendRequest.builder()
@@ -146,7 +146,7 @@ final class LeaseLog {
             .build());
   }
 
-  /** The newest sign of life of each runner, {@link LatestOptions#MAX_PAGE_SIZE} at most. */
+  /** Reads each runner's latest heartbeat, at most {@link LatestOptions#MAX_PAGE_SIZE}. */
   CompletableFuture<List<Event>> living() {
     return client
         .readLatestPageAsync(

@@ -21,29 +21,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a fair share of a projection's leases. Not thread-safe: one thread calls {@link #tick}
- * again and again, at least every sixth of the lease's time.
+ * Holds a fair share of a projection's leases. Not thread-safe: one thread calls {@link #tick} at
+ * least six times per lease duration.
  *
- * <p>A lease is a source of the log. Who has seen no new version of it for the lease's whole time,
- * by its own monotonic clock, may try to take it, on condition that the version is still the one it
- * saw: of any number that try, one succeeds, and a holder that renewed meanwhile keeps it. No two
- * clocks are ever compared. Since a holder may be paused and not know that it lost its lease, none
- * of this is what keeps an event from being applied twice: that is the token in the checkpoint's
- * transaction. Leases only see to it that there is one owner nearly always.
+ * <p>A lease is a source in the log. A runner that has seen no new version for a full lease
+ * duration, by its own monotonic clock, may take the lease with an append that expects that
+ * version. Only one contender succeeds, and a holder that renewed in the meantime keeps the lease.
+ * Clocks are never compared between processes.
+ *
+ * <p>A paused holder may not know that it lost its lease, so leases only ensure a single owner most
+ * of the time. The fencing token in the checkpoint's transaction is what prevents an event from
+ * being applied twice.
  */
 final class Leases {
 
   private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
 
-  /** What runs under a lease. */
+  /** Starts and stops the workers of leased partitions. */
   interface Holder {
-    /** The lease was taken; its token is greater than any before. */
+    /** Called when a lease is acquired, with a token greater than any before. */
     void acquired(int partition, long token);
 
-    /** Asks what runs under the lease to end; it may go on for now. */
+    /** Asks the partition's worker to stop, without waiting. */
     void end(int partition);
 
-    /** Whether something still runs under the lease. */
+    /** Whether the partition's worker is still running. */
     boolean runs(int partition);
   }
 
@@ -77,14 +79,14 @@ final class Leases {
     this.leaseNanos = projection.lease().toNanos();
   }
 
-  /** How often to look. */
+  /** The interval between ticks. */
   Duration interval() {
     long sixth = leaseNanos / 6;
     return Duration.ofNanos(
         Math.max(TimeUnit.MILLISECONDS.toNanos(20), Math.min(sixth, 1_000_000_000L)));
   }
 
-  /** Renews what is held, gives back what is too much, takes what is free. */
+  /** Renews held leases, releases those above the fair share, and takes free ones. */
   void tick() throws InterruptedException {
     Optional<CompletableFuture<?>> sign = sayLive();
     renew();
@@ -97,7 +99,7 @@ final class Leases {
     take(share);
   }
 
-  /** Gives everything back that nothing runs under any more. */
+  /** Releases the leases whose workers have stopped. */
   void close() throws InterruptedException {
     List<CompletableFuture<?>> last = new ArrayList<>();
     held.forEach(
@@ -108,21 +110,21 @@ final class Leases {
         });
     last.add(log.gone(runner));
     for (CompletableFuture<?> append : last) {
-      // Whatever does not land expires.
+      // If the release fails, the lease expires.
       Optional<?> unused = value("giving back a lease", append);
     }
     held.clear();
   }
 
-  /** What runs under a lease found that somebody else has the partition. */
+  /** Forgets a lease that this runner no longer holds. */
   void lost(int partition) {
     held.remove(partition);
     seen.remove(partition);
   }
 
-  // ---- signs of life ----
+  // ---- heartbeats and renewals ----
 
-  /** Sent first and looked at last: nothing is to delay a renewal. */
+  /** Sends a heartbeat if due. The caller awaits it after the renewals, so as not to delay them. */
   private Optional<CompletableFuture<?>> sayLive() {
     long now = System.nanoTime();
     if (saidLive && now - saidLiveNanos <= leaseNanos / 3) {
@@ -153,7 +155,7 @@ final class Leases {
           confirm(partition, lease, now);
         }
       } else if (System.nanoTime() - lease.renewedNanos > leaseNanos) {
-        // Others may have seen nothing of this runner for as long.
+        // Other runners may already consider the lease expired.
         drop(partition, "it could not be renewed in time");
       } else {
         confirm(partition, lease, now);
@@ -161,7 +163,7 @@ final class Leases {
     }
   }
 
-  /** The renewal was refused or its fate is unknown: the log says whose the lease is. */
+  /** Reads the lease's holder after a renewal that was rejected or has an unknown outcome. */
   private void confirm(int partition, Held lease, long askedNanos) throws InterruptedException {
     Optional<LeaseLog.State> state =
         value("reading a lease", log.read(partition, ReadConsistency.linearizable()));
@@ -184,7 +186,7 @@ final class Leases {
     holder.end(partition);
   }
 
-  /** How many partitions are this runner's, as far as it knows who else lives. */
+  /** Returns this runner's fair number of partitions, given the live runners it knows of. */
   private int share() throws InterruptedException {
     Optional<List<Event>> living = value("reading who runs", log.living());
     long now = System.nanoTime();
@@ -208,7 +210,7 @@ final class Leases {
       if (silent <= leaseNanos) {
         others++;
       } else if (silent > 10 * leaseNanos) {
-        // Its key would stay for ever; if it wakes up after all, it says so again.
+        // Delete the dead runner's key. If the runner resumes, its next heartbeat restores it.
         lives.remove(life.getKey());
         Optional<?> unused = value("removing a runner that is gone", log.gone(life.getKey()));
       }
@@ -216,7 +218,7 @@ final class Leases {
     return (partitions + others) / (others + 1);
   }
 
-  // ---- leases of others ----
+  // ---- other runners' leases ----
 
   private void observe() throws InterruptedException {
     Map<Integer, CompletableFuture<LeaseLog.State>> reads = new HashMap<>();
@@ -254,7 +256,7 @@ final class Leases {
         keeping--;
       }
     }
-    // A lease is renewed until what runs under it has ended.
+    // A lease is renewed until its worker has stopped.
     for (Integer partition : List.copyOf(held.keySet())) {
       Held lease = held.get(partition);
       if (lease.releasing && !holder.runs(partition)) {
@@ -269,7 +271,7 @@ final class Leases {
 
   private void take(int share) throws InterruptedException {
     long wanted = share - held.values().stream().filter(lease -> !lease.releasing).count();
-    // Each begins elsewhere, so that those who start together do not all want the same.
+    // Start at a random partition to reduce contention among runners that start together.
     int first = ThreadLocalRandom.current().nextInt(partitions);
     for (int i = 0; i < partitions && wanted > 0; i++) {
       int partition = (first + i) % partitions;
@@ -290,15 +292,15 @@ final class Leases {
         LOG.info("took the lease {} with token {}", log.source(partition), mine.version);
         holder.acquired(partition, mine.version);
       }
-      // A take whose fate is unknown may have landed: it is then seen as held, by this runner, and
-      // expires unless it is taken again.
+      // An attempt with an unknown outcome may have landed. The lease then appears held but is not
+      // renewed, so it expires.
     }
   }
 
   /**
-   * The value, or empty after a failure that may mend itself at a later tick.
+   * Awaits the result; returns empty after a transient failure, which a later tick retries.
    *
-   * @throws RuntimeException a failure that does not, such as a lack of rights
+   * @throws RuntimeException on a permanent failure, such as a missing permission
    */
   private <V> Optional<V> value(String what, CompletableFuture<V> future)
       throws InterruptedException {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What a store in this process knows of one projection. Changed on a copy, which replaces the
- * original once it has been stored. Not thread-safe.
+ * One projection's state in a {@link LocalStore}. Changes are made to a copy, which replaces the
+ * original once persisted. Not thread-safe.
  */
 final class LocalProjection {
 

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * A store inside this process, without a transaction to offer. What becomes of a change beyond this
- * process's memory is the subclass's. Thread-safe.
+ * Base class of the in-process, non-transactional stores. Subclasses provide persistence.
+ * Thread-safe.
  */
 abstract class LocalStore implements CheckpointStore<NoTransaction> {
 
@@ -26,10 +26,10 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
   private final Map<String, LocalProjection> projections = new HashMap<>();
   private final Set<String> switching = new HashSet<>();
 
-  /** What was stored of a projection in an earlier life. */
+  /** Loads a projection's persisted state, if any. */
   abstract Optional<LocalProjection> load(String projection);
 
-  /** Stores a projection before its change is shown; called by one thread at a time. */
+  /** Persists a change before it becomes visible; called by one thread at a time. */
   abstract void store(String projection, LocalProjection changed);
 
   @Override
@@ -96,7 +96,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
       awaitSwitch(commit.partition());
       check(commit);
     }
-    // Without the lock: other partitions go on meanwhile.
+    // Run outside the lock so that other partitions can proceed.
     work.run(NoTransaction.INSTANCE);
     synchronized (this) {
       awaitSwitch(commit.partition());
@@ -184,7 +184,7 @@ abstract class LocalStore implements CheckpointStore<NoTransaction> {
     }
     try {
       synchronized (this) {
-        // The old generation's commits wait meanwhile: its position stands still.
+        // The old generation's commits are blocked, so its position cannot change.
         long goal = generation(projection, from).highest();
         while (generation(projection, to).lowest() < goal) {
           long left = end - System.nanoTime();

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Which logs of a {@link LogsRunner} are behind, and whose turn it is. Thread-safe. */
+/** Schedules the lagging logs of a {@link LogsRunner} in turns. Thread-safe. */
 final class LogTurns {
   private static final class Log {
     long head;
@@ -33,13 +33,13 @@ final class LogTurns {
 
   synchronized void moved(String name, long head) {
     Log log = logs.computeIfAbsent(name, any -> new Log());
-    // A head that goes back is of a restored log, which its runner finds out.
+    // A lower head means that the log was restored, which its runner will detect.
     log.woken |= head < log.applied;
     log.head = head;
     queue(name);
   }
 
-  /** Gives a log a turn though it has not moved. */
+  /** Schedules a log even though its head has not moved. */
   synchronized void wake(String name) {
     find(name).ifPresent(log -> log.woken = true);
     queue(name);
@@ -51,7 +51,7 @@ final class LogTurns {
     notifyAll();
   }
 
-  /** It gets no further turn. */
+  /** Marks a log as failed, so that it is no longer scheduled. */
   synchronized void failed(String name, RuntimeException why) {
     find(name).ifPresent(log -> log.failure = why);
     notifyAll();
@@ -62,13 +62,13 @@ final class LogTurns {
     notifyAll();
   }
 
-  /** The head to get to in this turn. */
+  /** Returns the target head of this turn and clears the wake-up flag. */
   synchronized long head(String name) {
     find(name).ifPresent(log -> log.woken = false);
     return find(name).map(log -> log.head).orElse(0L);
   }
 
-  /** Waits for the log that has waited longest; empty = closed. */
+  /** Blocks until a log is queued and takes the oldest; empty once closed. */
   synchronized Optional<String> take() throws InterruptedException {
     idleWorkers++;
     while (!closed && waiting.isEmpty()) {
@@ -90,7 +90,7 @@ final class LogTurns {
     return waiting.size() > idleWorkers;
   }
 
-  /** Whether a log needs its runner again within a time, and before another log needs the place. */
+  /** Waits up to {@code time}; true if the log has new work and no other log needs the worker. */
   synchronized boolean movesSoon(String name, Duration time) throws InterruptedException {
     BooleanSupplier needed = () -> find(name).filter(Log::needsTurn).isPresent();
     waitFor(() -> othersWait() || needed.getAsBoolean(), time);
@@ -118,7 +118,7 @@ final class LogTurns {
         null);
   }
 
-  /** Waits, but not beyond the close. */
+  /** Sleeps for the given time, or until closed. */
   synchronized void pause(Duration time) throws InterruptedException {
     waitFor(() -> false, time);
   }
@@ -127,7 +127,7 @@ final class LogTurns {
     return closed;
   }
 
-  /** Returns whether it was open. */
+  /** Returns false if already closed. */
   synchronized boolean close() {
     boolean open = !closed;
     closed = true;

@@ -16,22 +16,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a projection over every log of a prefix, later ones too. Each log has a projection of its
- * own, with a checkpoint of its own. Only logs that have moved take a thread and a subscription, a
- * few at a time and in turns. Thread-safe.
+ * Runs a projection on every log whose name has a given prefix, including logs created later. Each
+ * log has its own projection and checkpoint. Only logs with new events use threads and a
+ * subscription, a few at a time and in turns. Thread-safe.
  *
- * <p>A log whose projection cannot go on holds no other back: the cause is logged, and listed by
- * {@link ProjectionRunner#failures} of the client that this was started with. One process runs a
- * prefix at a time; to use several, give each a prefix of its own.
+ * <p>A failed projection does not block the other logs. The cause is logged and listed by {@link
+ * ProjectionRunner#failures} for the client passed to {@code start}. Run a prefix in only one
+ * process at a time; to use several processes, give each its own prefix.
  *
- * @param <T> the transaction of the projections' stores
+ * @param <T> the stores' transaction type
  */
 public final class LogsRunner<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogsRunner.class);
 
   private static final int AT_A_TIME = 8;
 
-  /** How long a log with a backlog may let others wait, and an idle one keeps its runner. */
+  /** The time slice of a log with a backlog, and how long an idle log keeps its runner. */
   private static final Duration TURN = Duration.ofSeconds(2);
 
   private static final Duration AWAY = Duration.ofSeconds(1);
@@ -51,18 +51,21 @@ public final class LogsRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Starts, with up to eight logs at a time.
+   * Starts a runner that processes up to eight logs concurrently.
    *
-   * @param client stays the caller's; must not be closed before the runner
-   * @param projections gives the projection for a log's name, again and again and from several
-   *     threads. Each log's must have another name or store, and no partitions
+   * @param client owned by the caller; must not be closed before the runner
+   * @param projections maps a log name to its projection; called repeatedly and from several
+   *     threads. The projections must differ in name or store, and must not be partitioned
    */
   public static <T> LogsRunner<T> start(
       VarveClient client, String prefix, Function<String, Projection<T>> projections) {
     return start(client, prefix, projections, AT_A_TIME);
   }
 
-  /** The same with another number of logs at a time, 1 to 256. Each takes three threads. */
+  /**
+   * Starts a runner that processes up to {@code atATime} logs concurrently, 1 to 256. Each uses
+   * three threads.
+   */
   public static <T> LogsRunner<T> start(
       VarveClient client, String prefix, Function<String, Projection<T>> projections, int atATime) {
     if (atATime < 1 || atATime > 256) {
@@ -81,7 +84,10 @@ public final class LogsRunner<T> implements AutoCloseable {
     return runner;
   }
 
-  /** Completes normally after {@link #close()}, exceptionally when the logs cannot be watched. */
+  /**
+   * Returns a future that completes normally after {@link #close()}, or exceptionally if watching
+   * the logs fails.
+   */
   public CompletableFuture<Void> done() {
     return done.copy();
   }
@@ -96,7 +102,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     turns.await(log, position, deadline);
   }
 
-  /** The parked sources of a log. */
+  /** Returns the parked sources of a log. */
   public List<ParkedSource> parked(String log) {
     return checkpoints(projections.apply(log)).stream()
         .flatMap(one -> one.parked().stream())
@@ -104,7 +110,7 @@ public final class LogsRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Asks for something to be done with a parked source, as {@link ProjectionRunner#resume} does.
+   * Requests an action on a parked source, as {@link ProjectionRunner#resume} does.
    *
    * @return whether the source is parked
    */
@@ -116,7 +122,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     return parked;
   }
 
-  /** Ends, as {@link ProjectionRunner#close} does for each log that has its turn. Idempotent. */
+  /** Stops this runner, calling {@link ProjectionRunner#close} for each active log. Idempotent. */
   @Override
   public void close() {
     turns.close();
@@ -192,7 +198,7 @@ public final class LogsRunner<T> implements AutoCloseable {
   }
 
   private void run(String log, Projection<T> projection) throws InterruptedException {
-    // Starting it, also with nothing to do, is what finds a name that two logs share, or a restore.
+    // Start the runner even without work: that detects a restore, or two logs sharing a name.
     try (ProjectionRunner<T> runner = ProjectionRunner.start(client.log(log), projection)) {
       long began = System.nanoTime();
       while (!turns.isClosed()) {
@@ -204,7 +210,7 @@ public final class LogsRunner<T> implements AutoCloseable {
             return;
           }
         }
-        // Not while an event is being tried: its attempts would be counted from the start again.
+        // Do not yield while an event is being retried: its attempt count would be reset.
         boolean goesOn = runner.metrics().position() > before;
         if (goesOn && System.nanoTime() - began > TURN.toNanos() && turns.othersWait()) {
           return;
@@ -222,9 +228,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether something that was asked for a parked source is still to be done; then waits a little.
-   */
+  /** Whether an action on a parked source is pending. If so, pauses briefly. */
   private boolean hasRequests(Projection<T> projection) throws InterruptedException {
     boolean any =
         checkpoints(projection).stream()

@@ -3,13 +3,13 @@ package io.varve.client.projections;
 import java.util.Optional;
 
 /**
- * Keeps checkpoints in this process's memory: for projections that are rebuilt from the log
- * whenever the process starts, and for tests. Events are applied at least once. Thread-safe; has no
- * bound but the number of projections, their partitions and parked sources.
+ * Keeps checkpoints in memory, for tests and for projections that are rebuilt on every start.
+ * Events are applied at least once. Memory use grows with the number of projections, partitions and
+ * parked sources. Thread-safe.
  */
 public final class MemoryCheckpointStore extends LocalStore {
 
-  /** A store that knows nothing yet. */
+  /** Creates an empty store. */
   public MemoryCheckpointStore() {}
 
   @Override
@@ -19,6 +19,6 @@ public final class MemoryCheckpointStore extends LocalStore {
 
   @Override
   void store(String projection, LocalProjection changed) {
-    // Memory is all there is.
+    // Nothing to persist.
   }
 }

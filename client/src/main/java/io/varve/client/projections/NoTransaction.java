@@ -1,7 +1,7 @@
 package io.varve.client.projections;
 
-/** What a store that has no transaction to offer hands to handlers. Has no instances but one. */
+/** The placeholder that non-transactional stores pass to handlers. */
 public enum NoTransaction {
-  /** The only one. */
+  /** The only instance. */
   INSTANCE
 }

@@ -10,19 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a projection has come in all of its partitions: those that run here say so themselves,
- * the others by their checkpoints. Not thread-safe.
+ * Computes a projection's position across all partitions: from memory for local ones, from
+ * checkpoints for the others. Not thread-safe.
  */
 final class OverallProgress {
 
   private static final Logger LOG = LoggerFactory.getLogger(OverallProgress.class);
 
-  /**
-   * Up to where everything has been applied.
-   *
-   * @param position in all partitions
-   * @param parked what was parked instead
-   */
+  /** The position that all partitions have reached, and their parked sources. */
   record Reached(long position, List<ParkedSource> parked) {}
 
   private final Projection<?> projection;
@@ -31,18 +26,14 @@ final class OverallProgress {
   private List<Checkpoint> checkpoints = List.of();
   private long readNanos = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
-  /**
-   * Nothing is read yet.
-   *
-   * @param maxAge how old the checkpoints of partitions that run elsewhere may be
-   */
+  /** Caches the checkpoints of other runners' partitions for {@code maxAge}. */
   OverallProgress(Projection<?> projection, Progress here, Duration maxAge) {
     this.projection = projection;
     this.here = here;
     this.maxAgeNanos = maxAge.toNanos();
   }
 
-  /** Where it stands; empty if that cannot be told now. */
+  /** Returns the current progress; empty if the checkpoints cannot be read. */
   Optional<Reached> now() {
     Map<Integer, Progress.Local> locals = here.locals();
     long reached = Long.MAX_VALUE;

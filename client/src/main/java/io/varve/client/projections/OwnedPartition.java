@@ -11,17 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition that this runner owns: the token under which it does, how far the partition has come,
- * and which of its sources are parked. What is stored of that is stored here, and nowhere else. For
- * the partition's own thread only.
+ * The fencing token, position and parked sources of a partition that this runner owns. All of the
+ * partition's commits go through this class. Confined to the partition's thread.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class OwnedPartition<T> {
 
   private static final Logger LOG = LoggerFactory.getLogger(OwnedPartition.class);
 
-  /** After how many positions, or how long, a checkpoint is stored that nothing was applied for. */
+  /** If no event is applied, the checkpoint is still stored after this distance or time. */
   private static final long PASSIVE_POSITIONS = 10_000;
 
   private static final long PASSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,9 +37,9 @@ final class OwnedPartition<T> {
   private boolean blocked;
 
   /**
-   * Nothing is claimed yet.
+   * Creates an unclaimed partition.
    *
-   * @param token the fencing token from the lease; 0 = take the store's next
+   * @param token the lease's fencing token, or 0 to use the store's next one
    */
   OwnedPartition(
       ProjectionPartition partition, long token, CheckpointStore<T> store, Progress progress) {
@@ -59,13 +58,13 @@ final class OwnedPartition<T> {
     return position;
   }
 
-  // ---- owning ----
+  // ---- ownership ----
 
   /**
-   * Claims the partition, again under the same token if it was claimed before, and takes what the
-   * store has of it for the truth.
+   * Claims the partition, reusing the token of any earlier claim, and reloads its state from the
+   * store.
    *
-   * @throws FencedException if somebody else has it
+   * @throws FencedException if another runner owns the partition
    */
   void claim() {
     Checkpoint checkpoint = token == 0 ? store.claimNext(partition) : store.claim(partition, token);
@@ -79,22 +78,22 @@ final class OwnedPartition<T> {
     progress.begin(number(), this, local());
   }
 
-  /** The parked sources as the store has them, with what was asked for them meanwhile. */
+  /** Rereads the parked sources, including newly requested actions. */
   List<ParkedSource> parkedInStore() {
     return store.claim(partition, token).parked();
   }
 
-  /** This runner no longer has the partition. */
+  /** Stops reporting this partition as local. */
   void end() {
     progress.end(number(), this);
   }
 
-  // ---- storing ----
+  // ---- commits ----
 
   /**
-   * Stores a new position and changes of parked sources, in one transaction with the work.
+   * Stores a position and parked-source changes in one transaction with the work.
    *
-   * @throws Exception what the work threw; nothing is stored then
+   * @throws Exception any exception from the work; nothing is stored
    */
   void commit(long to, List<Change> changes, TransactionalWork<? super T> work) throws Exception {
     store.commit(new CheckpointCommit(partition, token, stored, to, changes), work);
@@ -108,12 +107,11 @@ final class OwnedPartition<T> {
     return commits;
   }
 
-  /** Stores a change of a parked source. */
   void commit(Change change) throws Exception {
     commit(position, List.of(change), transaction -> {});
   }
 
-  /** Tells where the partition stands, and stores that now and then. */
+  /** Advances and reports the position, and stores it periodically. */
   void reached(long to) {
     position = to;
     report();
@@ -122,7 +120,7 @@ final class OwnedPartition<T> {
     }
   }
 
-  /** Remembers a stretch without events of this partition, so that it is not walked again. */
+  /** Checkpoints past a range without events for this partition, to avoid rescanning it. */
   void storePosition() {
     if (position <= stored) {
       return;
@@ -163,9 +161,9 @@ final class OwnedPartition<T> {
     parked.remove(source);
   }
 
-  // ---- telling ----
+  // ---- reporting ----
 
-  /** Says whether the partition stands still because no more may be parked. */
+  /** Records whether the partition is blocked by a parking limit. */
   void blocked(boolean now) {
     if (blocked != now) {
       blocked = now;
@@ -179,7 +177,7 @@ final class OwnedPartition<T> {
     }
   }
 
-  /** Tells those who wait for a position, and the metrics. */
+  /** Publishes the partition's state to waiters and metrics. */
   void report() {
     progress.at(number(), this, local());
   }

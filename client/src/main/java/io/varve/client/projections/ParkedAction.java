@@ -1,13 +1,13 @@
 package io.varve.client.projections;
 
-/** What was asked to be done with a parked source. */
+/** The action requested for a parked source. */
 public enum ParkedAction {
-  /** Nothing: it stays parked. */
+  /** No action: the source stays parked. */
   NONE,
-  /** Replay what is parked, the failed event first. */
+  /** Replay the parked events, starting with the failed one. */
   RESUME,
-  /** Leave out the failed event, then replay the rest. */
+  /** Skip the failed event, then replay the rest. */
   SKIP_EVENT,
-  /** Leave out everything that is parked so far. */
+  /** Skip all events parked so far. */
   SKIP_ALL
 }

@@ -13,16 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does what was asked for the parked sources of one partition: replays them, or leaves out what is
- * parked. All but {@link #wake} is for the partition's own thread only.
+ * Replays or skips a partition's parked events on request. Confined to the partition's thread,
+ * except for {@link #wake}.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class ParkedActions<T> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ParkedActions.class);
 
-  /** How often the store is asked, besides when this runner itself was. */
+  /** How often the store is polled for requests made through other runners. */
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final VarveClient client;
@@ -49,12 +49,12 @@ final class ParkedActions<T> {
     this.stop = stop;
   }
 
-  /** Says that something was asked for: the next {@link #perform} looks. Any thread. */
+  /** Makes the next {@link #perform} poll the store. Callable from any thread. */
   void wake() {
     asked = true;
   }
 
-  /** Does what was asked for, if it is time to look. */
+  /** Performs the requested actions, if woken or if a poll is due. */
   void perform() throws Exception {
     if (partition.parkedSources() == 0
         || !(asked || System.nanoTime() - askedNanos > INTERVAL_NANOS)) {
@@ -104,7 +104,7 @@ final class ParkedActions<T> {
     LOG.info("{} has taken up source '{}' again", partition, Printable.line(source.source()));
   }
 
-  /** One slice; what is left is replayed in the next round, so that other sources go on. */
+  /** Replays one slice per round, so that other sources are not starved. */
   private void replay(ParkedSource source) throws Exception {
     List<Event> events =
         ParkedEvents.read(client, projection.filter(), source, partition.position());
@@ -148,7 +148,7 @@ final class ParkedActions<T> {
     }
   }
 
-  /** Applies one parked event; why it could not be, if it could not. */
+  /** Applies one parked event with retries, and returns the final failure, if any. */
   private Optional<Throwable> replay(Event event, ParkedSource from) throws Exception {
     ParkedSource after =
         from.from(event.position() + 1, from.events() - 1, from.error(), ParkedAction.RESUME);
@@ -164,7 +164,7 @@ final class ParkedActions<T> {
         counters.applied.increment();
         return Optional.empty();
       } catch (HandlerFailure failure) {
-        // It has its place already, and keeps it whatever else would become of it.
+        // The source is already parked, so the limit does not apply; it stays parked on failure.
         if (attempts.after(failure, true) != AfterFailure.RETRY) {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads the events of parked sources from the log: the store only knows where they begin. */
+/** Reads parked events from the log; the store holds only their position range. */
 final class ParkedEvents {
 
   /** How many events are read at a time. */
@@ -20,9 +20,9 @@ final class ParkedEvents {
   private ParkedEvents() {}
 
   /**
-   * The first events of a parked source that a projection's filter matches.
+   * Reads the first parked events of a source that match the projection's filter.
    *
-   * @param position up to where the log must have come on the node that answers
+   * @param position the position that the serving node must have reached
    */
   static List<Event> read(
       VarveClient client, Optional<Filter> filter, ParkedSource source, long position) {
@@ -38,7 +38,7 @@ final class ParkedEvents {
     } else {
       List<FilterItem> items = itemsOf(filter.get(), source.source());
       if (items.isEmpty()) {
-        // The filter was changed since: nothing of this source matches any more.
+        // The filter has changed since parking and no longer matches this source.
         return List.of();
       }
       options.filter(new Filter(items, filter.get().exceptTypes(), filter.get().sourcePrefixes()));
@@ -52,7 +52,7 @@ final class ParkedEvents {
     }
   }
 
-  /** What a filter matches of one source. */
+  /** Restricts a filter's items to one source. */
   private static List<FilterItem> itemsOf(Filter filter, String source) {
     List<FilterItem> alternatives =
         filter.anyOf().isEmpty() ? List.of(FilterItem.builder().build()) : filter.anyOf();

@@ -4,17 +4,16 @@ import io.varve.client.Event;
 import java.util.Objects;
 
 /**
- * A source whose events are set aside because one of them could not be applied. The events
- * themselves stay in the log, from where they are replayed.
+ * A source whose events are parked (dead-lettered) because one of them could not be applied. The
+ * events stay in the log and are replayed from there.
  *
  * @param source the source
- * @param partition which partition of the projection it belongs to
- * @param firstPosition the event that failed; everything of the source from there on is parked
- * @param lastPosition the newest event that is parked
- * @param events how many events are parked
- * @param error what the handler said when it failed last, cut to {@link #MAX_ERROR_LENGTH}
- *     characters
- * @param action what was asked to be done and has not been finished yet
+ * @param partition the number of the source's partition
+ * @param firstPosition the position of the failed event; the source's later events are parked too
+ * @param lastPosition the position of the newest parked event
+ * @param events the number of parked events
+ * @param error the handler's last error, truncated to {@link #MAX_ERROR_LENGTH} characters
+ * @param action the requested action that has not completed yet
  */
 public record ParkedSource(
     String source,
@@ -25,7 +24,7 @@ public record ParkedSource(
     String error,
     ParkedAction action) {
 
-  /** The longest error kept, in characters. */
+  /** The maximum length of a stored error, in characters. */
   public static final int MAX_ERROR_LENGTH = 1_000;
 
   public ParkedSource {
@@ -57,13 +56,13 @@ public record ParkedSource(
         ParkedAction.NONE);
   }
 
-  /** With one more event at its end. */
+  /** Returns a copy with one more parked event. */
   ParkedSource extended(Event event) {
     return new ParkedSource(
         source, partition, firstPosition, event.position(), events + 1, error, action);
   }
 
-  /** With another beginning: everything before it was replayed or left out. */
+  /** Returns a copy that starts at {@code position}; earlier events were replayed or skipped. */
   ParkedSource from(long position, long left, String newError, ParkedAction newAction) {
     return new ParkedSource(
         source,

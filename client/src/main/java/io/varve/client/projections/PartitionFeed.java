@@ -23,14 +23,14 @@ final class PartitionFeed implements AutoCloseable {
 
   private static final int BATCH_BYTES = 4 << 20;
 
-  /** How many items are looked at for one batch: those of other partitions cost little. */
+  /** Maximum items scanned per batch. Items of other partitions are cheap to skip. */
   private static final int BATCH_ITEMS = 4_096;
 
   /**
-   * What came at once.
+   * Events received together.
    *
    * @param events the partition's events, in order
-   * @param upTo the partition has no others up to here
+   * @param upTo the position up to which the partition has no other events
    */
   record Batch(List<Event> events, long upTo) {}
 
@@ -41,7 +41,6 @@ final class PartitionFeed implements AutoCloseable {
   private final StopSignal stop;
   private final SubscriptionStream items;
 
-  /** Follows the log behind a position. */
   PartitionFeed(
       VarveClient client,
       Projection<?> projection,
@@ -61,9 +60,9 @@ final class PartitionFeed implements AutoCloseable {
   }
 
   /**
-   * What has arrived, up to a batch; empty if nothing comes within {@link #POLL}.
+   * Returns up to one batch of events; empty if nothing arrives within {@link #POLL}.
    *
-   * @param position where the partition stands
+   * @param position the partition's current position
    */
   Optional<Batch> next(long position) {
     return poll().map(first -> batch(first, position));
@@ -73,7 +72,7 @@ final class PartitionFeed implements AutoCloseable {
     long before = System.nanoTime();
     Optional<SubscriptionItem> item = items.poll(POLL);
     if (item.isEmpty() && System.nanoTime() - before < POLL.toNanos() / 2 && !stop.isGiven()) {
-      // It did not wait: the subscription is over, since the client was closed under it.
+      // An early return means that closing the client has ended the subscription.
       progress.head(client.head(ReadConsistency.local()).position());
       stop.pause(POLL.toMillis());
     }
@@ -118,8 +117,8 @@ final class PartitionFeed implements AutoCloseable {
   }
 
   /**
-   * The head, if no event between a position and there matches the projection's filter; else the
-   * position. A subscription says so by itself only when the head moves on.
+   * Returns the head if no event after {@code position} matches the filter, otherwise {@code
+   * position}. A subscription reports skipped ranges only when the head advances.
    */
   long skipWhatDoesNotMatch(long position) {
     ReadOptions options =
@@ -133,7 +132,7 @@ final class PartitionFeed implements AutoCloseable {
             .build();
     try (EventStream events = client.read(options)) {
       Iterator<Event> found = events.iterator();
-      // An event that is found is about to come by the subscription.
+      // A matching event will arrive through the subscription.
       if (found.hasNext() || events.head() <= position) {
         return position;
       }

@@ -10,32 +10,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of one partition, for as long as this runner owns it: claims it, follows the log from
- * its checkpoint on, and has what comes applied. All but {@link #stop}, {@link #wake}, {@link
- * #watch} and {@link #interrupt} happens on its own thread.
+ * The thread of one owned partition: claims it, follows the log from its checkpoint and applies the
+ * events. Other threads may call {@link #stop}, {@link #wake}, {@link #watch} and {@link
+ * #interrupt}.
  *
- * <p>What fails outside a handler is mended in one way: everything in memory is dropped, the
- * partition is claimed again under the same token, and what its checkpoint then says is the truth,
- * whether the commit that was under way had happened or not.
+ * <p>After a failure outside the handler, the worker discards its in-memory state, claims the
+ * partition again with the same token and resumes from the stored checkpoint. That is correct
+ * whether or not the last commit succeeded.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class PartitionWorker<T> implements Runnable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PartitionWorker.class);
 
-  /** How to wait when the log or the store is away. */
+  /** Backoff while the log or the store is unavailable. */
   private static final RetryPolicy RESTARTS =
       new RetryPolicy(Duration.ofMillis(50), Duration.ofSeconds(2), 2.0, Integer.MAX_VALUE);
 
-  /** Hears of a worker's end; called on its thread, as the last thing it does. */
+  /** Notified on the worker's thread just before it exits. */
   @FunctionalInterface
   interface Listener {
     /**
-     * The worker has ended.
+     * Called when the worker has ended.
      *
-     * @param why empty = it was told to stop; {@link FencedException} = somebody else has the
-     *     partition; otherwise why the projection cannot go on at all
+     * @param why empty after a requested stop, {@link FencedException} if another runner owns the
+     *     partition, otherwise a failure that is fatal to the projection
      */
     void ended(PartitionWorker<?> worker, Optional<Throwable> why);
   }
@@ -53,19 +53,19 @@ final class PartitionWorker<T> implements Runnable {
   private final Thread thread;
 
   // The worker's thread only.
-  /** How often it has started again since it last got further, or had nothing to do. */
+  /** Restarts since the worker last made progress or was idle. */
   private int restarts;
 
-  /** How many of those restarts were for something else than a log or a store that is away. */
+  /** How many of those restarts were not caused by an unavailable log or store. */
   private int fruitless;
 
   private long commitsAtRestart;
   private boolean claimed;
 
   /**
-   * A worker that waits to be started.
+   * Creates a worker without starting it.
    *
-   * @param token the fencing token from the lease; 0 = take the store's next
+   * @param token the lease's fencing token, or 0 to use the store's next one
    */
   PartitionWorker(
       VarveClient client,
@@ -103,12 +103,12 @@ final class PartitionWorker<T> implements Runnable {
     thread.start();
   }
 
-  /** Asks it to end after the commit that is under way. Returns at once. */
+  /** Asks the worker to stop after the current commit. Does not block. */
   void stop() {
     stop.give();
   }
 
-  /** Interrupts a handler that does not come back. */
+  /** Interrupts a stuck handler. */
   void interrupt() {
     thread.interrupt();
   }
@@ -122,12 +122,12 @@ final class PartitionWorker<T> implements Runnable {
     return Thread.currentThread() == thread;
   }
 
-  /** Tells it that something was asked for a parked source. */
+  /** Signals that an action was requested for a parked source. */
   void wake() {
     parkedActions.wake();
   }
 
-  /** Whether its thread has ended, after waiting for that at most this long. */
+  /** Waits up to {@code within} for the thread to exit, and returns whether it has. */
   boolean hasEnded(Duration within) {
     try {
       thread.join(Math.max(1, within.toMillis()));
@@ -164,7 +164,7 @@ final class PartitionWorker<T> implements Runnable {
     }
   }
 
-  /** The log or the store is away: start again from the checkpoint, unless that is of no use. */
+  /** Backs off before a restart from the checkpoint, or throws if the failure is permanent. */
   private void failed(RuntimeException e) {
     if (AfterFailure.ofLogOrStore(e) == AfterFailure.STOP) {
       throw e;
@@ -198,7 +198,7 @@ final class PartitionWorker<T> implements Runnable {
     fruitless = 0;
   }
 
-  /** One claim and one subscription. */
+  /** Claims the partition and consumes one subscription until stopped. */
   private void session() throws Exception {
     claimed = false;
     partition.claim();
@@ -219,7 +219,7 @@ final class PartitionWorker<T> implements Runnable {
     partition.storePosition();
   }
 
-  /** Nothing comes: what a filter has skipped may have moved the partition on nevertheless. */
+  /** Advances past filtered-out events while the subscription delivers nothing. */
   private void idle(PartitionFeed feed) {
     long position = partition.position();
     if (projection.filter().isPresent()

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The workers of the partitions that run here, one for each. Thread-safe.
+ * This runner's workers, one per owned partition. Thread-safe.
  *
- * @param <T> the transaction of the store
+ * @param <T> the store's transaction type
  */
 final class PartitionWorkers<T> implements Leases.Holder {
 
@@ -33,9 +33,9 @@ final class PartitionWorkers<T> implements Leases.Holder {
   private final List<Integer> fenced = new ArrayList<>();
 
   /**
-   * None runs yet.
+   * Creates an empty set of workers.
    *
-   * @param ended told when a worker has ended, and why if it was not told to; on its thread
+   * @param ended called on a worker's thread when it ends, with its failure, if any
    */
   PartitionWorkers(
       VarveClient client,
@@ -62,7 +62,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
     synchronized (this) {
       PartitionWorker<T> before = workers.put(partition, worker);
       if (before != null) {
-        // It hangs in a handler and has been fenced; it ends when it comes back.
+        // The previous worker is fenced but stuck in a handler; it exits when that returns.
         ending.add(before);
         before.stop();
       }
@@ -88,7 +88,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
     return workers.containsKey(partition);
   }
 
-  /** Tells all that something was asked for a parked source. */
+  /** Signals all workers that an action was requested for a parked source. */
   synchronized void wake() {
     workers.values().forEach(PartitionWorker::wake);
   }
@@ -98,13 +98,13 @@ final class PartitionWorkers<T> implements Leases.Holder {
     workers.values().forEach(PartitionWorker::watch);
   }
 
-  /** Whether a handler is what calls this. */
+  /** Whether the caller is a worker thread, that is, a handler. */
   synchronized boolean isCurrentThread() {
     return Stream.concat(workers.values().stream(), ending.stream())
         .anyMatch(PartitionWorker::isCurrentThread);
   }
 
-  /** The partitions that turned out to belong to somebody else since this was last asked. */
+  /** Returns the partitions that were fenced since the last call. */
   synchronized List<Integer> takeFenced() {
     List<Integer> taken = List.copyOf(fenced);
     fenced.clear();
@@ -124,10 +124,10 @@ final class PartitionWorkers<T> implements Leases.Holder {
   }
 
   /**
-   * Ends all workers, and waits for that.
+   * Stops all workers and waits for them.
    *
-   * @param patience how long to wait for all handlers, before those that are left are interrupted
-   * @param afterInterrupt how long to wait for each of those
+   * @param patience the total time to wait before interrupting the remaining handlers
+   * @param afterInterrupt how long to wait for each interrupted handler
    */
   void stopAll(Duration patience, Duration afterInterrupt) {
     List<PartitionWorker<T>> last;

@@ -3,7 +3,7 @@ package io.varve.client.projections;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32;
 
-/** Which partition a source belongs to: the same everywhere and for ever. */
+/** Maps a source to its partition. The mapping must never change or differ between processes. */
 final class Partitioner {
 
   private Partitioner() {}

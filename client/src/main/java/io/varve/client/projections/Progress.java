@@ -6,18 +6,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * How far the partitions that run here have come, and how far somebody waits for them to come.
- * Thread-safe.
- */
+/** The positions of this runner's partitions, and the highest awaited position. Thread-safe. */
 final class Progress {
 
   /**
-   * One partition.
+   * The state of one partition.
    *
-   * @param position everything up to here is applied or parked
-   * @param parked what is parked
-   * @param blocked whether it waits because no more may be parked
+   * @param position all events up to this position are applied or parked
+   * @param parked the parked sources
+   * @param blocked whether a parking limit blocks the partition
    */
   record Local(long position, List<ParkedSource> parked, boolean blocked) {}
 
@@ -28,21 +25,21 @@ final class Progress {
   private final Runnable moved;
 
   /**
-   * Nothing runs yet.
+   * Creates an empty tracker.
    *
-   * @param moved called, by any thread, when a partition has moved that somebody waits for
+   * @param moved called on any thread when a partition is updated while a position is awaited
    */
   Progress(Runnable moved) {
     this.moved = moved;
   }
 
-  /** A worker has a partition from now on, and stands there. */
+  /** Registers a partition's owner and initial state. */
   synchronized void begin(int partition, Object owner, Local local) {
     owners.put(partition, owner);
     locals.put(partition, local);
   }
 
-  /** Where a partition stands, unless another worker has it by now. */
+  /** Updates a partition's state, unless another worker has taken it over. */
   void at(int partition, Object owner, Local local) {
     synchronized (this) {
       if (owners.get(partition) != owner) {
@@ -55,7 +52,7 @@ final class Progress {
     }
   }
 
-  /** A worker no longer has a partition. */
+  /** Removes a partition, unless another worker has taken it over. */
   synchronized void end(int partition, Object owner) {
     if (owners.get(partition) == owner) {
       owners.remove(partition);
@@ -71,7 +68,7 @@ final class Progress {
     return List.copyOf(locals.keySet());
   }
 
-  /** The greatest position somebody waits for; 0 = nobody waits. */
+  /** The highest awaited position, or 0 if there is none. */
   long awaited() {
     return awaited.get();
   }

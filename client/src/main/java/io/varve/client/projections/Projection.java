@@ -13,20 +13,20 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is computed from the log: a name, a filter, a handler, and where its checkpoint is kept. A
- * {@link ProjectionRunner} runs it. Immutable; thread-safe if its handler and store are.
+ * The definition of a projection: a name, a filter, a handler and a checkpoint store. A {@link
+ * ProjectionRunner} runs it. Immutable; thread-safe if its handler and store are.
  *
- * <p>Events of sources whose names begin with {@value #RESERVED_PREFIX} belong to projections
- * themselves and are never handed to handlers.
+ * <p>Sources whose names start with {@value #RESERVED_PREFIX} are used internally, and their events
+ * are never passed to handlers.
  *
- * @param <T> the transaction of its store
+ * @param <T> the store's transaction type
  */
 public final class Projection<T> {
 
-  /** The most partitions a projection can have. */
+  /** The maximum number of partitions of a projection. */
   public static final int MAX_PARTITIONS = 64;
 
-  /** How the names of the sources begin that projections keep for themselves. */
+  /** The name prefix of the sources that runners use for leases and heartbeats. */
   public static final String RESERVED_PREFIX = "$projection/";
 
   static final Duration MIN_LEASE = Duration.ofMillis(200);
@@ -73,16 +73,16 @@ public final class Projection<T> {
   }
 
   /**
-   * Starts a projection of the whole log.
+   * Returns a builder for a projection, by default of the whole log.
    *
-   * @param name 1 to 100 letters, digits, {@code .}, {@code _} and {@code -}; unique in the store,
+   * @param name 1 to 100 letters, digits, {@code .}, {@code _} and {@code -}; unique in the store
    *     and, for shared projections, in the log
    */
   public static <T> Builder<T> builder(String name, CheckpointStore<T> store) {
     return new Builder<>(ProjectionPartition.requireName(name), store);
   }
 
-  /** The same projection, to be built with something changed: another generation, say. */
+  /** Returns a builder with this projection's settings, for example to change the generation. */
   public Builder<T> toBuilder() {
     Builder<T> builder = new Builder<>(name, store);
     builder.handler = Optional.of(handler);
@@ -104,37 +104,37 @@ public final class Projection<T> {
     return builder;
   }
 
-  /** Its name. */
+  /** Returns the projection's name. */
   public String name() {
     return name;
   }
 
-  /** Which generation of it this is, from 1. */
+  /** Returns the generation number, starting at 1. */
   public int generation() {
     return generation;
   }
 
-  /** Where its checkpoints are kept. */
+  /** Returns the checkpoint store. */
   public CheckpointStore<T> store() {
     return store;
   }
 
-  /** Which events it takes; empty = all. */
+  /** Returns the event filter; empty if all events are selected. */
   public Optional<Filter> filter() {
     return filter;
   }
 
-  /** How many partitions it has. */
+  /** Returns the number of partitions. */
   public int partitions() {
     return partitions;
   }
 
-  /** Whether several runners share its partitions. */
+  /** Returns whether several runners can share the partitions. */
   public boolean shared() {
     return shared;
   }
 
-  /** Applies an event, or does what was said for one that is gone. */
+  /** Dispatches an event or erasure notice to its handler; skips erased events. */
   void apply(Event event, T transaction) throws Exception {
     Optional<ErasureNotice> notice = ErasureNotice.of(event);
     if (notice.isPresent()) {
@@ -144,7 +144,7 @@ public final class Projection<T> {
     }
   }
 
-  /** Throws unless it was said what to do about expired events. */
+  /** Reports expired events to {@code onMissing}; throws if that is not set. */
   void missing(Event missing) {
     onMissing
         .orElseThrow(
@@ -196,7 +196,6 @@ public final class Projection<T> {
     return name + "/" + generation;
   }
 
-  /** Whether an event belongs to projections themselves. */
   static boolean isReserved(Event event) {
     return event.source().startsWith(RESERVED_PREFIX);
   }
@@ -204,7 +203,7 @@ public final class Projection<T> {
   /**
    * Builds a {@link Projection}. Not thread-safe.
    *
-   * @param <T> the transaction of its store
+   * @param <T> the store's transaction type
    */
   public static final class Builder<T> {
     private final String name;
@@ -232,29 +231,29 @@ public final class Projection<T> {
       this.store = Objects.requireNonNull(store, "store");
     }
 
-    /** Which events. Default: all. */
+    /** Selects the events to apply. Default: all. */
     public Builder<T> filter(Filter filter) {
       this.filter = Optional.of(filter);
       return this;
     }
 
-    /** What applies an event, without looking at the transaction. */
+    /** Sets a handler that does not use the checkpoint's transaction. */
     public Builder<T> handler(EventHandler handler) {
       Objects.requireNonNull(handler, "handler");
       return handler((event, transaction) -> handler.handle(event));
     }
 
-    /** What applies an event, inside the transaction that stores the checkpoint. */
+    /** Sets a handler that writes in the checkpoint's transaction. */
     public Builder<T> handler(TransactionalHandler<? super T> handler) {
       this.handler = Optional.of(handler);
       return this;
     }
 
     /**
-     * What drops the projection's copies of erased events, inside the transaction that stores the
-     * checkpoint. It gets the notices of all sources that the filter can select from, in their
-     * places, also of events that it never applied. If it throws, it is tried again, and the source
-     * is parked. The handler never gets an erased event. Default: a warning is logged.
+     * Sets the callback that deletes the projection's copies of erased events, in the checkpoint's
+     * transaction. It receives, in log order, the notices of all sources that the filter can match,
+     * even for events that were never applied. If it throws, the notice is retried, then its source
+     * is parked. The event handler never receives an erased event. Default: log a warning.
      */
     public Builder<T> onErased(ErasureHandler<? super T> onErased) {
       this.onErased = Objects.requireNonNull(onErased, "onErased");
@@ -262,9 +261,9 @@ public final class Projection<T> {
     }
 
     /**
-     * Lets the projection go on where events have expired that it has not applied. The action hears
-     * of {@linkplain Event#isMissing which}, outside any transaction, at least once in each
-     * partition; if it throws, the projection ends. Default: it ends with {@link
+     * Lets the projection continue past events that expired before it applied them. The callback
+     * receives each {@linkplain Event#isMissing gap} at least once per partition, outside any
+     * transaction; if it throws, the runner fails. Default: the runner fails with {@link
      * EventsGoneException}.
      */
     public Builder<T> onMissing(Consumer<Event> onMissing) {
@@ -281,8 +280,8 @@ public final class Projection<T> {
     }
 
     /**
-     * Which generation: a rebuild has a greater one than what is live, its own checkpoint, and
-     * writes to tables of its own. Default 1.
+     * Sets the generation; at least 1, default 1. To rebuild, use a generation greater than the
+     * live one. It has its own checkpoints and should write to its own tables.
      */
     public Builder<T> generation(int generation) {
       this.generation = ProjectionPartition.requireGeneration(generation);
@@ -290,11 +289,10 @@ public final class Projection<T> {
     }
 
     /**
-     * Lets any number of runners, in any number of processes, share the projection, by this many
-     * partitions: 1 to {@value Projection#MAX_PARTITIONS}, fixed for the life of the generation.
-     * Events of one source are always in the same partition. Each partition follows the log with a
-     * subscription and a thread of its own. Default: unshared; the runner that started last has it
-     * all.
+     * Splits the projection into partitions that any number of runners and processes can share: 1
+     * to {@value Projection#MAX_PARTITIONS}, fixed for the generation. All events of a source go to
+     * the same partition. Each partition has its own subscription and thread. Default: unshared,
+     * owned by the runner that started last.
      */
     public Builder<T> partitions(int partitions) {
       if (partitions < 1 || partitions > MAX_PARTITIONS) {
@@ -307,9 +305,9 @@ public final class Projection<T> {
     }
 
     /**
-     * How long the partitions of a shared projection stay with a runner that gives no sign of life;
-     * 200 ms to 1 h, default 30 s. A sign of life is one small event a partition and one a runner,
-     * every third of this time, for as long as the log lives.
+     * Sets how long an unresponsive runner keeps its partitions of a shared projection; 200 ms to 1
+     * h, default 30 s. Every third of this duration, heartbeats add one small event per partition
+     * and one per runner, which stay in the log.
      */
     public Builder<T> lease(Duration lease) {
       if (lease.compareTo(MIN_LEASE) < 0 || lease.compareTo(MAX_LEASE) > 0) {
@@ -321,9 +319,9 @@ public final class Projection<T> {
     }
 
     /**
-     * How many events, if that many are there, one transaction applies; 1 to 10,000, default 100. A
-     * batch also ends at 4 MiB of payload. Without a transaction: how many events may be handed out
-     * again after a crash.
+     * Sets the maximum number of events per transaction; 1 to 10,000, default 100. A batch also
+     * ends at 4 MiB of payload. With a non-transactional store, this many events may be redelivered
+     * after a crash.
      */
     public Builder<T> batchEvents(int batchEvents) {
       if (batchEvents < 1 || batchEvents > 10_000) {
@@ -334,10 +332,10 @@ public final class Projection<T> {
     }
 
     /**
-     * How often an event that fails is tried, and how long is waited in between, before its source
-     * is parked; its partition waits meanwhile. Default: 5 attempts, 100 ms doubling to 10 s. At
-     * most 1,000 attempts count. Failures that lie with the connection, not with the event (SQL
-     * states 08, 40, 53 and 57) are counted by {@link #storeAttempts} instead.
+     * Sets how a failing event is retried before its source is parked. The partition waits during
+     * the retries. Default: 5 attempts, with a backoff that doubles from 100 ms up to 10 s.
+     * Attempts are capped at 1,000. Transient database failures (such as SQL state classes 08, 40,
+     * 53 and 57, but not timeouts) count against {@link #storeAttempts} instead.
      */
     public Builder<T> retry(RetryPolicy retry) {
       this.retry = Objects.requireNonNull(retry, "retry");
@@ -345,9 +343,9 @@ public final class Projection<T> {
     }
 
     /**
-     * Lets a partition wait when so many of its sources are parked, 0 to 100,000: it tries the
-     * failing event again and again, at the longest backoff, and goes on when it succeeds or when a
-     * source is no longer parked. Default: it parks 1,000, and then the runner ends.
+     * Limits the parked sources per partition; 0 to 100,000. At the limit the partition blocks and
+     * keeps retrying the failing event, with up to the maximum backoff, until it succeeds or a
+     * source is unparked. Default: the runner fails if a partition would exceed 1,000.
      */
     public Builder<T> maxParkedSources(int maxParkedSources) {
       if (maxParkedSources < 0 || maxParkedSources > 100_000) {
@@ -360,8 +358,9 @@ public final class Projection<T> {
     }
 
     /**
-     * Lets a partition wait when so many events of one source are parked, at least 1, until
-     * something is done about the source. Default: no limit; parked events take no room.
+     * Limits the parked events per source; at least 1. An event beyond the limit blocks the
+     * partition until the source is resumed or skipped. Default: no limit, because parked events
+     * use no storage.
      */
     public Builder<T> maxParkedEvents(long maxParkedEvents) {
       if (maxParkedEvents < 1) {
@@ -373,10 +372,10 @@ public final class Projection<T> {
     }
 
     /**
-     * How many failures in a row are borne that seem to lie with the store; at least 1, default 30.
-     * Then an event whose handler keeps losing its connection is parked, and a runner whose store
-     * keeps refusing it ends. A log or a database that cannot be reached at all is not counted, but
-     * waited for. {@link Integer#MAX_VALUE} never gives up.
+     * Limits consecutive failures attributed to the store; at least 1, default 30. At the limit, an
+     * event whose handler keeps losing its connection is parked, and a runner whose store keeps
+     * returning errors fails. An unreachable log or database does not count and is waited for.
+     * {@link Integer#MAX_VALUE} retries forever.
      */
     public Builder<T> storeAttempts(int storeAttempts) {
       if (storeAttempts < 1) {
@@ -387,9 +386,10 @@ public final class Projection<T> {
     }
 
     /**
-     * How long the handler may take for one event; positive, default 10 minutes, checked once a
-     * second. Then its thread is interrupted, and what it throws is a failure of the event. If it
-     * goes on for as long again, the runner ends.
+     * Sets the handler's time limit per event; positive, default 10 minutes, checked once a second.
+     * On timeout the handler's thread is interrupted, and any exception it throws counts as a
+     * failure of the event. If the handler is still running after a second timeout, the runner
+     * fails.
      */
     public Builder<T> handlerTimeout(Duration handlerTimeout) {
       if (handlerTimeout.isNegative() || handlerTimeout.isZero()) {
@@ -399,16 +399,16 @@ public final class Projection<T> {
       return this;
     }
 
-    /** Where to show metrics: {@link ProjectionMetrics} says which. Default: nowhere. */
+    /** Sets the registry for the gauges listed in {@link ProjectionMetrics}. Default: none. */
     public Builder<T> metrics(MetricRegistry registry) {
       this.metrics = Optional.of(registry);
       return this;
     }
 
     /**
-     * The projection.
+     * Builds the projection.
      *
-     * @throws IllegalStateException if it has no handler
+     * @throws IllegalStateException if no handler is set
      */
     public Projection<T> build() {
       return new Projection<>(

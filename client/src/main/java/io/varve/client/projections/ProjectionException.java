@@ -3,21 +3,21 @@ package io.varve.client.projections;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Why a projection cannot go on, or why something asked of it was refused. Unchecked. */
+/** Thrown when a projection cannot continue or an operation on it is rejected. */
 public class ProjectionException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Implementations of stores and tests of applications may make their own.
+   * Creates the exception; for store implementations and application tests.
    *
-   * @param message for people: what is wrong, and what mends it
-   * @param cause what led to it, if anything did
+   * @param message a human-readable description of the problem and its fix
+   * @param cause the cause, or null
    */
   public ProjectionException(String message, @Nullable Throwable cause) {
     super(Objects.requireNonNull(message, "message"), cause);
   }
 
-  /** Without a cause. */
+  /** Creates the exception without a cause. */
   public ProjectionException(String message) {
     this(message, null);
   }

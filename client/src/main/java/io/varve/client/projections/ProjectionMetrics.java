@@ -1,24 +1,23 @@
 package io.varve.client.projections;
 
 /**
- * What a runner has done since it started, and how it stands. With {@link
- * Projection.Builder#metrics} each component is a gauge named {@code
- * varve.projection.NAME.GENERATION.COMPONENT}, from the runner's start to its end.
+ * A runner's current state and its counters since it started. With {@link
+ * Projection.Builder#metrics}, each component is a gauge named {@code
+ * varve.projection.NAME.GENERATION.COMPONENT} for the runner's lifetime.
  *
  * @param applied events applied and committed
- * @param retried attempts to apply an event after one that failed
- * @param parked events parked, the failed ones included
- * @param skipped events left out because somebody asked for it
- * @param fenced how often a partition turned out to belong to somebody else
- * @param storeFailures how often the store, or the log, could not be reached and a partition had to
- *     start again from its checkpoint
- * @param parkedSources sources parked now, in the partitions that run here
- * @param blocked partitions that run here and wait because no more may be parked
- * @param partitions partitions that run here
- * @param position up to where everything was applied or parked, in all partitions that run here; 0
- *     if none does
- * @param head the newest head this runner has heard of
- * @param lag how many positions lie between the two, matching or not; 0 if no partition runs here
+ * @param retried retries of failed events
+ * @param parked events parked, including the failed ones
+ * @param skipped events skipped on request
+ * @param fenced how often this runner was fenced from a partition
+ * @param storeFailures how often a store or log failure restarted a partition from its checkpoint
+ * @param parkedSources sources currently parked in this runner's partitions
+ * @param blocked this runner's partitions that are blocked by a parking limit
+ * @param partitions partitions that this runner owns
+ * @param position the position up to which all of this runner's partitions have applied or parked
+ *     their events; 0 if it has none
+ * @param head the highest log head that this runner has seen
+ * @param lag {@code head - position}, regardless of the filter; 0 if this runner has no partition
  */
 public record ProjectionMetrics(
     long applied,

@@ -3,16 +3,16 @@ package io.varve.client.projections;
 import java.util.regex.Pattern;
 
 /**
- * One partition of one generation of a projection: what has a checkpoint of its own.
+ * Identifies one partition of one generation of a projection. Each has its own checkpoint.
  *
  * @param projection the projection's name: 1 to 100 letters, digits, {@code .}, {@code _} and
  *     {@code -}
- * @param generation which of its generations, from 1
- * @param number which partition, from 0
+ * @param generation the generation, starting at 1
+ * @param number the partition number, starting at 0
  */
 public record ProjectionPartition(String projection, int generation, int number) {
 
-  /** The longest name of a projection, in characters. */
+  /** The maximum length of a projection name, in characters. */
   public static final int MAX_NAME_LENGTH = 100;
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1," + MAX_NAME_LENGTH + "}");

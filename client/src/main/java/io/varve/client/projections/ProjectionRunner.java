@@ -18,25 +18,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a projection in this process: catches up from its checkpoint, follows the log, and goes on
- * after failures of nodes, of the store and of its own process without leaving out an event. {@link
- * io.varve.client.projections} says how often each event is applied. Thread-safe.
+ * Runs a projection in this process: catches up from the checkpoint, then follows the log. No event
+ * is skipped after a node, store or process failure; see {@link io.varve.client.projections} for
+ * the delivery guarantees. Thread-safe.
  *
- * <p><b>One or several.</b> An unshared projection belongs to the runner that started last; an
- * earlier one ends with {@link FencedException}. The partitions of a shared one ({@link
- * Projection.Builder#partitions}) are spread evenly over all runners that live, in whatever
- * processes, and move when runners come and go.
+ * <p><b>Ownership.</b> An unshared projection belongs to the runner that started last; an earlier
+ * runner ends with {@link FencedException}. The partitions of a shared projection ({@link
+ * Projection.Builder#partitions}) are spread evenly over the live runners of all processes, and
+ * rebalanced when runners join or leave.
  *
- * <p><b>Threads.</b> One for each partition that runs here, which calls the handler, and one for
- * the rest, which completes the futures of {@link #await(long)}: what depends on them must be
- * short, or go elsewhere.
+ * <p><b>Threads.</b> Each owned partition has a thread that calls the handler. One more thread
+ * coordinates them and completes the futures of {@link #await(long)}, so dependent stages must be
+ * short or use another executor.
  *
- * <p><b>Errors.</b> A runner goes on, parks a source, or ends. What cannot mend itself (the log was
- * replaced, a newer generation is live, a newer program has written an event that this one cannot
- * read, the store keeps refusing, the client was closed) ends it: the cause is logged, and {@link
- * #done()} tells it. A log or a database that is away is waited for.
+ * <p><b>Errors.</b> After a failure the runner retries, parks a source, or ends. It waits for an
+ * unavailable log or database. It ends on a permanent failure: the log was replaced, a newer
+ * generation is live, a newer application version wrote an unreadable event, the store keeps
+ * returning errors, or the client was closed. The cause is logged and reported by {@link #done()}.
  *
- * @param <T> the transaction of the projection's store
+ * @param <T> the store's transaction type
  */
 public final class ProjectionRunner<T> implements AutoCloseable {
 
@@ -82,13 +82,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Starts. Returns once the generation is known to the store; events are applied from then on.
+   * Registers the generation with the store and starts applying events in the background.
    *
-   * @param client stays the caller's; must not be closed before the runner
-   * @throws ProjectionException if the generation is known with other partitions or of another log,
-   *     or was replaced
-   * @throws CheckpointStoreException if the store cannot be reached
-   * @throws io.varve.client.VarveException if the log cannot be reached
+   * @param client owned by the caller; must not be closed before the runner
+   * @throws ProjectionException if the generation is registered with different partitioning or for
+   *     another log, or was replaced
+   * @throws CheckpointStoreException if the store is unreachable
+   * @throws io.varve.client.VarveException if the log is unreachable
    */
   public static <T> ProjectionRunner<T> start(VarveClient client, Projection<T> projection) {
     Head head = client.head();
@@ -109,22 +109,22 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * The projections whose runner with this client has ended by a failure, by name, each with the
-   * cause: for health checks. One is listed until it is started again with this client, in any
-   * generation. A runner that was closed, or whose generation was replaced, has not failed.
+   * Returns the causes of this client's failed runners by projection name, for health checks. A
+   * projection stays listed until any generation of it is started with this client. A runner that
+   * was closed, or whose generation was replaced, is not listed.
    */
   public static Map<String, Throwable> failures(VarveClient client) {
     return EndedProjections.of(client);
   }
 
-  /** What is run. */
+  /** Returns the projection that this runner runs. */
   public Projection<T> projection() {
     return projection;
   }
 
   /**
-   * Completes when the runner has ended: normally after {@link #close()}, exceptionally when it
-   * cannot go on.
+   * Returns a future that completes when the runner ends: normally after {@link #close()},
+   * exceptionally after a failure.
    */
   public CompletableFuture<Void> done() {
     return done.copy();
@@ -133,13 +133,14 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   // ---- waiting ----
 
   /**
-   * Completes once every event up to a position, matching or not, is applied, in all partitions,
-   * wherever they run: who awaits the position of its own append reads its own write. A position
-   * above the head is waited for. Where another runner has a partition, up to a second may pass in
-   * addition.
+   * Returns a future that completes once all partitions, on any runner, have processed the log up
+   * to a position. Await the position of an append to read your own write. The position need not
+   * match the filter and may be beyond the head. Partitions on other runners can add up to a second
+   * of delay.
    *
-   * <p>Completes exceptionally with {@link ProjectionException} when the runner ends before, and
-   * with {@link io.varve.client.OverloadedException} when 10,000 callers wait already.
+   * <p>The future fails with {@link ProjectionException} if the runner is closed first, with the
+   * runner's failure if it fails first, and with {@link io.varve.client.OverloadedException} if
+   * 10,000 callers are already waiting.
    *
    * @throws IllegalArgumentException if the position is negative
    */
@@ -153,10 +154,10 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Waits for {@link #await(long)}.
+   * Blocks until {@link #await(long)} completes.
    *
-   * @throws DeadlineExceededException if it takes longer than the deadline
-   * @throws ProjectionException if the runner ends before, or the thread is interrupted
+   * @throws DeadlineExceededException if the deadline expires
+   * @throws ProjectionException if the runner ends first, or the thread is interrupted
    */
   public Applied await(long position, Duration deadline) {
     CompletableFuture<Applied> future = await(position);
@@ -182,7 +183,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   // ---- parked sources ----
 
-  /** The parked sources of all partitions, wherever they run, by partition and source. */
+  /**
+   * Returns the parked sources of all partitions on any runner, ordered by partition and source.
+   */
   public List<ParkedSource> parked() {
     List<ParkedSource> all = new ArrayList<>();
     store
@@ -192,9 +195,9 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Asks for a parked source to be replayed, the event that failed first, and then what was parked
-   * behind it, in order, read from the log. Durable; done by whatever runner has the partition,
-   * within about a second. If an event fails again, the source stays parked from there on.
+   * Requests a replay of a source's parked events from the log, in order, starting with the failed
+   * one. The request is durable, and the partition's owner acts on it within about a second. If an
+   * event fails again, the source stays parked from that event on.
    *
    * @return whether the source is parked
    */
@@ -203,7 +206,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Like {@link #resume}, but leaves out the event that failed.
+   * Like {@link #resume}, but skips the failed event.
    *
    * @return whether the source is parked
    */
@@ -212,7 +215,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
   }
 
   /**
-   * Asks for everything that is parked of a source to be left out. Later events are applied again.
+   * Requests that all parked events of a source be skipped. Later events are applied normally.
    *
    * @return whether the source is parked
    */
@@ -230,36 +233,36 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   // ---- rebuilding ----
 
-  /** Whether this generation is what readers are to use. */
+  /** Returns whether this is the live generation, which readers should use. */
   public boolean isLive() {
     return store.liveGeneration(projection.name()).orElse(0) == projection.generation();
   }
 
   /**
-   * Makes this generation live in place of the one that is, once it has come as far; the work (swap
-   * a view, rename tables) is part of the same transaction, if the store has one. From then on the
-   * old generation's runners end with {@link FencedException}. See {@link
-   * CheckpointStore#switchOver}. If this generation is live already, nothing is done.
+   * Makes this generation live once it has caught up with the current one. The work (for example,
+   * swapping a view or renaming tables) runs in the same transaction, if the store has
+   * transactions. The old generation's runners then end with {@link FencedException}. Does nothing
+   * if this generation is already live. See {@link CheckpointStore#switchOver}.
    *
-   * @param deadline how long to wait for this generation; the old one stands still meanwhile, so
-   *     await the head first
-   * @throws TimeoutException if it did not come as far; nothing has changed
+   * @param deadline how long to wait for this generation. The old one is paused meanwhile, so await
+   *     the head first
+   * @throws TimeoutException if this generation did not catch up; nothing has changed
    * @throws ProjectionException if this generation has parked sources, whose events readers would
    *     miss; nothing has changed
-   * @throws RuntimeException what this runner has ended with, if it has; nothing has changed
-   * @throws Exception what the work threw, unchanged; nothing has changed
+   * @throws RuntimeException this runner's failure, if it has failed; nothing has changed
+   * @throws Exception any exception from the work, unchanged; nothing has changed
    */
   public void switchOver(Duration deadline, TransactionalWork<? super T> work) throws Exception {
     switchOverDespiteParked(
         deadline,
         transaction -> {
-          // Only now: sources may have been parked while it was waited for.
+          // Check last: sources may have been parked while catching up.
           refuseIfParked();
           work.run(transaction);
         });
   }
 
-  /** Like {@link #switchOver}, also if this generation has parked sources. */
+  /** Like {@link #switchOver}, but proceeds even if this generation has parked sources. */
   public void switchOverDespiteParked(Duration deadline, TransactionalWork<? super T> work)
       throws Exception {
     int live = store.liveGeneration(projection.name()).orElse(0);
@@ -285,22 +288,22 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     }
   }
 
-  /** It will not come as far, and what is live would stand still while it is waited for. */
+  /** A failed runner never catches up, and waiting for it would stall the live generation. */
   private synchronized void refuseIfFailed() {
     if (failure.isPresent()) {
       throw failure.get();
     }
   }
 
-  /** How it stands. */
+  /** Returns a snapshot of this runner's metrics. */
   public ProjectionMetrics metrics() {
     return metrics.now();
   }
 
   /**
-   * Ends: what is being committed is brought to its end, leases are given back. Waits at most 30 s
-   * for handlers, then interrupts them, and waits another 5 s; called by a handler, it returns at
-   * once. Idempotent.
+   * Stops the runner, finishing commits in progress and releasing leases. Waits up to 30 s for
+   * handlers, then interrupts them and waits another 5 s. Returns immediately if called from a
+   * handler. Idempotent.
    */
   @Override
   public void close() {
@@ -320,7 +323,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   // ---- the runner's thread ----
 
-  /** A worker has ended; on its thread. */
+  /** Called on a worker's thread when the worker ends. */
   private void ended(Optional<Throwable> why) {
     signal();
     if (why.isPresent() && !(why.get() instanceof FencedException && projection.shared())) {
@@ -419,7 +422,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
                 });
   }
 
-  /** Tells those whose position has been reached. */
+  /** Completes the waiters whose position has been reached. */
   private void complete() {
     if (waiters.isEmpty()) {
       return;

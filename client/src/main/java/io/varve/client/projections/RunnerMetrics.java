@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 
-/** How a runner stands, and the gauges that show it where the application keeps its own. */
+/** Computes a runner's metrics and exposes them as gauges in the application's registry. */
 final class RunnerMetrics {
 
   private static final Map<String, ToLongFunction<ProjectionMetrics>> GAUGES = gauges();
@@ -38,7 +38,7 @@ final class RunnerMetrics {
     return gauges;
   }
 
-  /** How it stands. Any thread. */
+  /** Returns a snapshot. Callable from any thread. */
   ProjectionMetrics now() {
     Map<Integer, Progress.Local> locals = progress.locals();
     int parked = 0;
@@ -80,7 +80,7 @@ final class RunnerMetrics {
                     }));
   }
 
-  /** Takes the gauges away again. */
+  /** Unregisters the gauges. */
   void hide() {
     projection
         .metrics()

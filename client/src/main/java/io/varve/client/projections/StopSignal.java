@@ -3,12 +3,12 @@ package io.varve.client.projections;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Tells a thread to end, also while it waits. Thread-safe. */
+/** A stop flag that also wakes a pausing thread. Thread-safe. */
 final class StopSignal {
 
   private final CountDownLatch given = new CountDownLatch(1);
 
-  /** Gives the signal, for good. */
+  /** Sets the flag permanently. */
   void give() {
     given.countDown();
   }
@@ -18,14 +18,14 @@ final class StopSignal {
   }
 
   /**
-   * Waits for so long, or until the signal is given. An interrupt only ends the pause: a handler
-   * may have left it behind.
+   * Sleeps until the time elapses or the flag is set. An interrupt ends only the pause, because a
+   * handler may have left it behind.
    */
   void pause(long millis) {
     try {
       boolean unused = given.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      // Whoever wants the thread to end gives the signal first.
+      // A real stop request sets the flag before interrupting.
     }
   }
 }

@@ -3,7 +3,7 @@ package io.varve.client.projections;
 import java.time.Duration;
 import java.util.UUID;
 
-/** What every store refuses, in the same words. */
+/** Validation and error messages shared by all checkpoint stores. */
 final class StoreChecks {
 
   private StoreChecks() {}

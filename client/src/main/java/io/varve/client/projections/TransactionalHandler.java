@@ -12,13 +12,12 @@ import io.varve.client.Event;
 public interface TransactionalHandler<T> {
 
   /**
-   * Applies an event. What it does through the transaction becomes visible together with the
-   * checkpoint, or not at all.
+   * Applies an event. Writes through the transaction commit atomically with the checkpoint.
    *
-   * @param transaction to write with; valid until this method returns, and neither to be committed
-   *     nor rolled back nor closed
-   * @throws Exception if it could not be applied: everything is rolled back, it is tried again, and
-   *     then parked
+   * @param transaction valid until this method returns; must not be committed, rolled back or
+   *     closed
+   * @throws Exception on failure; the transaction is rolled back and the event is retried, then its
+   *     source is parked
    */
   void handle(Event event, T transaction) throws Exception;
 }

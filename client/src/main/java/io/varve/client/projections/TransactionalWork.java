@@ -1,18 +1,17 @@
 package io.varve.client.projections;
 
 /**
- * What a store does inside the transaction of a commit.
+ * Work that a checkpoint store runs inside its transaction.
  *
- * @param <T> the transaction
+ * @param <T> the transaction type
  */
 @FunctionalInterface
 public interface TransactionalWork<T> {
 
   /**
-   * Does it.
+   * Runs the work.
    *
-   * @throws Exception whatever kept it from being done: the transaction is rolled back, and the
-   *     store throws the same exception on
+   * @throws Exception on failure; the store rolls back and rethrows the exception
    */
   void run(T transaction) throws Exception;
 }

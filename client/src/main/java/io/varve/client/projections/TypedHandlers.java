@@ -16,20 +16,19 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A handler made of handlers for classes of events: each event is decoded, brought to its newest
- * generation, and given to the handler of its class. Immutable; thread-safe if those are.
+ * A handler that decodes each event, upcasts it to its newest generation and dispatches it by
+ * class. Immutable; thread-safe if the registered handlers are.
  *
- * <p>Events of other classes, and those that the codec does not know, are left out unless {@link
- * Builder#otherwise} says what to do with them. An event whose type has a handler, and that cannot
- * be decoded, fails like one that a handler refuses: it is tried again, and then parked.
+ * <p>Events without a handler, including those unknown to the codec, are skipped unless {@link
+ * Builder#otherwise} is set. If an event's type has a handler, a decoding error counts as a handler
+ * failure: the event is retried, then its source is parked.
  *
- * <p>An event that has a handler for its type, but was written by a newer program in a generation
- * that the codec does not know, ends the projection with a {@link NewerEventException} and its
- * checkpoint before the event, unless {@link Builder#otherwise} or {@link
- * io.varve.client.serialization.EventTypes.Builder#readNewer} says what to do with it. If a device
- * has written it, its source is parked instead.
+ * <p>If an event's type has a handler but its generation is newer than the codec knows, the runner
+ * fails with {@link NewerEventException} and the checkpoint stays before the event. If a device
+ * wrote the event, its source is parked instead. Use {@link Builder#otherwise} or {@link
+ * io.varve.client.serialization.EventTypes.Builder#readNewer} to handle such events.
  *
- * @param <T> the transaction of the projection's store
+ * @param <T> the store's transaction type
  */
 public final class TypedHandlers<T> implements TransactionalHandler<T> {
 
@@ -45,8 +44,8 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     /**
      * Applies an event.
      *
-     * @param recorded the event as the log holds it: its position, its recorded time
-     * @throws Exception if it could not be applied: it is tried again, and then parked
+     * @param recorded the raw event, with its position and recorded time
+     * @throws Exception on failure; the event is retried, then its source is parked
      */
     void handle(E event, Event recorded) throws Exception;
   }
@@ -62,9 +61,9 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     /**
      * Applies an event.
      *
-     * @param recorded the event as the log holds it: its position, its recorded time
+     * @param recorded the raw event, with its position and recorded time
      * @param transaction see {@link TransactionalHandler}
-     * @throws Exception if it could not be applied: it is tried again, and then parked
+     * @throws Exception on failure; the event is retried, then its source is parked
      */
     void handle(E event, Event recorded, T transaction) throws Exception;
   }
@@ -81,15 +80,16 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     this.otherwise = builder.otherwise;
   }
 
-  /** Starts without any handler. */
+  /** Returns a builder with no handlers. */
   public static <T> Builder<T> builder(EventCodec codec) {
     return new Builder<>(codec);
   }
 
   /**
-   * A filter for the event types that have a handler, whatever their source.
+   * Returns a filter for the event types that have a handler, from any source.
    *
-   * @throws IllegalStateException if none has, or more than a filter can name (1,024)
+   * @throws IllegalStateException if there are no such types, or more than a filter's limit of
+   *     1,024
    */
   public Filter filter() {
     List<String> names = List.copyOf(types);
@@ -109,7 +109,7 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
 
   @Override
   public void handle(Event event, T transaction) throws Exception {
-    // What has no handler in any generation need not be readable.
+    // Types without a handler are not decoded, so they need not be readable.
     if (types.contains(event.type())) {
       Optional<Object> value =
           otherwise.isEmpty() ? codec.value(event) : codec.decode(event).as(Object.class);
@@ -150,10 +150,10 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     }
 
     /**
-     * What applies events of a class.
+     * Registers the handler for an event class.
      *
-     * @param type a class that the codec's event types know, in its newest generation
-     * @throws IllegalArgumentException if they do not, or it has a handler already
+     * @param type the class of the newest generation of an event type registered with the codec
+     * @throws IllegalArgumentException if the class is unregistered, superseded or already handled
      */
     public <E> Builder<T> on(Class<E> type, Handler<? super E> handler) {
       Objects.requireNonNull(handler, "handler");
@@ -161,10 +161,10 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     }
 
     /**
-     * What applies events of a class, inside the transaction that stores the checkpoint.
+     * Registers a handler for an event class that writes in the checkpoint's transaction.
      *
-     * @param type a class that the codec's event types know, in its newest generation
-     * @throws IllegalArgumentException if they do not, or it has a handler already
+     * @param type the class of the newest generation of an event type registered with the codec
+     * @throws IllegalArgumentException if the class is unregistered, superseded or already handled
      */
     public <E> Builder<T> on(Class<E> type, InTransaction<? super E, ? super T> handler) {
       Objects.requireNonNull(handler, "handler");
@@ -192,15 +192,15 @@ public final class TypedHandlers<T> implements TransactionalHandler<T> {
     }
 
     /**
-     * What applies every other event, raw, those that a newer program has written included.
-     * Default: nothing does.
+     * Sets the fallback handler, which receives all other events undecoded, including those of
+     * newer, unknown generations. Default: none.
      */
     public Builder<T> otherwise(TransactionalHandler<? super T> handler) {
       this.otherwise = Optional.of(handler);
       return this;
     }
 
-    /** The handler. */
+    /** Builds the handler. */
     public TypedHandlers<T> build() {
       return new TypedHandlers<>(this);
     }

@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Those who wait for a position. Thread-safe; never runs a caller's code under its lock. */
+/** The futures that await a position. Thread-safe; never runs caller code under its lock. */
 final class Waiters {
 
-  /** Bounds the memory that forgotten futures take. */
+  /** Bounds the memory held by abandoned futures. */
   static final int MAX = 10_000;
 
   private record Waiter(long position, CompletableFuture<Applied> future) {}
@@ -59,7 +59,7 @@ final class Waiters {
     return waiting.isEmpty();
   }
 
-  /** Everything up to a position has been applied, but for these. */
+  /** Completes the futures that await {@code position} or an earlier one. */
   void reached(long position, List<ParkedSource> parked) {
     List<Waiter> done = new ArrayList<>();
     synchronized (this) {
@@ -82,7 +82,7 @@ final class Waiters {
     }
   }
 
-  /** Nothing more will be applied. */
+  /** Fails all current and future waiters. */
   void fail(Throwable why) {
     List<Waiter> all;
     synchronized (this) {
