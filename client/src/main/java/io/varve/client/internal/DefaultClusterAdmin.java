@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Changes of the cluster, sent to the leader if it is known: every node passes them on. */
+/** Sends cluster changes to the leader if it is known; any other node forwards them. */
 final class DefaultClusterAdmin implements ClusterAdmin {
 
-  /** Waits for an answer, if the calling thread may. */
+  /** Blocks for a result, if the calling thread is allowed to block. */
   interface Waiter {
     <T> T await(Supplier<CompletableFuture<T>> answer);
   }

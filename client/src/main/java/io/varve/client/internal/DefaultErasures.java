@@ -11,7 +11,7 @@ import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
 import java.util.Optional;
 
-/** Turns selections into positions, and has them erased. */
+/** Resolves selections to positions and erases them. */
 final class DefaultErasures implements Erasures {
   private static final int MAX_PASSES = 10;
 

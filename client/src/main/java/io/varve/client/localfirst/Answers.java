@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 
-/** Reads what gateways answer. Fields that are not known are read over: a gateway may be newer. */
+/** Parses gateway responses. Ignores unknown fields, because a gateway may be newer. */
 final class Answers {
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
@@ -65,7 +65,7 @@ final class Answers {
     }
   }
 
-  /** A page: its fields, and its events as they stand. */
+  /** A page's fields, and its events with their raw JSON. */
   record Page(Fields fields, List<Pulled.Recorded> events) {}
 
   static Fields fields(String json) throws GatewayException {
@@ -95,12 +95,12 @@ final class Answers {
     } catch (JsonProcessingException e) {
       throw GatewayException.invalidAnswer("the answer is not JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
-      // A String does not fail.
+      // Cannot happen when reading from a String.
       throw new UncheckedIOException(e);
     }
   }
 
-  /** The value the parser stands at, as it stands: numbers in payloads keep their digits. */
+  /** Returns the current value's raw text, so that numbers in payloads keep their precision. */
   private static String raw(JsonParser in, String json) throws IOException {
     int from = (int) in.currentTokenLocation().getCharOffset();
     in.skipChildren();
@@ -115,7 +115,7 @@ final class Answers {
     }
   }
 
-  /** The positions of a push's events by their numbers. */
+  /** Maps the sequence numbers in a push response to log positions. */
   static Map<Long, Long> positions(Fields fields) throws GatewayException {
     Map<Long, Long> positions = new HashMap<>();
     JsonNode all = fields.byName().get("positions");
@@ -128,7 +128,7 @@ final class Answers {
     return positions;
   }
 
-  /** What an answer other than 2xx says. */
+  /** Converts a non-2xx response to an exception. */
   static GatewayException problem(int status, HttpHeaders headers, String body) {
     JsonNode json;
     try {
@@ -138,7 +138,7 @@ final class Answers {
     }
     Duration wait = Duration.ofMillis(Math.max(0, json.path("retryAfterMs").asLong()));
     if (wait.isZero()) {
-      // Only seconds: a date would rest on this machine's clock.
+      // Accept only seconds: a date would depend on the local clock.
       wait =
           headers
               .firstValue("Retry-After")

@@ -4,18 +4,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What is in the buffer's file at one moment, for any thread to read.
+ * A snapshot of the buffer's state that any thread may read.
  *
- * @param bufferId under which id events are numbered
- * @param logIdentity the log's, once known
- * @param pending how many events have not landed
- * @param rejected how many of them the log refuses for good
- * @param caughtUp whether every open source is
+ * @param bufferId the id that scopes the sequence numbers
+ * @param logIdentity the log's identity, once known
+ * @param pending the number of events that have not landed
+ * @param rejected how many of those are permanently rejected
+ * @param caughtUp whether every open source is caught up
  */
 record BufferFacts(
     String bufferId, Optional<UUID> logIdentity, long pending, int rejected, boolean caughtUp) {
 
-  /** On the store thread, or before it runs. */
+  /** Must be called on the store thread, or before it starts. */
   static BufferFacts of(Ledger ledger) {
     return new BufferFacts(
         ledger.identity().bufferId(),

@@ -4,10 +4,7 @@ import io.varve.client.NewEvent;
 import java.util.Optional;
 import java.util.UUID;
 
-/**
- * Who the buffer is, and which log it belongs to: the client id, the buffer id, the newest number
- * that was given under it, and the log's identity. For the store thread only.
- */
+/** The client id, buffer id, last sequence number and log identity. Store thread only. */
 final class BufferIdentity {
 
   private final BufferStore store;
@@ -31,19 +28,18 @@ final class BufferIdentity {
     return bufferId;
   }
 
-  /** The newest number that was given; 0 = none yet. */
+  /** The last assigned sequence number, or 0. */
   long lastNumber() {
     return lastNumber;
   }
 
-  /** Gives the next number. */
   long nextNumber() {
     lastNumber++;
     store.lastNumber(lastNumber);
     return lastNumber;
   }
 
-  /** Goes on under a new buffer id, whose numbers begin with 1. */
+  /** Switches to a new buffer id, whose sequence numbers start at 1. */
   void renew() {
     bufferId = UUID.randomUUID().toString();
     lastNumber = 0;
@@ -52,12 +48,12 @@ final class BufferIdentity {
     store.lastNumber(lastNumber);
   }
 
-  /** The log's identity; empty until one was heard of. */
+  /** The log's identity; empty until a gateway has reported it. */
   Optional<UUID> logIdentity() {
     return store.logIdentity();
   }
 
-  /** Remembers the first identity that is heard of. False: it is another one. */
+  /** Stores the first log identity seen; returns false if a different one is stored. */
   boolean learn(UUID identity) {
     Optional<UUID> known = logIdentity();
     if (known.isEmpty()) {
@@ -67,12 +63,12 @@ final class BufferIdentity {
     return known.get().equals(identity);
   }
 
-  /** An event of this buffer as it shows before it comes back from the log. */
+  /** Wraps a local event for the overlay. */
   LocalEvent own(NewEvent event, long number) {
     return own(event, bufferId, number);
   }
 
-  /** The same for one that was numbered under an earlier buffer id. */
+  /** Wraps a local event that may have been numbered under an earlier buffer id. */
   LocalEvent own(NewEvent event, String bufferId, long number) {
     return new LocalEvent(event, Optional.empty(), clientId, bufferId, number);
   }

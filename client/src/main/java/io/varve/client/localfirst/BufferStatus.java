@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the buffer is doing, put together from its file and its links to the gateways; tells
- * listeners when that changes. Thread-safe.
+ * Derives the buffer's status from its file and gateway connections, and notifies listeners of
+ * changes. Thread-safe.
  */
 final class BufferStatus {
 
@@ -25,12 +25,10 @@ final class BufferStatus {
     this.told = new AtomicReference<>(now());
   }
 
-  /** What the loop that pushes tells. */
   LoopState push() {
     return push;
   }
 
-  /** What the loop that pulls tells. */
   LoopState pull() {
     return pull;
   }
@@ -39,7 +37,7 @@ final class BufferStatus {
     return listeners;
   }
 
-  /** What was in the file after the last commit. */
+  /** The buffer's state after the last commit. */
   BufferFacts facts() {
     return facts;
   }
@@ -48,7 +46,7 @@ final class BufferStatus {
     facts = now;
   }
 
-  /** Whether the application wants no gateway to be reached. */
+  /** Whether the application is simulating offline mode. */
   boolean isOffline() {
     return offline;
   }
@@ -57,7 +55,7 @@ final class BufferStatus {
     offline = now;
   }
 
-  /** The file has failed, for good. */
+  /** Records a permanent failure of the buffer file. */
   void fileFailed(LocalProblem problem) {
     fileProblem = problem;
     mayHaveChanged();
@@ -71,7 +69,6 @@ final class BufferStatus {
         Optional.ofNullable(fileProblem));
   }
 
-  /** The status that these things add up to. */
   static LocalStatus of(
       BufferFacts facts, Link push, Link pull, Optional<LocalProblem> fileProblem) {
     boolean up = push.state() == Link.State.UP || pull.state() == Link.State.UP;
@@ -88,7 +85,7 @@ final class BufferStatus {
         state, facts.pending(), facts.rejected(), fileProblem.or(push::problem).or(pull::problem));
   }
 
-  /** Tells the listeners if it has changed since they were last told. */
+  /** Notifies the listeners if the status has changed since the last notification. */
   void mayHaveChanged() {
     LocalStatus now = now();
     if (!now.equals(told.getAndSet(now))) {

@@ -30,41 +30,42 @@ import org.h2.mvstore.type.StringDataType;
 import org.slf4j.LoggerFactory;
 
 /**
- * The buffer's file: an H2 MVStore. Nothing but this class knows how it is laid out. Everything
- * that was changed since the last {@link #commit} becomes part of the file together or not at all;
- * a file that a crash left torn opens as of the last commit that is whole. One thread at a time,
- * and never one that may be interrupted: that would close the file.
+ * The buffer file, an H2 MVStore whose layout only this class knows. Each {@link #commit} is
+ * atomic: after a torn write, the file opens at the last complete commit. Use from one thread at a
+ * time, and never interrupt that thread, which would close the file.
  *
  * <table>
- * <caption>Maps</caption>
- * <tr><td>{@code meta}<td>the buffer id, the log identity, the last number and the last that was sent, the client id
- * <tr><td>{@code queue}<td>number → event JSON, or nothing for a void; contiguous
- * <tr><td>{@code seen}<td>number → position; in the queue, but has come back from the log
- * <tr><td>{@code problems}<td>number → why the log refuses it for good
- * <tr><td>{@code invalid}<td>number → event that breaks its schema, and how; its number is a void
- * <tr><td>{@code landed}<td>position → own event that has landed and has not come back yet
- * <tr><td>{@code sources}<td>source → its number here, what is kept of it, up to which position
- * <tr><td>{@code states}<td>source's number and key, or position → event JSON
- *   <tr><td>{@code intents}<td>a number in the order of their making → an intent and its verdict
+ *   <caption>Maps</caption>
+ *   <tr><td>{@code meta}<td>buffer id, log identity, last assigned and last sent sequence number,
+ *       client id
+ *   <tr><td>{@code queue}<td>sequence number → event JSON, or empty for a void (a number without an
+ *       event); contiguous
+ *   <tr><td>{@code seen}<td>sequence number → position of a queued event that was already pulled
+ *   <tr><td>{@code problems}<td>sequence number → reason for a permanent rejection
+ *   <tr><td>{@code invalid}<td>sequence number → event and its schema violation; the number is
+ *       voided
+ *   <tr><td>{@code landed}<td>position → local event that has landed but was not pulled yet
+ *   <tr><td>{@code sources}<td>source → local source number, fold kind, pulled position
+ *   <tr><td>{@code states}<td>source number and key or position → event JSON
+ *   <tr><td>{@code intents}<td>creation order → intent and its verdict
  * </table>
  */
 final class BufferStore implements AutoCloseable {
 
-  /** How much of the file's pages stays in memory. */
+  /** The size of the page cache. */
   private static final int CACHE_MIB = 4;
 
-  /** Commits after which the file is looked at for space to win back. */
   private static final int COMMITS_BETWEEN_COMPACTIONS = 256;
 
-  /** Below which share of living pages chunks are rewritten, and how much at a time. */
+  /** Compaction rewrites chunks below this fill rate, {@link #COMPACTION_BYTES} at a time. */
   private static final int FILL_RATE_PERCENT = 50;
 
   private static final int COMPACTION_BYTES = 4 << 20;
   private static final int CLOSE_COMPACTION_MILLIS = 200;
 
   /**
-   * The files that are open in this process. Opening a file a second time and closing it again
-   * would release the first one's lock (that is how POSIX has it), so it is not even tried.
+   * The files open in this process. On POSIX, closing a second descriptor of a file releases the
+   * first one's lock, so a second open must not be attempted.
    */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -106,10 +107,9 @@ final class BufferStore implements AutoCloseable {
   }
 
   /**
-   * Opens the file, or makes it.
+   * Opens or creates the file.
    *
-   * @throws LocalBufferException if another buffer has it open, here or in another process, or it
-   *     cannot be read
+   * @throws LocalBufferException if the file is unreadable, or already open in any process
    */
   static BufferStore open(Path file, String clientId) {
     Path real;
@@ -146,8 +146,8 @@ final class BufferStore implements AutoCloseable {
     try {
       return new MVStore.Builder()
           .fileName(file.toString())
-          // Only commit() writes: an event and its number must never be written apart, neither by
-          // a background thread nor because much is waiting.
+          // Only commit() may write: an auto-commit, by time or by size, could separate an event
+          // from its sequence number.
           .autoCommitDisabled()
           .autoCommitBufferSize(0)
           .cacheSize(CACHE_MIB)
@@ -197,7 +197,7 @@ final class BufferStore implements AutoCloseable {
     }
   }
 
-  /** Makes all changes since the last commit part of the file; with {@code sync} on disk. */
+  /** Commits all changes; with {@code sync}, also fsyncs the file. */
   void commit(boolean sync) {
     try {
       if (store.hasUnsavedChanges()) {
@@ -229,12 +229,12 @@ final class BufferStore implements AutoCloseable {
     }
   }
 
-  /** Something that was removed must not linger in the file's free space beyond {@link #close}. */
+  /** Makes {@link #close} rewrite the file, so that no deleted data remains in its free space. */
   void scrubAtClose() {
     meta.put(SCRUB, "");
   }
 
-  /** While the file is still locked. If it fails, the next close tries again. */
+  /** Rewrites the file while it is still locked. On failure, the next close retries. */
   private boolean replaceByCopy() {
     Path copy = file.resolveSibling(file.getFileName() + ".new");
     try {
@@ -286,7 +286,7 @@ final class BufferStore implements AutoCloseable {
     meta.put("log", identity.toString());
   }
 
-  /** The newest number that was given; 0 = none yet. */
+  /** The last assigned sequence number, or 0. */
   long lastNumber() {
     return Long.parseLong(required("last"));
   }
@@ -295,7 +295,7 @@ final class BufferStore implements AutoCloseable {
     meta.put("last", Long.toString(number));
   }
 
-  /** The highest number that may have been sent; of a file that never noted it, any may have. */
+  /** The highest sequence number that may have been sent; the last assigned one if unrecorded. */
   long sentNumber() {
     return Long.parseLong(meta.getOrDefault("sent", required("last")));
   }
@@ -314,7 +314,7 @@ final class BufferStore implements AutoCloseable {
 
   // --- the queue ---
 
-  /** Puts an event under a number, or a void: an empty text. */
+  /** Queues an event, or a void if {@code json} is empty. */
   void enqueue(long number, String json) {
     queue.put(number, json);
   }
@@ -323,7 +323,6 @@ final class BufferStore implements AutoCloseable {
     return Optional.ofNullable(queue.get(number));
   }
 
-  /** What is queued from a number on, in order. */
   Cursor<Long, String> queuedFrom(long number) {
     return queue.cursor(number);
   }
@@ -364,7 +363,7 @@ final class BufferStore implements AutoCloseable {
     problems.clear();
   }
 
-  /** The numbers that are refused for good, and why. */
+  /** The reasons for permanent rejections, by sequence number. */
   Map<Long, LocalProblem> problems() {
     Map<Long, LocalProblem> all = new TreeMap<>();
     problems.forEach(
@@ -375,9 +374,9 @@ final class BufferStore implements AutoCloseable {
     return all;
   }
 
-  // --- what breaks its schema ---
+  // --- schema violations ---
 
-  /** Keeps an event beside the queue. */
+  /** Stores an invalid event outside the queue. */
   void putInvalid(RejectedEvent event) {
     LocalProblem problem = event.problem();
     invalid.put(
@@ -392,7 +391,7 @@ final class BufferStore implements AutoCloseable {
             }));
   }
 
-  /** Returns whether there was one. */
+  /** Returns whether an event was removed. */
   boolean removeInvalid(long number) {
     return invalid.remove(number) != null;
   }
@@ -401,7 +400,7 @@ final class BufferStore implements AutoCloseable {
     return invalid.size();
   }
 
-  /** By number. */
+  /** Returns the invalid events in sequence order. */
   List<RejectedEvent> invalid() {
     return invalid.entrySet().stream()
         .map(entry -> readInvalid(entry.getKey(), entry.getValue()))
@@ -424,9 +423,9 @@ final class BufferStore implements AutoCloseable {
     }
   }
 
-  // --- what has landed and not come back ---
+  // --- landed but not yet pulled ---
 
-  /** An own event that has landed. */
+  /** A local event that has landed. */
   record Landed(String bufferId, long number, String json) {}
 
   void landed(long position, Landed event) {
@@ -437,7 +436,7 @@ final class BufferStore implements AutoCloseable {
     landed.remove(position);
   }
 
-  /** By position. */
+  /** Returns the landed events by position. */
   Map<Long, Landed> landed() {
     Map<Long, Landed> all = new LinkedHashMap<>();
     landed.forEach(
@@ -450,7 +449,7 @@ final class BufferStore implements AutoCloseable {
 
   // --- sources ---
 
-  /** What is kept of a source: its number here, what of it, and up to which position. */
+  /** A stored source's local number, {@link Fold#kind} and pulled position. */
   record Kept(int number, String kind, long position) {}
 
   Optional<Kept> source(String name) {
@@ -480,7 +479,7 @@ final class BufferStore implements AutoCloseable {
     states.remove(prefix(source) + key);
   }
 
-  /** Everything kept of a source, in the order of its keys. */
+  /** Visits a source's stored events in key order. */
   void states(int source, BiConsumer<String, String> each) {
     String prefix = prefix(source);
     Cursor<String, String> all = states.cursor(prefix);

@@ -15,9 +15,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A response's body, handed to a thread that waits for it. The next buffers are asked for only when
- * those here have been taken, so a slow reader slows the sender and nothing piles up: at most one
- * delivery of the HTTP client (16 KiB a buffer) waits. Thread-safe.
+ * Passes a response body to a blocking reader, with backpressure: more data is requested only when
+ * the queue is empty, so it holds at most one delivery from the HTTP client (16 KiB per buffer).
+ * Thread-safe.
  */
 final class ByteQueue implements BodySubscriber<ByteQueue>, AutoCloseable {
 
@@ -32,14 +32,14 @@ final class ByteQueue implements BodySubscriber<ByteQueue>, AutoCloseable {
 
   @Override
   public CompletionStage<ByteQueue> getBody() {
-    // Usable from the first byte on, not only once the body is complete.
+    // Complete immediately so that the body can be streamed.
     return CompletableFuture.completedStage(this);
   }
 
   /**
-   * The next bytes; none when the body is over or this was closed.
+   * Returns the next bytes, or null at the end of the body or after {@link #close}.
    *
-   * @throws IOException if the connection was lost, or nothing came within {@code atMost}
+   * @throws IOException if the connection is lost, or nothing arrives within {@code atMost}
    */
   @Nullable ByteBuffer take(Duration atMost) throws IOException, InterruptedException {
     long left = atMost.toNanos();
@@ -91,7 +91,7 @@ final class ByteQueue implements BodySubscriber<ByteQueue>, AutoCloseable {
     }
   }
 
-  /** Gives up the rest of the body; whoever waits is told that it is over. Idempotent. */
+  /** Cancels the rest of the body; a waiting reader sees end of stream. Idempotent. */
   @Override
   public void close() {
     Flow.Subscription toCancel;

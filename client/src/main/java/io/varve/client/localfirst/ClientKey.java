@@ -14,8 +14,8 @@ import java.security.interfaces.ECPublicKey;
 import java.util.Base64;
 
 /**
- * Who a client is: a P-256 key pair. Its client id is the key's thumbprint (RFC 7638, SHA-256,
- * base64url); it proves itself by ES256 signatures (RFC 7518: r and s, 32 bytes each). Immutable.
+ * A client's P-256 key pair. The client id is the key's thumbprint (RFC 7638, SHA-256, base64url),
+ * and the client authenticates with ES256 signatures (RFC 7518: r and s, 32 bytes each). Immutable.
  */
 final class ClientKey {
 
@@ -33,7 +33,7 @@ final class ClientKey {
     this.publicKey = publicKey;
     this.x = coordinate(publicKey.getW().getAffineX());
     this.y = coordinate(publicKey.getW().getAffineY());
-    // RFC 7638: the required members in the order of their names, without blanks.
+    // RFC 7638: the required members in lexicographic order, without whitespace.
     String canonical = "{\"crv\":\"P-256\",\"kty\":\"EC\",\"x\":\"" + x + "\",\"y\":\"" + y + "\"}";
     this.clientId = URL.encodeToString(sha256(canonical));
   }
@@ -46,7 +46,7 @@ final class ClientKey {
     }
   }
 
-  /** A pair that was handed in; {@code IllegalArgumentException} if it is not a P-256 pair. */
+  /** Wraps a key pair; throws {@code IllegalArgumentException} unless it is on P-256. */
   static ClientKey of(KeyPair pair) {
     if (!(pair.getPublic() instanceof ECPublicKey publicKey)
         || publicKey.getParams().getCurve().getField().getFieldSize() != 256
@@ -90,7 +90,7 @@ final class ClientKey {
   }
 
   private byte[] sign(byte[] text) throws GeneralSecurityException {
-    // In P1363 format: r and s as they are, which is what ES256 wants, instead of ASN.1.
+    // ES256 requires raw r and s (P1363 format), not ASN.1.
     Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
     signature.initSign(privateKey);
     signature.update(text);
@@ -114,7 +114,7 @@ final class ClientKey {
   private static String coordinate(BigInteger value) {
     byte[] bytes = value.toByteArray();
     byte[] fixed = new byte[COORDINATE_BYTES];
-    // Without the sign's byte, and with the leading zeros that a BigInteger leaves out.
+    // Drop BigInteger's sign byte and pad with leading zeros.
     int length = Math.min(bytes.length, COORDINATE_BYTES);
     System.arraycopy(bytes, bytes.length - length, fixed, COORDINATE_BYTES - length, length);
     return URL.encodeToString(fixed);

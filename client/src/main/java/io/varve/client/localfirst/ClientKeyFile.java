@@ -17,8 +17,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * The file in which a client's key pair is kept, for its owner's eyes only: the private key (PKCS
- * #8) and the public one (X.509), a line each, in base64.
+ * The client's key file, readable only by its owner: the private key (PKCS #8) and the public key
+ * (X.509), one base64 line each.
  */
 final class ClientKeyFile {
 
@@ -27,9 +27,9 @@ final class ClientKeyFile {
   private ClientKeyFile() {}
 
   /**
-   * The pair in a file; one that is made and stored there, on disk, if there is no such file.
+   * Loads the key pair, or generates and durably stores one if the file does not exist.
    *
-   * @throws LocalBufferException if the file cannot be read or written, or has no key pair
+   * @throws LocalBufferException if the file cannot be read or written, or holds no key pair
    */
   static ClientKey loadOrMake(Path file) {
     try {

@@ -5,14 +5,14 @@ import java.util.Collection;
 import java.util.OptionalLong;
 
 /**
- * How a source's events become its state, and what of them is kept in the file. The caller sees to
- * it that events come in the order of their positions, each once.
+ * Reduces a source's events to its state, and decides which events are stored. The caller must pass
+ * each event once, in position order.
  *
- * @param <S> the state's type
+ * @param <S> the state type
  */
 interface Fold<S> {
 
-  /** What is kept in the file: changes when the file's content can no longer be read as before. */
+  /** Identifies the stored representation. Data stored under a different kind is discarded. */
   String kind();
 
   /** Whether the newest event per key is all that is needed. */
@@ -21,20 +21,19 @@ interface Fold<S> {
   /** The lowest version of the events in the state; empty if it has none. */
   OptionalLong oldestVersion();
 
-  /** Forgets everything. */
   void reset();
 
-  /** Whether it has a newer event of the same key: a snapshot's later pages may be ahead of it. */
+  /** Whether the state has a newer event of this key, as later pages of a snapshot can cause. */
   default boolean supersedes(Event event) {
     return false;
   }
 
-  /** The log's next event of the source. */
+  /** Applies the source's next event from the log. */
   void apply(Event event);
 
-  /** Under which key an event is kept; an empty one if it is not kept. */
+  /** Returns the event's storage key; empty if the event is not stored. */
   String keptAs(Event event);
 
-  /** The state with some events on top, oldest first. */
+  /** Returns the state with the overlay applied, oldest event first. */
   S with(Collection<LocalEvent> overlay);
 }

@@ -1,17 +1,17 @@
 package io.varve.client.localfirst;
 
 /**
- * An open source, as it was when a round of pulling began.
+ * An open source at the start of a pull round.
  *
- * @param position up to where it was pulled
- * @param latestOnly whether only the newest event of each key matters
+ * @param position the position pulled so far
+ * @param latestOnly whether only the newest event of each key is needed
  */
 record Followed(long position, boolean latestOnly) {
 
-  /** A source of which only the newest per key matters is read anew when it is behind by more. */
+  /** A latest-only source that lags by more positions than this is reloaded from a snapshot. */
   private static final long TOO_FAR_BEHIND = 10_000;
 
-  /** Whether reading it anew is less than reading what it misses up to here. */
+  /** Whether to load a snapshot instead of catching up to {@code newest}. */
   boolean isTooFarBehind(long newest) {
     return latestOnly && newest - position > TOO_FAR_BEHIND;
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 
-/** What a gateway answers instead of what was asked for, or that none answers. */
+/** An error response from a gateway, or a failure to get a valid response. */
 final class GatewayException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ final class GatewayException extends Exception {
       OptionalLong clientSeq,
       OptionalLong expectedSeq,
       Duration retryAfter) {
-    // Expected and frequent: a stack would tell nothing.
+    // No stack trace: these exceptions are expected and frequent.
     super(problem.code() + ": " + problem.detail(), null, false, false);
     this.status = status;
     this.problem = Objects.requireNonNull(problem, "problem");
@@ -53,7 +53,7 @@ final class GatewayException extends Exception {
         Duration.ZERO);
   }
 
-  /** The HTTP status; 0 if there was no answer, or none that makes sense. */
+  /** The HTTP status; 0 if there was no valid response. */
   int status() {
     return status;
   }
@@ -66,7 +66,7 @@ final class GatewayException extends Exception {
     return problem.code();
   }
 
-  /** The request's field at fault; empty when no one field is. */
+  /** The offending request field, or empty. */
   String field() {
     return field;
   }
@@ -79,17 +79,17 @@ final class GatewayException extends Exception {
     return expectedSeq;
   }
 
-  /** How long to wait at least; zero = not said. */
+  /** The minimum delay before a retry; zero if unspecified. */
   Duration retryAfter() {
     return retryAfter;
   }
 
-  /** Whether another gateway may fare better: this one is away, starting, stopping or broken. */
+  /** Whether to fail over because this gateway is unreachable, overloaded or failing. */
   boolean anotherMayDoBetter() {
     return status == 0 || status >= 500 || status == 429;
   }
 
-  /** Whether a smaller request may fare better: this one was cut, or took too long for somebody. */
+  /** Whether a smaller request may succeed because this one was cut off or timed out. */
   boolean mayBeTooLarge() {
     return code().equals(UNREACHABLE) || status == 408 || status == 502 || status == 504;
   }

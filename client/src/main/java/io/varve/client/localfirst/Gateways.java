@@ -21,15 +21,15 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The gateways, tried in turn, and the token they ask for. Calls block, and end early when their
- * thread is interrupted. Thread-safe.
+ * The HTTP client for the gateways, with round-robin failover and token renewal. Calls block and
+ * are interruptible. Thread-safe.
  */
 final class Gateways implements AutoCloseable {
 
-  /** A page ends early past 4 MiB; one event more, in base64, and the rest fit twice. */
+  /** A page ends once it exceeds 4 MiB; this allows twice that plus one event, in base64. */
   private static final int MAX_ANSWER_BYTES = 16 << 20;
 
-  /** Of its lifetime, how much of a token is used before the next is asked for. */
+  /** The fraction of a token's lifetime after which it is renewed. */
   private static final double TOKEN_USE = 0.8;
 
   private final ExecutorService httpThreads;
@@ -42,12 +42,12 @@ final class Gateways implements AutoCloseable {
   private Optional<Token> token = Optional.empty();
 
   /**
-   * Asks nobody yet.
+   * Creates the client without connecting.
    *
-   * @param timeout how long to wait for a connection, and for an answer
-   * @param threads makes the HTTP client's threads: a few short tasks at a time
+   * @param log the log's name; empty for the gateways' default log
+   * @param timeout the connect and response timeout
+   * @param threads creates the HTTP client's threads, which run a few short tasks at a time
    */
-  /** The log is empty for the gateways' own. */
   Gateways(List<URI> bases, String log, ClientKey key, Duration timeout, ThreadFactory threads) {
     this.httpThreads = Executors.newCachedThreadPool(threads);
     this.http =
@@ -62,7 +62,7 @@ final class Gateways implements AutoCloseable {
     this.timeout = timeout;
   }
 
-  /** A token; empty in open mode. It is used until a time of {@code System.nanoTime()}. */
+  /** A token (empty in open mode) and the {@code System.nanoTime()} at which to renew it. */
   private record Token(Optional<String> value, long untilNanos) {}
 
   /** A query's parameters, in order. */
@@ -90,7 +90,7 @@ final class Gateways implements AutoCloseable {
     return authorized(base -> request(base, pathAndQuery).GET());
   }
 
-  /** Posts JSON, which may take so long until the answer begins. */
+  /** Posts JSON; {@code timeout} limits the wait for the response headers. */
   String post(String path, String json, Duration timeout)
       throws GatewayException, InterruptedException {
     return authorized(
@@ -119,17 +119,17 @@ final class Gateways implements AutoCloseable {
     return response.body();
   }
 
-  /** The next call goes to another gateway, if there is one. */
+  /** Switches to the next gateway, if there are several. */
   void rotate() {
     current.updateAndGet(index -> (index + 1) % bases.size());
   }
 
-  /** The next call asks for a new token. */
+  /** Forces the next call to fetch a new token. */
   synchronized void forgetToken() {
     token = Optional.empty();
   }
 
-  /** To be called when nobody asks any more. */
+  /** Must be called only after all requests have finished. */
   @Override
   public void close() {
     httpThreads.shutdown();
@@ -157,7 +157,7 @@ final class Gateways implements AutoCloseable {
         if (response.statusCode() != 401) {
           throw problem;
         }
-        // It has ended or was revoked, or this gateway asks for one where another did not.
+        // The token expired or was revoked, or this gateway requires one and the last did not.
         forgetToken();
         if (attempt > 1) {
           throw problem;
@@ -171,14 +171,14 @@ final class Gateways implements AutoCloseable {
     }
   }
 
-  /** One thread asks; the others use what it gets. */
+  /** Returns a valid token. Synchronized so that only one thread renews it. */
   private synchronized Optional<String> token(URI base)
       throws GatewayException, InterruptedException {
     if (token.isPresent() && token.get().untilNanos() - System.nanoTime() > 0) {
       return token.get().value();
     }
     Answers.Fields identity = plain(request(base, "/v1/identity").GET());
-    // By the time that passes here: a device's clock may be wrong by years.
+    // Use elapsed time: a device's wall clock may be off by years.
     long lifetimeSeconds = Math.min(86_400, Math.max(1, identity.number("tokenLifetimeSeconds")));
     long asked = System.nanoTime();
     Optional<String> value =
@@ -235,7 +235,8 @@ final class Gateways implements AutoCloseable {
             : (pathAndQuery.contains("?") ? "&log=" : "?log=") + log;
     return HttpRequest.newBuilder(URI.create(root + pathAndQuery + ofLog))
         .timeout(timeout)
-        // In the clear, HTTP/2 would start with an upgrade, which servers refuse with a large body.
+        // Cleartext HTTP/2 starts with an upgrade request, which servers reject if its body is
+        // large.
         .version(
             "https".equalsIgnoreCase(base.getScheme())
                 ? HttpClient.Version.HTTP_2

@@ -24,11 +24,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The buffer's intents and their verdicts. It follows the client's source of verdicts as a fold,
- * and says which wishes show on top of a source. For the store thread only.
+ * Tracks the buffer's intents and verdicts. Acts as the fold of the client's verdict source, and
+ * decides which wishes (the intents' optimistic events) overlay each source. Store thread only.
  */
 final class IntentBook implements Fold<Boolean> {
-  /** Of decided intents, the oldest beyond so many are forgotten. */
+  /** How many decided intents are kept; the oldest are dropped first. */
   private static final int MOST_DECIDED = 1_000;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -39,7 +39,7 @@ final class IntentBook implements Fold<Boolean> {
   private final BufferStore store;
   private final String clientId;
 
-  /** By their numbers in the file, which are in the order of their making. */
+  /** Keyed by storage number, which follows creation order. */
   private final TreeMap<Long, KeptIntent> kept = new TreeMap<>();
 
   private final Map<String, Long> numbers = new HashMap<>();
@@ -58,7 +58,7 @@ final class IntentBook implements Fold<Boolean> {
               kept.put(number, intent);
               numbers.put(intent.id, number);
             });
-    // A question that was open when the process ended is not in the file.
+    // Outstanding verdict lookups are not persisted, so schedule them again.
     reset();
   }
 
@@ -78,16 +78,16 @@ final class IntentBook implements Fold<Boolean> {
     return Optional.ofNullable(numbers.get(id)).map(kept::get);
   }
 
-  /** Whether anything has changed since this was asked last. */
+  /** Returns and clears the changed flag. */
   boolean takeChanged() {
     boolean was = changed;
     changed = false;
     return was;
   }
 
-  // --- making ---
+  // --- creation ---
 
-  /** A new intent that is not kept yet. */
+  /** Creates an intent without storing it. */
   static KeptIntent draft(NewEvent wish, String buildsOn) {
     KeptIntent intent = new KeptIntent();
     intent.id = UUID.randomUUID().toString();
@@ -98,7 +98,7 @@ final class IntentBook implements Fold<Boolean> {
     return intent;
   }
 
-  /** What is pushed for an intent. */
+  /** Returns the event to push for an intent. */
   NewEvent event(KeptIntent intent) {
     NewEvent wish = EventJson.read(intent.wish);
     JsonNode metadata =
@@ -137,13 +137,13 @@ final class IntentBook implements Fold<Boolean> {
     }
   }
 
-  // --- what becomes of them ---
+  // --- outcomes ---
 
   private Optional<KeptIntent> pending(String id) {
     return find(id).filter(KeptIntent::isPending);
   }
 
-  /** The log has a pushed intent. */
+  /** Records the position at which an intent landed. */
   void landed(String id, long position) {
     pending(id)
         .ifPresent(
@@ -153,7 +153,7 @@ final class IntentBook implements Fold<Boolean> {
             });
   }
 
-  /** The log has lost an intent, as in a restore. Returns what to push for it again. */
+  /** Handles an intent that the log has lost, as in a restore. Returns the event to push again. */
   Optional<NewEvent> lost(String id) {
     toAsk.remove(id);
     landed(id, 0);
@@ -169,7 +169,7 @@ final class IntentBook implements Fold<Boolean> {
             });
   }
 
-  /** The gateway has answered a question. */
+  /** Applies the result of a verdict lookup. */
   void answered(String id, boolean isDecided, Optional<Event> verdict) {
     toAsk.remove(id);
     verdict.ifPresent(this::apply);
@@ -187,7 +187,7 @@ final class IntentBook implements Fold<Boolean> {
         .map(intent -> new Question(intent.id, intent.position));
   }
 
-  /** Verdicts may have been missed. */
+  /** Schedules a lookup for every pending intent, because verdicts may have been missed. */
   @Override
   public void reset() {
     kept.values().stream().filter(KeptIntent::isPending).forEach(intent -> toAsk.add(intent.id));
@@ -207,7 +207,7 @@ final class IntentBook implements Fold<Boolean> {
                         .findFirst());
     if (of.isEmpty()) {
       if (!Intents.isId(verdict.key())) {
-        // Of an intent whose position has not been told yet.
+        // The verdict is keyed by a position that no push response has reported yet.
         reset();
       }
       return;
@@ -226,10 +226,10 @@ final class IntentBook implements Fold<Boolean> {
             : LocalIntent.State.REFUSED);
   }
 
-  /** Drops what erased verdicts have said. */
+  /** Drops the intents whose verdicts were erased. */
   void erased(ErasureNotice notice) {
     Set<Long> positions = Set.copyOf(notice.positions());
-    // Versions of verdicts are not kept, but only the erasure of a whole source has upToVersion.
+    // Verdict versions are not stored, but upToVersion is set only if a whole source is erased.
     long allBefore =
         notice.upToVersion() > 0 && notice.source().equals(verdictSource())
             ? notice.event().position()
@@ -251,7 +251,7 @@ final class IntentBook implements Fold<Boolean> {
     decided.subList(0, Math.max(0, decided.size() - MOST_DECIDED)).forEach(one -> forget(one.id));
   }
 
-  /** An event has come from the log. If it was decided for an intent, it takes the wish's place. */
+  /** Handles a pulled event: if it results from an intent, it replaces that intent's wish. */
   void came(Event event) {
     for (String tag : event.tags()) {
       if (tag.startsWith(Intents.TAG)) {
@@ -269,9 +269,9 @@ final class IntentBook implements Fold<Boolean> {
     }
   }
 
-  // --- what shows ---
+  // --- overlay ---
 
-  /** Puts the wishes on top of the open sources, and drops those that have done their time. */
+  /** Overlays the wishes on the open sources, and drops those no longer needed. */
   void show(Map<String, SourceState<?>> open, boolean anyway) {
     if (!anyway && !showsOtherwise) {
       return;
@@ -325,7 +325,7 @@ final class IntentBook implements Fold<Boolean> {
     }
   }
 
-  // --- as a fold, which keeps no event ---
+  // --- Fold implementation; stores no events ---
 
   @Override
   public String kind() {

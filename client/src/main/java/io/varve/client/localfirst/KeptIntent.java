@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.LongStream;
 
-/** An intent as the buffer's file keeps it, as JSON. For the store thread only. */
+/** An intent's JSON representation in the buffer file. Store thread only. */
 @JsonAutoDetect(
     fieldVisibility = JsonAutoDetect.Visibility.ANY,
     getterVisibility = JsonAutoDetect.Visibility.NONE,
@@ -18,13 +18,13 @@ final class KeptIntent {
   long createdMillis;
   String buildsOn = "";
 
-  /** The event as the application gave it; empty once it is decided and shows no more. */
+  /** The application's event; empty once the intent is decided and has left the overlay. */
   String wish = "";
 
-  /** 0 until it has landed. */
+  /** The intent's log position; 0 until it has landed. */
   long position;
 
-  /** Whether an event that was decided for it has come in the source where it shows. */
+  /** Whether a resulting event has been pulled in the wish's source. */
   boolean replaced;
 
   LocalIntent.State state = LocalIntent.State.PENDING;

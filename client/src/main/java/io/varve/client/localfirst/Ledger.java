@@ -1,20 +1,20 @@
 package io.varve.client.localfirst;
 
 /**
- * What the buffer knows, in memory and in its file alike. Used by the store thread only; it does no
- * input or output besides the file, and waits for nothing.
+ * The buffer's state, in memory and in its file. Store thread only; never waits or does I/O except
+ * on that file.
  *
- * @param identity who the buffer is, and which log it belongs to
- * @param sources what is open, and what was pulled of it
- * @param outbox the buffer's own events that have not landed
- * @param moving what becomes of those when the log or the buffer is not what it was
+ * @param identity the client, buffer and log identities
+ * @param sources the open sources and their pulled events
+ * @param outbox the local events that have not landed
+ * @param moving renumbers those events when the log and the buffer diverge
  */
 record Ledger(BufferIdentity identity, OpenSources sources, Outbox outbox, Moving moving) {
 
   /**
-   * What is in the file.
+   * Loads the state from the file.
    *
-   * @param maxPending how many events may wait to land
+   * @param maxPending the maximum number of events waiting to land
    */
   static Ledger open(BufferStore store, String clientId, long maxPending) {
     BufferIdentity identity = new BufferIdentity(store, clientId);

@@ -2,14 +2,14 @@ package io.varve.client.localfirst;
 
 import java.util.Optional;
 
-/** What one loop last found out about the gateways. Immutable. */
+/** Gateway connectivity as last observed by one sync loop. Immutable. */
 record Link(State state, Optional<LocalProblem> problem) {
 
   static final Link UNKNOWN = new Link(State.UNKNOWN, Optional.empty());
   static final Link UP = new Link(State.UP, Optional.empty());
 
   enum State {
-    /** Nothing: it has had nothing to ask. */
+    /** The loop has had no request to send. */
     UNKNOWN,
     UP,
     DOWN
@@ -19,7 +19,7 @@ record Link(State state, Optional<LocalProblem> problem) {
     return new Link(State.DOWN, Optional.of(problem));
   }
 
-  /** A gateway answers, and something is wrong nonetheless. */
+  /** A gateway is reachable but has reported a problem. */
   static Link upBut(LocalProblem problem) {
     return new Link(State.UP, Optional.of(problem));
   }

@@ -9,16 +9,14 @@ import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where an application's listeners are called: its own executor, or a thread. Thread-safe. */
+/** Runs listeners on the application's executor or on a dedicated thread. Thread-safe. */
 final class ListenerThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ListenerThread.class);
 
   private final Executor executor;
   private final Optional<ExecutorService> own;
 
-  /**
-   * @param executor the application's; empty = a thread of the buffer's own
-   */
+  /** Uses a dedicated thread if {@code executor} is empty. */
   ListenerThread(Optional<Executor> executor, ThreadFactory threads) {
     this.own =
         executor.isPresent()
@@ -27,7 +25,7 @@ final class ListenerThread implements AutoCloseable {
     this.executor = executor.orElseGet(own::orElseThrow);
   }
 
-  /** Runs something later; what it throws is logged. */
+  /** Runs a task asynchronously and logs any exception. */
   void run(Runnable telling) {
     try {
       executor.execute(
@@ -43,7 +41,7 @@ final class ListenerThread implements AutoCloseable {
     }
   }
 
-  /** Ends the thread after what waits; an application's executor goes on. */
+  /** Stops the dedicated thread after its queued tasks. An application's executor keeps running. */
   @Override
   public void close() {
     own.ifPresent(ExecutorService::shutdown);

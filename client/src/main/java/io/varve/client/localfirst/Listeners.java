@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The listeners for one thing. Thread-safe.
+ * A list of listeners. Thread-safe.
  *
- * @param <T> what they are told
+ * @param <T> the notification type
  */
 final class Listeners<T> {
 
@@ -28,14 +28,12 @@ final class Listeners<T> {
     return () -> all.remove(own);
   }
 
-  /** Tells every value. */
+  /** Delivers a value without coalescing. */
   void tell(T value) {
     thread.run(() -> all.forEach(listener -> listener.accept(value)));
   }
 
-  /**
-   * Tells the newest value; changes that come before the listeners are called are told together.
-   */
+  /** Delivers the newest value, coalescing changes made before the listeners run. */
   void changed(Supplier<? extends T> newest) {
     if (!all.isEmpty() && telling.compareAndSet(false, true)) {
       thread.run(
@@ -47,7 +45,6 @@ final class Listeners<T> {
     }
   }
 
-  /** Nobody is told any more. */
   void clear() {
     all.clear();
   }

@@ -33,27 +33,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A buffer for a device or a service that must be able to write while no gateway can be reached.
- * Appended events are numbered and on disk before {@code append} returns; one loop pushes them in
- * that order, and however often a push is repeated the log takes each number once. Sources that are
- * opened are pulled and kept in the same file, so that after a restart everything is there at once,
- * offline too.
+ * A durable buffer that lets a device or service write while no gateway is reachable. Each event
+ * gets a sequence number and is on disk before {@code append} returns. Events are pushed in that
+ * order, and the log deduplicates retries by sequence number. Open sources are pulled into the same
+ * file, so their state is available right after a restart, even offline.
  *
- * <p>One buffer serves a process; a file can be open once only, on this machine. It is thread-safe.
- * Three threads of its own do the work: one writes the file, one pushes, one pulls.
+ * <p>Thread-safe; use one buffer per process. A file can be open in only one buffer on a machine.
+ * Three background threads write the file, push and pull.
  *
- * <p>The client is known by a P-256 key pair, made at the first start and kept next to the file,
- * for the owner's eyes only; its client id is that key's RFC 7638 thumbprint. Copy neither: a
- * second process with the same key and file would use the same numbers for other events. The log
- * notices that, and the buffer goes on under a new id ({@link BufferMove}).
+ * <p>The client is identified by a P-256 key pair, generated on first start and stored next to the
+ * file with owner-only permissions. The client id is the key's RFC 7638 thumbprint. Do not copy the
+ * key or the file: a second process would reuse sequence numbers for different events. The log
+ * detects this, and the buffer then switches to a new id ({@link BufferMove}).
  */
 public final class LocalBuffer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalBuffer.class);
 
-  /** One stream follows them all, and a gateway takes no more on one. */
+  /** All sources share one stream, and this is a gateway's limit per stream. */
   private static final int MAX_SOURCES = 64;
 
-  /** More than any log takes by default, less than a gateway's limit for a body (6 MiB). */
+  /** Above a log's default event limit, below a gateway's body limit (6 MiB). */
   private static final int MAX_EVENT_BYTES = 5 << 20;
 
   private final ClientKey key;
@@ -116,22 +115,22 @@ public final class LocalBuffer implements AutoCloseable {
     pull.start();
   }
 
-  /** Starts to make a buffer. */
+  /** Returns a new builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Who this client is: the RFC 7638 thumbprint of its public key, 43 characters. */
+  /** Returns the client id: the 43-character RFC 7638 thumbprint of the public key. */
   public String clientId() {
     return key.clientId();
   }
 
-  /** Under which id the buffer's events are numbered now; see {@link BufferMove}. */
+  /** Returns the current buffer id, which scopes the sequence numbers; see {@link BufferMove}. */
   public String bufferId() {
     return status.facts().bufferId();
   }
 
-  /** The identity of the log; empty until a gateway has told it for the first time. */
+  /** Returns the log's identity; empty until a gateway has reported it. */
   public Optional<UUID> logIdentity() {
     return status.facts().logIdentity();
   }
@@ -139,30 +138,30 @@ public final class LocalBuffer implements AutoCloseable {
   // --- sources ---
 
   /**
-   * Opens a source with the default fold: the newest event of each key, sorted by key. The newest
-   * position wins, this buffer's own events that have not come back lie on top, a tombstone removes
-   * its key, and events without a key do not show. Only that is kept in the file.
+   * Opens a source whose state is the newest event of each key, sorted by key. The highest position
+   * wins, and local events override it until they are pulled back from the log. A tombstone removes
+   * its key, and events without a key are ignored. Only the newest event per key is stored.
    *
-   * <p>What is kept of it shows at once; then it is followed.
+   * <p>The stored state is available immediately and is then updated in the background.
    *
    * @param name the event source
-   * @throws IllegalStateException if it is open already, or 64 are
+   * @throws IllegalStateException if the source is already open, or 64 sources are open
    */
   public LocalSource<Map<String, LocalEvent>> source(String name) {
     return open(name, new LatestFold());
   }
 
   /**
-   * Opens a source with a fold of the application's own. All of its events are kept in the file and
-   * folded again when it is opened.
+   * Opens a source with a custom reducer. All of the source's events are stored, and reduced again
+   * each time it is opened.
    *
-   * @param <S> the state's type; must not be changed in place
+   * @param <S> the state type; instances must not be mutated
    * @param name the event source
    * @param initial the state before the first event
-   * @param reduce makes the next state of one and an event. Must be pure: it is called again for
-   *     this buffer's own events, on top of the merged state, whenever that has changed, on any
-   *     thread. Must not append
-   * @throws IllegalStateException if it is open already, or 64 are
+   * @param reduce computes the next state from a state and an event. Must be pure and must not
+   *     append: it is called again for pending local events whenever the pulled state changes, on
+   *     any thread
+   * @throws IllegalStateException if the source is already open, or 64 sources are open
    */
   public <S> LocalSource<S> source(String name, S initial, BiFunction<S, LocalEvent, S> reduce) {
     return open(name, new ReduceFold<>(initial, reduce));
@@ -213,10 +212,9 @@ public final class LocalBuffer implements AutoCloseable {
   // --- appending ---
 
   /**
-   * Appends an event to any source, open or not; otherwise as {@link LocalSource#append}. Needs no
-   * right to read.
+   * Like {@link LocalSource#append}, for any source, open or not. Requires no read permission.
    *
-   * @return its number in the buffer, from 1
+   * @return the event's sequence number in the buffer, starting at 1
    */
   public long append(NewEvent event) {
     return storeThread.await(appendAsync(event));
@@ -228,7 +226,7 @@ public final class LocalBuffer implements AutoCloseable {
     return storeThread.submit(true, () -> ledger.outbox().append(event, json));
   }
 
-  /** An event as JSON, unless no log would take it. */
+  /** Serializes an event, rejecting one that no log would accept. */
   private static String checked(NewEvent event) {
     if (event.source().isEmpty() || event.type().isEmpty()) {
       throw new IllegalArgumentException(
@@ -243,17 +241,17 @@ public final class LocalBuffer implements AutoCloseable {
     return json;
   }
 
-  /** The events that the log refuses for good, by number. */
+  /** Returns the permanently rejected events in sequence order. */
   public List<RejectedEvent> rejected() {
     return storeThread.call(false, () -> ledger.outbox().rejected());
   }
 
   /**
-   * Gives up a rejected event: it no longer shows, its number goes out as a void, and what was
-   * appended after it follows. On disk when this returns.
+   * Discards a rejected event, which removes it from the local state and unblocks later events. Its
+   * sequence number is pushed as a void (a number without an event). Durable on return.
    *
-   * @param clientSequence its number
-   * @throws IllegalArgumentException if that is not the number of a rejected event
+   * @param clientSequence the event's sequence number
+   * @throws IllegalArgumentException if no rejected event has that number
    */
   public void discard(long clientSequence) {
     storeThread.call(
@@ -266,8 +264,8 @@ public final class LocalBuffer implements AutoCloseable {
   }
 
   /**
-   * Sends rejected events again, and asks again for sources that could not be read: because a right
-   * was granted or a limit was raised, say. Waits no longer for a gateway's next try either.
+   * Resends rejected events and retries sources that could not be read, for example after a
+   * permission was granted or a limit raised. Also ends any current backoff.
    */
   public void retry() {
     storeThread.call(
@@ -282,13 +280,14 @@ public final class LocalBuffer implements AutoCloseable {
   }
 
   /**
-   * Completes when everything that was appended by then, and since, has landed or was discarded;
-   * fails with {@link ClientClosedException} if the buffer is closed before.
+   * Returns a future that completes once all events, including those appended after this call, have
+   * landed or been discarded. It fails with {@link ClientClosedException} if the buffer is closed
+   * first.
    */
   public CompletableFuture<Void> landed() {
     CompletableFuture<Void> landed = new CompletableFuture<>();
     landedWaiters.add(landed);
-    // Behind what was appended before.
+    // Trigger the check, queued behind earlier appends.
     var unused =
         storeThread
             .submit(false, () -> true)
@@ -303,19 +302,20 @@ public final class LocalBuffer implements AutoCloseable {
   // --- intents ---
 
   /**
-   * Writes what this device wants; a service decides it when it arrives. It is on disk when this
-   * returns, offline too.
+   * Records an intent: a request that a service accepts or refuses once it reaches the log. Durable
+   * on return; works offline.
    *
-   * @param wish its type, data and metadata go to the service. Until the verdict it shows in the
-   *     source that it names, under its key, as a pending event whose id is the intent's
-   * @throws IllegalArgumentException if its metadata is no JSON object; else as {@link #append}
-   * @throws IllegalStateException if 64 sources are open: verdicts need one
+   * @param wish the event whose type, data and metadata are sent to the service. Until the verdict,
+   *     it appears in its source, under its key, as a pending event with the intent's id
+   * @throws IllegalArgumentException if the metadata is not a JSON object, or as for {@link
+   *     #append}
+   * @throws IllegalStateException if 64 sources are open, leaving no slot for the verdict source
    */
   public LocalIntent intend(NewEvent wish) {
     return intend(IntentBook.draft(wish, ""), wish);
   }
 
-  /** The same for a wish that is refused unless an earlier one is accepted. */
+  /** Like {@link #intend(NewEvent)}, but refused unless {@code buildsOn} is accepted. */
   public LocalIntent intend(NewEvent wish, LocalIntent buildsOn) {
     return intend(IntentBook.draft(wish, buildsOn.id()), wish);
   }
@@ -346,15 +346,16 @@ public final class LocalBuffer implements AutoCloseable {
     return told;
   }
 
-  /** This buffer's intents, oldest first: all that are pending, and the newest 1,000 others. */
+  /** Returns all pending intents and the newest 1,000 decided ones, oldest first. */
   public List<LocalIntent> intents() {
     return storeThread.call(false, () -> ledger.sources().intents().all());
   }
 
   /**
-   * Completes with an intent once it is not pending, on the buffer's own thread: do not wait there.
-   * Fails with {@link IllegalArgumentException} if there is none of that id, and with {@link
-   * ClientClosedException} if the buffer is closed before.
+   * Returns a future that completes when the intent is no longer pending. It completes on the
+   * buffer's store thread, so dependent stages must not block. It fails with {@link
+   * IllegalArgumentException} if the id is unknown, and with {@link ClientClosedException} if the
+   * buffer is closed first.
    */
   public CompletableFuture<LocalIntent> verdict(String id) {
     CompletableFuture<LocalIntent> fresh = new CompletableFuture<>();
@@ -393,7 +394,7 @@ public final class LocalBuffer implements AutoCloseable {
 
   // --- status ---
 
-  /** How the buffer is doing. */
+  /** Returns the current synchronization status. */
   public LocalStatus status() {
     return status.now();
   }
@@ -406,14 +407,12 @@ public final class LocalBuffer implements AutoCloseable {
     return status.listeners().add(listener);
   }
 
-  /** Calls a listener when the buffer goes on under a new buffer id. */
+  /** Calls a listener, on the listener executor, when the buffer switches to a new buffer id. */
   public Registration onMove(Consumer<? super BufferMove> listener) {
     return moveListeners.add(listener);
   }
 
-  /**
-   * Behaves as if no gateway could be reached, until told otherwise; for tests and demonstrations.
-   */
+  /** Sets whether to behave as if no gateway were reachable; for tests and demos. */
   public void simulateOffline(boolean offline) {
     status.offline(offline);
     push.interrupt();
@@ -422,8 +421,8 @@ public final class LocalBuffer implements AutoCloseable {
   }
 
   /**
-   * Stops pushing and pulling, finishes what is being appended, and closes the file. What has not
-   * landed is pushed after the next start. Idempotent.
+   * Stops pushing and pulling, finishes appends in progress and closes the file. Events that have
+   * not landed are pushed when the buffer is next opened. Idempotent.
    */
   @Override
   public void close() {
@@ -443,7 +442,7 @@ public final class LocalBuffer implements AutoCloseable {
     verdictWaiters.values().forEach(waiter -> waiter.completeExceptionally(reason));
   }
 
-  // --- within ---
+  // --- internals ---
 
   /** On the store thread. */
   private void afterCommit() {
@@ -479,7 +478,7 @@ public final class LocalBuffer implements AutoCloseable {
     return pulling.refusal(source);
   }
 
-  /** Makes a {@link LocalBuffer}. Not thread-safe. */
+  /** Builds a {@link LocalBuffer}. Not thread-safe. */
   public static final class Builder {
     private final List<URI> gateways = new ArrayList<>();
     private @Nullable Path directory;
@@ -497,11 +496,11 @@ public final class LocalBuffer implements AutoCloseable {
     private Builder() {}
 
     /**
-     * A gateway's address, such as {@code https://gateway.example:8443}. Name several, and they are
-     * tried in turn.
+     * Adds gateway addresses, such as {@code https://gateway.example:8443}. The buffer fails over
+     * between them in order.
      *
-     * @throws IllegalArgumentException if it is not an {@code http} or {@code https} URI, or has a
-     *     query or a fragment
+     * @throws IllegalArgumentException if an address is not an {@code http} or {@code https} URI,
+     *     or has a query or fragment
      */
     public Builder gateway(URI... addresses) {
       for (URI address : addresses) {
@@ -518,19 +517,19 @@ public final class LocalBuffer implements AutoCloseable {
       return this;
     }
 
-    /** Where the buffer's file and its key lie; made if it does not exist. On a local disk. */
+    /** Sets the directory for the buffer and key files, on a local disk. Created if missing. */
     public Builder directory(Path directory) {
       this.directory = Objects.requireNonNull(directory, "directory");
       return this;
     }
 
     /**
-     * The buffer's name within the directory, {@code default} unless set: the files are {@code
+     * Sets the buffer's name within the directory; default {@code default}. The files are {@code
      * NAME.mv.db} and {@code NAME.key}.
      *
-     * @param name any text that is not empty, such as a user's id. Unless it is 1 to 64 letters,
-     *     digits, {@code .}, {@code _} or {@code -}, the first a letter or a digit, the files are
-     *     named {@code _} and its SHA-256
+     * @param name any non-empty text, such as a user id. It is used as is if it has 1 to 64
+     *     letters, digits, {@code .}, {@code _} or {@code -} and starts with a letter or digit;
+     *     otherwise the file name is {@code _} followed by its SHA-256
      */
     public Builder name(String name) {
       if (name.isEmpty() || Json.halfSurrogate(name, 0) >= 0) {
@@ -544,10 +543,11 @@ public final class LocalBuffer implements AutoCloseable {
     }
 
     /**
-     * Which log, if not the gateways' own. Each log has files of its own: a hash of its name
-     * follows the buffer's.
+     * Selects a log other than the gateways' default. Each log has its own files, named after the
+     * buffer plus a hash of the log name.
      *
-     * @throws IllegalArgumentException unless it is 1 to 128 characters of {@code A-Za-z0-9._-}
+     * @throws IllegalArgumentException unless the name is 1 to 128 characters of {@code
+     *     A-Za-z0-9._-}
      */
     public Builder log(String log) {
       if (!LogNames.isName(log)) {
@@ -557,36 +557,36 @@ public final class LocalBuffer implements AutoCloseable {
       return this;
     }
 
-    /** Hashed, as some file systems take names that differ in case for one. */
+    /** Hashes the log name, because some file systems are case-insensitive. */
     private String fileName() {
       return log.isEmpty()
           ? name
           : name + "~" + HexFormat.of().formatHex(ClientKey.sha256(log), 0, 16);
     }
 
-    /** The client's key pair, on P-256, instead of one that is made and kept in the directory. */
+    /** Sets the client's P-256 key pair. Default: one is generated and stored in the directory. */
     public Builder keyPair(KeyPair keyPair) {
       this.keyPair = Optional.of(keyPair);
       return this;
     }
 
     /**
-     * Where listeners are called, instead of a thread of the buffer's own. For one call at a time
-     * and calls in order it must run one task after the other.
+     * Sets the executor that calls listeners. Calls are ordered and non-overlapping only if it runs
+     * tasks sequentially. Default: a dedicated thread.
      */
     public Builder executor(Executor executor) {
       this.executor = Optional.of(executor);
       return this;
     }
 
-    /** How long to wait for a connection, and for an answer; 30 s unless set. */
+    /** Sets the connect and response timeout; positive, default 30 s. */
     public Builder requestTimeout(Duration requestTimeout) {
       this.requestTimeout = positive(requestTimeout, "requestTimeout");
       return this;
     }
 
     /**
-     * After how long without a byte a stream is given up; 45 s unless set. Gateways send something
+     * Sets the idle timeout of the event stream; positive, default 45 s. Gateways send a heartbeat
      * every 15 s.
      */
     public Builder streamTimeout(Duration streamTimeout) {
@@ -601,16 +601,15 @@ public final class LocalBuffer implements AutoCloseable {
     }
 
     /**
-     * How to wait between attempts: 250 ms doubling to 30 s with full jitter unless set. What a
-     * gateway asks for is waited in any case. {@code maxAttempts} means nothing here: a buffer
-     * never gives up.
+     * Sets the retry backoff. Default: 250 ms doubling to 30 s, with full jitter. A delay requested
+     * by a gateway is always honoured. {@code maxAttempts} is ignored: a buffer retries forever.
      */
     public Builder retry(RetryPolicy retry) {
       this.retry = Objects.requireNonNull(retry, "retry");
       return this;
     }
 
-    /** How many events may wait to land, 1 to 10,000,000; 100,000 unless set. */
+    /** Limits the number of events waiting to land; 1 to 10,000,000, default 100,000. */
     public Builder maxPending(int maxPending) {
       if (maxPending < 1 || maxPending > 10_000_000) {
         throw new IllegalArgumentException("maxPending: 1 to 10,000,000: " + maxPending);
@@ -620,11 +619,11 @@ public final class LocalBuffer implements AutoCloseable {
     }
 
     /**
-     * Opens the buffer. Does not wait for a gateway.
+     * Opens the buffer without waiting for a gateway.
      *
-     * @throws IllegalStateException if no gateway or no directory was named
-     * @throws LocalBufferException if the file is open already, here or in another process, belongs
-     *     to another key, or cannot be used
+     * @throws IllegalStateException if no gateway or no directory is set
+     * @throws LocalBufferException if the file is already open in any process, belongs to another
+     *     key, or is unusable
      */
     public LocalBuffer open() {
       if (gateways.isEmpty()) {

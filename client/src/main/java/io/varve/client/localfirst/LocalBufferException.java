@@ -3,10 +3,12 @@ package io.varve.client.localfirst;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The buffer's files cannot be used (locked by another process, not readable or writable, no space
- * left, damaged: the message names the file and what to do), or a source's state cannot be told,
- * because the application's own reduce function failed. Of a failed {@link LocalSource#append
- * append} nothing will be sent, unless the file holds it after all when it is opened again.
+ * Thrown when the buffer's files are unusable, or when a source's state is unavailable because the
+ * application's reducer failed. For file errors (locked by another process, not readable or
+ * writable, disk full, corrupt), the message names the file and the fix.
+ *
+ * <p>The event of a failed {@link LocalSource#append append} is not sent, unless it turns out to be
+ * in the file when the buffer is reopened.
  */
 public final class LocalBufferException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -7,15 +7,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An event as a {@link LocalSource} shows it: one of the log's, or one of this buffer's own that
- * has not come back from the log yet.
+ * An event in a {@link LocalSource}: either pulled from the log, or appended to this buffer and not
+ * yet pulled back.
  *
- * @param event what was appended
- * @param recorded the same event as the log recorded it, with its position; empty while it is this
- *     buffer's own and has not been pulled
- * @param clientId the client that wrote it; empty if no local-first client did
- * @param bufferId that client's buffer; empty if no local-first client did
- * @param clientSequence its number in that buffer, from 1; 0 if no local-first client wrote it
+ * @param event the event as appended
+ * @param recorded the event as recorded in the log, with its position; empty until it is pulled
+ * @param clientId the local-first client that wrote the event; empty for other writers
+ * @param bufferId that client's buffer id; empty for other writers
+ * @param clientSequence the sequence number in that buffer, starting at 1; 0 for other writers
  */
 public record LocalEvent(
     NewEvent event,
@@ -40,7 +39,7 @@ public record LocalEvent(
         event.clientSequence());
   }
 
-  /** Whether it is this buffer's own and has not come back from the log yet. */
+  /** Returns whether this is a local event that has not been pulled back from the log yet. */
   public boolean pending() {
     return recorded.isEmpty();
   }
@@ -50,12 +49,12 @@ public record LocalEvent(
     return event.type();
   }
 
-  /** The entity within the source that it overwrites; empty if none. */
+  /** Returns the key of the entity that the event overwrites in its source; empty if none. */
   public String key() {
     return event.key();
   }
 
-  /** Whether it removes its key. */
+  /** Returns whether the event removes its key. */
   public boolean tombstone() {
     return event.tombstone();
   }

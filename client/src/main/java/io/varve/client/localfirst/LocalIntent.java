@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An intent of this buffer, and what became of it.
+ * An intent of this buffer and its outcome.
  *
- * @param id its name, by which a later one can build on it
- * @param type its event type
- * @param created when it was written, by this device's clock: so long a pending one has waited
- * @param state how it stands
- * @param reason why it was refused; otherwise empty
- * @param details what the handler has said beside the reason, as JSON
- * @param positions where the events are that were decided for it; none unless it was accepted
+ * @param id the intent's id, which later intents can build on
+ * @param type the event type
+ * @param created the creation time, by this device's clock
+ * @param state the current state
+ * @param reason the reason for a refusal; otherwise empty
+ * @param details additional JSON from the handler
+ * @param positions the positions of the resulting events; empty unless accepted
  */
 public record LocalIntent(
     String id,
@@ -27,15 +27,15 @@ public record LocalIntent(
     positions = List.copyOf(positions);
   }
 
-  /** How an intent stands. */
+  /** The state of an intent. */
   public enum State {
-    /** It has not been sent, or no service has decided it. */
+    /** Not yet sent, or not yet decided by a service. */
     PENDING,
-    /** Its events are in the log. */
+    /** Accepted; the resulting events are in the log. */
     ACCEPTED,
-    /** Nothing was appended for it. */
+    /** Refused; no events resulted. */
     REFUSED,
-    /** It was decided, and its verdict has expired or was erased. */
+    /** Decided, but the verdict has expired or was erased. */
     UNKNOWN
   }
 }

@@ -4,14 +4,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What went wrong.
+ * An error reported by a gateway or by the buffer.
  *
- * @param code the gateway's code, such as {@code PERMISSION_DENIED}; {@code UNREACHABLE} when no
- *     gateway answers, {@code INVALID_ANSWER} when what answers is not a gateway, {@code STORE}
- *     when the file store fails
- * @param detail for people
- * @param pointer if an event breaks its schema: the JSON pointer of the value at fault
- * @param rule and the rule that it breaks, such as {@code minimum}
+ * @param code the gateway's code, such as {@code PERMISSION_DENIED}; or {@code UNREACHABLE} if no
+ *     gateway responds, {@code INVALID_ANSWER} if the response is not a gateway's, {@code STORE} if
+ *     the buffer file fails
+ * @param detail a human-readable description
+ * @param pointer for a schema violation, the JSON pointer of the offending value
+ * @param rule for a schema violation, the violated rule, such as {@code minimum}
  */
 public record LocalProblem(
     String code, String detail, Optional<String> pointer, Optional<String> rule) {
@@ -22,7 +22,7 @@ public record LocalProblem(
     Objects.requireNonNull(rule, "rule");
   }
 
-  /** One that is not about a schema. */
+  /** Creates a problem that is not a schema violation. */
   public LocalProblem(String code, String detail) {
     this(code, detail, Optional.empty(), Optional.empty());
   }

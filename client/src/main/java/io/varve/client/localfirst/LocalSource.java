@@ -6,10 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * An event source as this buffer shows it: what was pulled of it, with the buffer's own events on
- * top until they come back from the log. Reads never touch the network. Thread-safe.
+ * A local view of an event source: the pulled events, overlaid with local events until those are
+ * pulled back from the log. Reads never use the network. Thread-safe.
  *
- * @param <S> the state's type
+ * @param <S> the state type
  */
 public final class LocalSource<S> implements AutoCloseable {
 
@@ -24,9 +24,7 @@ public final class LocalSource<S> implements AutoCloseable {
     this.listeners = new Listeners<>(listenerThread);
   }
 
-  /**
-   * Why the gateway refuses to let this source be read; empty = it does not. Other sources go on.
-   */
+  /** Returns the gateway's reason for denying reads, if any. Other sources are unaffected. */
   public Optional<LocalProblem> problem() {
     return buffer.refusal(name());
   }
@@ -36,19 +34,19 @@ public final class LocalSource<S> implements AutoCloseable {
     return state.name();
   }
 
-  /** Starts an event of this source. */
+  /** Returns a builder for an event of this source. */
   public NewEvent.Builder event(String type) {
     return NewEvent.builder(name(), type);
   }
 
   /**
-   * Appends an event: when this returns it is on disk, under its number, and will be pushed however
-   * often the process is killed. Works offline.
+   * Appends an event. On return, the event and its sequence number are on disk, so it will be
+   * pushed even after a crash. Works offline.
    *
-   * @param event an event of this source; at most 5 MiB as JSON here, and the log's own limits
-   *     where it lands
-   * @return its number in the buffer, from 1
-   * @throws IllegalArgumentException if it is another source's event, or larger
+   * @param event an event of this source; at most 5 MiB as JSON. The log's limits apply when it is
+   *     pushed
+   * @return the event's sequence number in the buffer, starting at 1
+   * @throws IllegalArgumentException if the event belongs to another source or is too large
    * @throws io.varve.client.OverloadedException if too many events have not landed yet
    * @throws io.varve.client.ClientClosedException if the buffer was closed
    * @throws LocalBufferException if the file cannot be written
@@ -59,10 +57,11 @@ public final class LocalSource<S> implements AutoCloseable {
   }
 
   /**
-   * Like {@link #append}, without waiting: the future completes when the event is on disk. Many at
-   * a time share what the disk costs.
+   * Like {@link #append}, without blocking. Concurrent appends share one fsync.
    *
-   * @return fails with what {@link #append} throws
+   * @return a future that completes when the event is on disk, or fails with the exceptions of
+   *     {@link #append}
+   * @throws IllegalArgumentException if the event belongs to another source or is too large
    */
   public CompletableFuture<Long> appendAsync(NewEvent event) {
     requireOwn(event);
@@ -77,29 +76,30 @@ public final class LocalSource<S> implements AutoCloseable {
   }
 
   /**
-   * The state here and now, the buffer's own events included. What the application's own reduce
-   * function throws for one of those is thrown here.
+   * Returns the current state, including pending local events. An exception that the reducer throws
+   * for a pending event propagates to the caller.
    *
-   * @throws LocalBufferException if the function has failed for an event of the log; nothing more
-   *     is folded then, until the source is opened again
+   * @throws LocalBufferException if the reducer has failed for a pulled event; no further events
+   *     are reduced until the source is reopened
    */
   public S state() {
     return view().state();
   }
 
-  /** The state with how fresh it is, all of one moment; throws what {@link #state} does. */
+  /** Returns a consistent snapshot of the state and its freshness; throws like {@link #state}. */
   public LocalView<S> view() {
     return state.view();
   }
 
-  /** How many of this source's own events have not landed yet. */
+  /** Returns the number of local events of this source that have not landed yet. */
   public int pending() {
     return view().pending();
   }
 
   /**
-   * Completes when the source has been pulled up to the head once since it was opened; fails with
-   * {@link io.varve.client.ClientClosedException} if it is closed before.
+   * Returns a future that completes when the source first reaches the log's head after being
+   * opened. It fails with {@link io.varve.client.ClientClosedException} if the source is closed
+   * first.
    */
   public CompletableFuture<Void> caughtUp() {
     return caughtUp.copy();
@@ -107,15 +107,15 @@ public final class LocalSource<S> implements AutoCloseable {
 
   /**
    * Calls a listener with the newest view after changes, one call at a time, on the buffer's
-   * listener executor. Changes that come while it is busy are told together.
+   * listener executor. Changes made while the listener is busy are coalesced.
    */
   public Registration onChange(Consumer<? super LocalView<S>> listener) {
     return listeners.add(listener);
   }
 
   /**
-   * Stops following the source. What is kept of it stays in the file, and its own events are pushed
-   * all the same. Idempotent.
+   * Stops following the source. Its stored state stays in the file, and its pending events are
+   * still pushed. Idempotent.
    */
   @Override
   public void close() {

@@ -4,12 +4,12 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How a buffer is doing.
+ * The synchronization status of a buffer.
  *
- * @param state in one word
- * @param pending how many of its events have not landed yet, rejected ones included
- * @param rejected how many of those the log refuses for good; see {@link RejectedEvent}
- * @param lastError what went wrong last and is not over yet
+ * @param state the overall state
+ * @param pending the number of events that have not landed, including rejected ones
+ * @param rejected the number of permanently rejected events; see {@link RejectedEvent}
+ * @param lastError the current unresolved error, if any
  */
 public record LocalStatus(
     State state, long pending, long rejected, Optional<LocalProblem> lastError) {
@@ -19,17 +19,17 @@ public record LocalStatus(
     Objects.requireNonNull(lastError, "lastError");
   }
 
-  /** In one word. */
+  /** The overall state of a buffer. */
   public enum State {
-    /** A gateway answers, everything has landed, and every open source is caught up. */
+    /** A gateway is reachable, all events have landed, and every open source is caught up. */
     ONLINE,
-    /** A gateway answers, and there is something to push or to pull. */
+    /** A gateway is reachable, and there are events to push or pull. */
     SYNCING,
-    /** No gateway answers (yet), or none lets this client in. Appending goes on. */
+    /** No gateway has been reached, or none admits this client. Appends still work. */
     OFFLINE,
     /**
-     * An event is refused for good: see {@link LocalBuffer#rejected()}. Said whether a gateway
-     * answers or not, because somebody has to decide.
+     * An event was permanently rejected; see {@link LocalBuffer#rejected()}. Takes precedence over
+     * the other states, because the application must act.
      */
     REJECTED
   }

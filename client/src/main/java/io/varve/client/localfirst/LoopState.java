@@ -1,25 +1,18 @@
 package io.varve.client.localfirst;
 
-/**
- * What a loop and the rest of the buffer tell each other: how the loop's link to the gateways is,
- * and that there is something new to look at. Thread-safe.
- */
+/** The connectivity and wake-up signal that a sync loop shares with the buffer. Thread-safe. */
 final class LoopState {
 
   private final Signal signal = new Signal();
   private final Runnable linkChanged;
   private volatile Link link = Link.UNKNOWN;
 
-  /**
-   * Nothing is known yet.
-   *
-   * @param linkChanged called, by the loop's thread, after the link has changed
-   */
+  /** Calls {@code linkChanged} on the loop's thread whenever connectivity changes. */
   LoopState(Runnable linkChanged) {
     this.linkChanged = linkChanged;
   }
 
-  /** Wakes the loop when there is something new. */
+  /** The signal that wakes the loop for new work. */
   Signal signal() {
     return signal;
   }

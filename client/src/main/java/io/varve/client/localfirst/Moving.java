@@ -11,8 +11,8 @@ import java.util.UUID;
 import org.h2.mvstore.Cursor;
 
 /**
- * Moves the buffer's own events to a new buffer id, when the log is another one or has other events
- * under this buffer's numbers. For the store thread only.
+ * Moves local events to a new buffer id when the log was replaced or disagrees with this buffer's
+ * sequence numbers. Store thread only.
  */
 final class Moving {
 
@@ -28,7 +28,7 @@ final class Moving {
     this.outbox = outbox;
   }
 
-  /** The buffer ids of all own events that are held here. */
+  /** The buffer ids of all local events that are still stored. */
   Set<String> heldBuffers() {
     Set<String> ids = new LinkedHashSet<>();
     store.landed().values().forEach(landed -> ids.add(landed.bufferId()));
@@ -37,11 +37,12 @@ final class Moving {
   }
 
   /**
-   * The log has another identity: what was pulled means nothing there, and what is held and not in
-   * it goes on under a new buffer id.
+   * Switches to a new log identity: discards the pulled state, and requeues the local events that
+   * the new log lacks under a new buffer id.
    *
-   * @param through per buffer id, up to which number the new log has it (a restored one may)
-   * @param lostInRestore how many of those numbers the restored log has lost
+   * @param through the new log's highest sequence number per buffer id; a restored log may have
+   *     some
+   * @param lostInRestore how many of those events the restore lost
    */
   BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
     List<String> held = new ArrayList<>();
@@ -64,11 +65,10 @@ final class Moving {
   }
 
   /**
-   * The log has other events under this buffer's numbers, or misses some of them: what has not
-   * landed goes on under a new buffer id.
+   * Requeues the events that have not landed under a new buffer id, after a divergence or gap.
    *
-   * @param run the run that was refused; if another buffer id is in use by now, nothing is done
-   * @param through up to which number the log has this buffer's events
+   * @param run the rejected run; nothing happens if its buffer id is no longer current
+   * @param through the sequence number up to which the log has this buffer's events
    */
   Optional<BufferMove> changeBuffer(PushRun run, String reason, long through) {
     if (!run.bufferId().equals(identity.bufferId())) {
@@ -88,14 +88,14 @@ final class Moving {
     return Optional.of(move(reason, held, Math.max(0, firstHeld - 1 - through)));
   }
 
-  /** Adds what is queued above a number; returns the first number there is. */
+  /** Adds the events queued after {@code above} to {@code held}; returns their first number. */
   private long collectQueued(long above, boolean seenToo, List<String> held) {
     long firstHeld = identity.lastNumber() + 1;
     Cursor<Long, String> queue = store.queuedFrom(above + 1);
     while (queue.hasNext()) {
       long number = queue.next();
       firstHeld = Math.min(firstHeld, number);
-      // A void only kept a number from being missed; new numbers have no gaps.
+      // Drop voids: they only fill gaps, and the new sequence has none.
       if (!queue.getValue().isEmpty() && (seenToo || !store.seen(number))) {
         held.add(queue.getValue());
       }

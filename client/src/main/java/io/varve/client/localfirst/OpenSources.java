@@ -20,8 +20,8 @@ import java.util.function.Predicate;
 import org.h2.mvstore.Cursor;
 
 /**
- * The sources that are open, and what the file keeps of all that ever were: what was pulled, and on
- * top of it the buffer's own events until they come back. For the store thread only.
+ * The open sources, and the stored state of all sources ever opened. Each has its pulled events and
+ * an overlay of local events not yet pulled back. Store thread only.
  */
 final class OpenSources {
 
@@ -30,7 +30,6 @@ final class OpenSources {
   private final IntentBook intents;
   private final Map<String, SourceState<?>> open = new TreeMap<>();
 
-  /** None is open yet. */
   OpenSources(BufferStore store, BufferIdentity identity, IntentBook intents) {
     this.intents = intents;
     this.store = store;
@@ -45,7 +44,7 @@ final class OpenSources {
     return open.containsKey(name);
   }
 
-  /** What is changed of the open sources is seen all at once, or not yet. */
+  /** Applies changes to the open sources so that readers see them atomically. */
   void together(Runnable changes) {
     List<SourceState<?>> sources = List.copyOf(open.values());
     sources.forEach(SourceState::hold);
@@ -59,7 +58,7 @@ final class OpenSources {
 
   // --- opening ---
 
-  /** Opens a source and shows what is kept of it. */
+  /** Opens a source and loads its stored state. */
   void open(SourceState<?> source) {
     open.put(source.name(), source);
     store.states(source.number(), (key, json) -> source.restore(EventJson.readRecorded(json)));
@@ -80,7 +79,7 @@ final class OpenSources {
     return intents;
   }
 
-  /** The number a source has here; one that was never opened, or folded otherwise, starts anew. */
+  /** Returns a source's local number, resetting its state if it is new or its fold kind changed. */
   int number(String name, String kind) {
     Optional<Kept> known = store.source(name);
     if (known.isPresent() && known.get().kind().equals(kind)) {
@@ -100,9 +99,9 @@ final class OpenSources {
     open.remove(source.name(), source);
   }
 
-  // --- the buffer's own events on top ---
+  // --- overlay of local events ---
 
-  /** An own event was queued. */
+  /** Adds a queued event to its source's overlay. */
   void queued(NewEvent event, long number) {
     SourceState<?> source = open.get(event.source());
     if (source != null) {
@@ -110,7 +109,7 @@ final class OpenSources {
     }
   }
 
-  /** An own event is no longer queued. */
+  /** Removes a queued event from its source's overlay. */
   void dequeued(NewEvent event, long number) {
     SourceState<?> source = open.get(event.source());
     if (source != null) {
@@ -119,9 +118,9 @@ final class OpenSources {
   }
 
   /**
-   * An own event has landed: it stays on top until it comes back.
+   * Marks a local event as landed. It stays in the overlay until it is pulled.
    *
-   * @param cameBack whether it has already
+   * @param cameBack whether it has been pulled already
    */
   void landed(String json, long number, long position, boolean cameBack) {
     NewEvent event = EventJson.read(json);
@@ -129,7 +128,7 @@ final class OpenSources {
     if (Intents.areIn(event.source())) {
       intents.landed(event.id(), position);
     }
-    // Of a source that was never opened here nothing is shown, so nothing must be kept on top.
+    // A source that was never opened has no view, so it needs no overlay.
     long pulled = store.source(event.source()).map(Kept::position).orElse(Long.MAX_VALUE);
     if (!cameBack && position > pulled) {
       store.landed(position, new Landed(identity.bufferId(), number, json));
@@ -140,7 +139,7 @@ final class OpenSources {
     }
   }
 
-  /** Puts the own events on top anew, after their numbers have changed. */
+  /** Rebuilds the overlays after the local events were renumbered. */
   void overlayAnew() {
     together(() -> open.values().forEach(this::overlay));
   }
@@ -171,9 +170,9 @@ final class OpenSources {
   // --- pulling ---
 
   /**
-   * Takes over what came from the log, unless it is from another log than the one known by now.
+   * Applies pulled items, unless they come from a log other than the current one.
    *
-   * @param names the sources that it is complete for
+   * @param names the sources that the items cover completely
    */
   void pulled(UUID log, Set<String> names, List<Pulled> items) {
     if (identity.learn(log)) {
@@ -262,7 +261,7 @@ final class OpenSources {
     store.scrubAtClose();
   }
 
-  /** Forgets what was pulled of one source, because events that followed it have expired. */
+  /** Discards a source's pulled state, because later events expired before they were pulled. */
   void reread(String name) {
     SourceState<?> source = open.get(name);
     if (source != null) {
@@ -282,8 +281,8 @@ final class OpenSources {
     for (Pulled.Recorded recorded : latest.events()) {
       keep(source, recorded);
       source.apply(recorded.event());
-      // A later page may be newer than the snapshot, which then lacks own events before this one.
-      // It comes again behind them.
+      // An event newer than the snapshot does not prove that earlier local events are included. It
+      // is pulled again after them.
       if (recorded.event().position() <= latest.asOf()) {
         cameBack(source, recorded.event());
       }
@@ -303,9 +302,9 @@ final class OpenSources {
   }
 
   /**
-   * An own event that comes back before its push was answered is in the merged state, and so are
-   * those of the source before it: they lie before it in the log, and where only the newest per key
-   * is read they never come back themselves.
+   * Removes from the overlay a local event that was pulled before its push was acknowledged. Also
+   * removes the source's earlier local events: they precede it in the log, and a latest-only read
+   * may never return them.
    */
   private void cameBack(SourceState<?> source, Event event) {
     intents.came(event);
@@ -322,9 +321,9 @@ final class OpenSources {
   }
 
   /**
-   * Whether an event of the log is the one that is queued under its number. Its origin alone does
-   * not say so: a copy of the file may have used the number for another, and then this one has not
-   * landed. Where the comparison errs, the push's answer tells.
+   * Whether a pulled event is the one queued under its sequence number. The origin alone is no
+   * proof, because a copy of the file may have used that number for another event. If this
+   * comparison is wrong, the push response corrects it.
    */
   private static boolean isSame(NewEvent queued, Event event) {
     return queued.source().equals(event.source())
@@ -342,12 +341,11 @@ final class OpenSources {
     store.source(source.name(), new Kept(source.number(), source.fold().kind(), position));
   }
 
-  /** Nothing is followed for now. */
   void notCaughtUp() {
     open.values().forEach(source -> source.caughtUp(false));
   }
 
-  /** Forgets what was pulled, because the log's head is below it. */
+  /** Discards all pulled state, because the log was replaced or its head is behind that state. */
   void rereadFromStart() {
     store
         .sources()

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.h2.mvstore.Cursor;
 
 /**
- * The buffer's own events until they have landed: numbered, in order, some of them refused by the
- * log. For the store thread only.
+ * The ordered queue of local events that have not landed, including rejected ones. Store thread
+ * only.
  */
 final class Outbox {
 
@@ -27,12 +27,6 @@ final class Outbox {
   private final long maxPending;
   private final TreeMap<Long, LocalProblem> rejected;
 
-  /**
-   * What is in the file.
-   *
-   * @param sources where its events show
-   * @param maxPending how many events may wait
-   */
   Outbox(BufferStore store, BufferIdentity identity, OpenSources sources, long maxPending) {
     this.store = store;
     this.identity = identity;
@@ -41,14 +35,14 @@ final class Outbox {
     this.rejected = new TreeMap<>(store.problems());
   }
 
-  /** How many numbers have not landed, and how many events are kept beside them as invalid. */
+  /** The number of queue entries, plus the invalid events stored outside the queue. */
   long pending() {
     return store.queueSize() + store.invalidCount();
   }
 
   // --- appending ---
 
-  /** Gives an event its number and queues it. */
+  /** Queues an event and returns its sequence number. */
   long append(NewEvent event, String json) {
     if (pending() >= maxPending) {
       throw new RefusedException(
@@ -68,14 +62,17 @@ final class Outbox {
     return number;
   }
 
-  /** Queues what is pushed for an intent. */
+  /** Queues an intent's event. */
   void append(NewEvent intent) {
     long unused = append(intent, EventJson.writeExactly(intent));
   }
 
   // --- pushing ---
 
-  /** The next run: at most so many events and bytes, but one in any case; none if none may go. */
+  /**
+   * Returns the next run within the limits, stopping at a rejected event. The first event may
+   * exceed {@code maxBytes}.
+   */
   PushRun nextRun(int maxEvents, int maxBytes) {
     List<String> events = new ArrayList<>();
     long first = 0;
@@ -96,7 +93,7 @@ final class Outbox {
     return new PushRun(identity.bufferId(), identity.logIdentity(), first, events);
   }
 
-  /** A run is about to be sent; returns the highest number that may have been sent before. */
+  /** Marks a run as possibly sent, and returns the previous high-water mark. */
   long sending(PushRun run) {
     long before = store.sentNumber();
     if (run.bufferId().equals(identity.bufferId()) && run.last() > before) {
@@ -105,26 +102,24 @@ final class Outbox {
     return before;
   }
 
-  /**
-   * The log had another copy's events under some numbers of a run; the others of it have landed.
-   */
+  /** Marks a run as landed, except for a range of numbers used by another copy of the buffer. */
   void landedBut(PushRun run, long first, long last) {
     for (long number = run.first();
         run.bufferId().equals(identity.bufferId()) && number <= run.last();
         number++) {
       if (number < first || number > last) {
-        // Position 0 keeps it from being held on top, from where a move would send it again.
+        // Position 0 keeps the event out of the overlay, from which a move would resend it.
         landed(number, 0);
       }
     }
   }
 
   /**
-   * Everything up to a number is in the log.
+   * Marks a run's events as landed, up to sequence number {@code through}.
    *
-   * @param positions where each of the run's events is; 0 for a void
-   * @return whether there are numbers in the log that this buffer has not given: another copy of
-   *     the buffer has used them
+   * @param positions the log position for each sequence number; 0 for a void
+   * @return whether the log has numbers that this buffer never assigned, so a copy must have used
+   *     them
    */
   boolean landed(PushRun run, long through, Map<Long, Long> positions) {
     if (!run.bufferId().equals(identity.bufferId())) {
@@ -149,9 +144,9 @@ final class Outbox {
     }
   }
 
-  // --- what the log refuses ---
+  // --- rejections ---
 
-  /** The log refuses the first event of a run for good. */
+  /** Records the permanent rejection of a run's first event. */
   void reject(PushRun run, LocalProblem problem) {
     long number = run.first();
     if (!run.bufferId().equals(identity.bufferId()) || store.queued(number).isEmpty()) {
@@ -159,12 +154,12 @@ final class Outbox {
     }
     Optional<NewEvent> intent = queuedEvent(number).filter(event -> Intents.areIn(event.source()));
     if (intent.isPresent()) {
-      // The refusal is its verdict, so it holds back nothing.
+      // The rejection is the intent's verdict, so it need not block later events.
       var unused = makeVoid(number);
       String reason = problem.code() + ": " + problem.detail();
       sources.together(() -> sources.intents().refused(intent.get().id(), reason));
     } else if (problem.rule().isPresent()) {
-      // It breaks its schema: its number goes out as a void, so that it holds back no other.
+      // Schema violation: push a void instead, so that later events are not blocked.
       makeVoid(number)
           .ifPresent(event -> store.putInvalid(new RejectedEvent(number, event, problem)));
     } else {
@@ -194,7 +189,7 @@ final class Outbox {
     return all;
   }
 
-  /** Makes a rejected event a void, which takes its number without an event. */
+  /** Replaces a rejected event with a void, which consumes its sequence number. */
   void discard(long number) {
     if (store.removeInvalid(number)) {
       return;
@@ -209,7 +204,7 @@ final class Outbox {
     var unused = makeVoid(number);
   }
 
-  /** Returns the event that had the number, which no longer shows. */
+  /** Voids a sequence number, removes its event from the overlay and returns that event. */
   private Optional<NewEvent> makeVoid(long number) {
     Optional<NewEvent> event = queuedEvent(number);
     store.enqueue(number, "");
@@ -217,7 +212,7 @@ final class Outbox {
     return event;
   }
 
-  /** Sends rejected events again; the invalid ones under new numbers, behind all others. */
+  /** Unblocks rejected events, and requeues schema violations at the end with new numbers. */
   void retryRejected() {
     rejected.clear();
     store.clearProblems();
@@ -232,9 +227,9 @@ final class Outbox {
     return all;
   }
 
-  // --- another buffer id ---
+  // --- buffer moves ---
 
-  /** Goes on under a new buffer id, with these events and no others. */
+  /** Switches to a new buffer id and replaces the queue with the given events. */
   void restart(List<String> events) {
     store.clearQueue();
     rejected.clear();
@@ -242,7 +237,7 @@ final class Outbox {
     for (String json : events) {
       store.enqueue(identity.nextNumber(), json);
     }
-    // Their old numbers will be given out again.
+    // Renumber the invalid events, because their old numbers will be reused.
     for (RejectedEvent invalid : takeInvalid()) {
       long number = identity.nextNumber();
       store.enqueue(number, "");

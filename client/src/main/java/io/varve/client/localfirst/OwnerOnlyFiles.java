@@ -14,23 +14,22 @@ final class OwnerOnlyFiles {
 
   private OwnerOnlyFiles() {}
 
-  /** Makes a directory, with its parents, unless it exists. */
   static void makeDirectory(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
       Files.createDirectories(directory);
     }
   }
 
-  /** Makes an empty file unless it exists. */
+  /** Creates an empty file unless it exists. */
   static void make(Path file) throws IOException {
     try {
       Files.createFile(file, mode(file));
     } catch (FileAlreadyExistsException e) {
-      // As it should be from the second start on.
+      // Expected on every start but the first.
     }
   }
 
-  /** Writes a whole file: afterwards it is on disk with all of the text, or not there at all. */
+  /** Writes a file atomically and durably. */
   static void write(Path file, String text) throws IOException {
     DurableFiles.replace(file, text.getBytes(StandardCharsets.UTF_8), mode(file));
   }

@@ -3,9 +3,9 @@ package io.varve.client.localfirst;
 import java.time.Duration;
 
 /**
- * How much is pushed at once, and how long it may take. Nobody can see how far an upload has come,
- * since buffers on the way take it whole. So pushes shrink until they are answered in time, and one
- * that cannot shrink is given longer each time. For the thread that pushes.
+ * Adapts the size and timeout of pushes to the link. Network buffers hide an upload's progress, so
+ * pushes shrink until they are answered in time, and one that cannot shrink gets a longer timeout
+ * on each attempt. Push thread only.
  */
 final class Pace {
   static final int MAX_BYTES = 1 << 20;
@@ -13,22 +13,20 @@ final class Pace {
   private static final int FIRST_BYTES = 128 << 10;
   private static final int MIN_BYTES = 2 << 10;
 
-  /** A link that is slower than 4 kbit/s counts as none. */
+  /** A link slower than 4 kbit/s is treated as down. */
   private static final long MAX_MILLIS_A_BYTE = 2;
 
   private final Duration timeout;
   private int bytes = FIRST_BYTES;
   private Duration patience;
 
-  /**
-   * @param timeout for an answer to a request of no size
-   */
+  /** Takes the base timeout, which applies to an empty request. */
   Pace(Duration timeout) {
     this.timeout = timeout;
     this.patience = timeout;
   }
 
-  /** The most bytes of the next push, unless one event is larger. */
+  /** The size limit of the next push; a single event may exceed it. */
   int bytes() {
     return bytes;
   }
@@ -48,7 +46,7 @@ final class Pace {
     }
   }
 
-  /** No answer has come: it was late, or something on the way has cut the request. */
+  /** Records a push that timed out or was cut off. */
   void unanswered(int size, Duration took) {
     if (took.compareTo(timeout(size)) >= 0) {
       patience = timeout(size).multipliedBy(2);

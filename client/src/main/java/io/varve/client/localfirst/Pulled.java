@@ -3,20 +3,20 @@ package io.varve.client.localfirst;
 import io.varve.client.Event;
 import java.util.List;
 
-/** What comes from the log, in order. */
+/** An item pulled from the log. Items arrive in log order. */
 sealed interface Pulled {
 
   /**
    * An event.
    *
-   * @param json as it came, which is what is kept
+   * @param json the JSON as received, which is stored unchanged
    */
   record Recorded(Event event, String json) implements Pulled {}
 
-  /** Everything that matches up to a position has come, and whether that was the head. */
+  /** All matching events up to a position have arrived; {@code caughtUp} if it was the head. */
   record UpTo(long position, boolean caughtUp) implements Pulled {}
 
-  /** The newest event of each key of a source as of a position, instead of what came before. */
+  /** A snapshot of a source's newest event per key, which replaces the earlier state. */
   record Latest(List<Recorded> events, long asOf) implements Pulled {
     public Latest {
       events = List.copyOf(events);

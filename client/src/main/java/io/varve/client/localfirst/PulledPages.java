@@ -7,10 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/**
- * Reads a source by pages up to the log's head, and takes over what comes. For the thread that
- * pulls.
- */
+/** Pages through a source up to the log's head and applies the results. Pull thread only. */
 final class PulledPages {
 
   private static final int MAX_EVENTS = 1_000;
@@ -18,7 +15,7 @@ final class PulledPages {
   private final Sync sync;
   private int limit = MAX_EVENTS;
 
-  /** What has come of the newest events of a source, in a log, before a page failed. */
+  /** A partly read snapshot, kept so that reading can resume after a failed page. */
   private record Begun(
       String source, UUID log, long asOf, String lastKey, List<Pulled.Recorded> events) {}
 
@@ -28,12 +25,12 @@ final class PulledPages {
     this.sync = sync;
   }
 
-  /** Reads all events behind a position; false: the log is another one, look again. */
+  /** Reads all events after a position; returns false if the log identity changed. */
   boolean events(String source, long from) throws GatewayException, InterruptedException {
     return events(source, from, Optional.empty());
   }
 
-  /** Forgets what was pulled of a source, and reads all that has not expired; answers alike. */
+  /** Reloads a source from its unexpired events; returns false if the log identity changed. */
   boolean anew(String source, boolean latestOnly) throws GatewayException, InterruptedException {
     if (latestOnly) {
       return latest(source);
@@ -43,7 +40,7 @@ final class PulledPages {
           ledger.sources().reread(source);
           return true;
         });
-    // Only now: a gateway that has not spoken of missing events may not know the parameter.
+    // Send "missing" only after the gateway has reported missing events: others may not support it.
     return events(source, 0, Optional.of(true));
   }
 
@@ -75,7 +72,7 @@ final class PulledPages {
     return true;
   }
 
-  /** Reads the newest event of each key; false: the log is another one, look again. */
+  /** Reads the newest event of each key; returns false if the log identity changed. */
   boolean latest(String source) throws GatewayException, InterruptedException {
     Optional<UUID> log = sync.logIdentity();
     begun =

@@ -11,26 +11,25 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One event stream of a gateway, from its hello to its end: takes over what comes, and does what
- * the gateway asks for. For the thread that pulls.
+ * Consumes one gateway event stream, applying its events and control messages. Pull thread only.
  */
 final class PulledStream {
 
-  /** How many events are taken over together. */
+  /** How many events are applied together. */
   private static final int BATCH = 500;
 
   private static final long DEFAULT_RETRY_MILLIS = 1_000;
   private static final long MAX_RETRY_MILLIS = 30_000;
 
   /**
-   * Counts streams in a row that a gateway has ended without sending an event: after too many, its
-   * wish for another one is taken for a failure.
+   * Counts consecutive streams that a gateway ended without sending an event. Beyond a limit, a
+   * request to reconnect is treated as a failure.
    */
   static final class Streak {
     private static final int MAX = 3;
     private int streams;
 
-    /** Counts one more; whether that is one too many. Then the next is the first again. */
+    /** Counts a stream; returns true and resets the count if the limit is exceeded. */
     boolean isTooLong(boolean sentSomething) {
       streams = sentSomething ? 0 : streams + 1;
       if (streams <= MAX) {
@@ -54,11 +53,11 @@ final class PulledStream {
   private boolean over;
 
   /**
-   * Nothing has come yet.
+   * Creates a consumer for one stream.
    *
-   * @param streak goes from one stream to the next
-   * @param silence after how long without a byte the stream is given up
-   * @param open the sources that it is about
+   * @param streak shared by successive streams
+   * @param silence the idle timeout
+   * @param open the sources that the stream covers
    */
   PulledStream(
       Sync sync,
@@ -77,15 +76,15 @@ final class PulledStream {
     this.open = open;
   }
 
-  /** How long to wait before the next stream, as the gateway wants it. */
+  /** The reconnect delay requested by the gateway, capped. */
   long retryMillis() {
     return Math.min(MAX_RETRY_MILLIS, parser.retryMillis().orElse(DEFAULT_RETRY_MILLIS));
   }
 
   /**
-   * Follows it until it ends well.
+   * Consumes the stream until it ends normally.
    *
-   * @throws GatewayException if it ends otherwise
+   * @throws GatewayException if it fails
    */
   void follow(ByteQueue body, ExpiryChecks expiry) throws GatewayException, InterruptedException {
     while (!over) {
@@ -96,10 +95,10 @@ final class PulledStream {
                 () -> GatewayException.invalidAnswer("the stream does not begin with hello"));
         List<Pulled> batch = List.copyOf(items);
         items.clear();
-        // Until it is taken over, nothing more is asked for: the gateway slows down.
+        // Blocks until the batch is applied, which puts backpressure on the gateway.
         sync.take(from, open.keySet(), batch);
       }
-      // Heartbeats bring an idle stream here. Events wait for one check at most.
+      // An idle stream gets here on each heartbeat. Events are delayed by at most one check.
       boolean checks = !over;
       while (checks) {
         checks = expiry.checkNext() && !body.ready();
@@ -147,7 +146,7 @@ final class PulledStream {
       }
       case "problem" ->
           throw Answers.problem(200, HttpHeaders.of(Map.of(), (a, b) -> true), message.data());
-      default -> {} // A newer gateway's.
+      default -> {} // Unknown message from a newer gateway.
     }
   }
 
@@ -168,7 +167,7 @@ final class PulledStream {
     }
   }
 
-  /** The stream ends well, and another takes its place. */
+  /** Ends this stream normally so that the caller reconnects. */
   private void again(SseMessage message, long waitMillis)
       throws GatewayException, InterruptedException {
     over = true;
@@ -178,7 +177,7 @@ final class PulledStream {
     Thread.sleep(waitMillis);
   }
 
-  /** The log is another one, or shorter than what was pulled of it. */
+  /** Handles a reset: the log was replaced, or its head is behind the pulled position. */
   private void reset() throws GatewayException, InterruptedException {
     over = true;
     items.clear();

@@ -10,12 +10,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pulls the open sources: brings those that are behind up by pages, then follows all of them on one
- * event stream. Used by one thread.
+ * Pulls the open sources: pages through lagging ones, then follows all on one event stream. Used by
+ * one thread.
  */
 final class Pulling implements SyncLoop.Round {
 
-  /** A stream that lasted so long was a good one: the next is not a repetition of a failure. */
+  /** A stream that lasted this long counts as a success and resets the backoff. */
   private static final long GOOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final String MISSING = "EVENTS_MISSING";
@@ -28,9 +28,7 @@ final class Pulling implements SyncLoop.Round {
   private final Refusals refusals = new Refusals();
   private final PulledStream.Streak streak = new PulledStream.Streak();
 
-  /**
-   * @param silence after how long without a byte a stream is given up
-   */
+  /** Uses {@code silence} as the streams' idle timeout. */
   Pulling(Sync sync, LoopState loop, Duration silence, Duration expiryInterval) {
     this.sync = sync;
     this.loop = loop;
@@ -39,17 +37,17 @@ final class Pulling implements SyncLoop.Round {
     this.pages = new PulledPages(sync);
   }
 
-  /** A source that is opened is asked for at once, whatever it was told before. Any thread. */
+  /** Clears a source's read denial so that it is requested again. Callable from any thread. */
   void admit(String source) {
     refusals.remove(source);
   }
 
-  /** Why a source is not read; empty = it is. Any thread. */
+  /** Returns why reading a source is denied, if it is. Callable from any thread. */
   Optional<LocalProblem> refusal(String source) {
     return refusals.of(source);
   }
 
-  /** Everything is asked for at once. Any thread. */
+  /** Clears all read denials. Callable from any thread. */
   void admitAll() {
     refusals.removeAll();
   }
@@ -80,7 +78,7 @@ final class Pulling implements SyncLoop.Round {
 
   // --- pages ---
 
-  /** Brings all sources to about the same position; false: look at everything again. */
+  /** Brings all sources to about the same position; returns false if the round must restart. */
   private boolean catchUp(Map<String, Followed> open)
       throws GatewayException, InterruptedException {
     long newest = open.values().stream().mapToLong(Followed::position).max().orElse(0);
@@ -105,7 +103,7 @@ final class Pulling implements SyncLoop.Round {
       if (!refusesSource(e)) {
         return changedLog(e);
       }
-      // One source that may not be read is no reason to show nothing of the others.
+      // One denied source must not block the others.
       refusals.add(source, e.problem());
       loop.link(Link.upBut(e.problem()));
       return false;
@@ -124,7 +122,7 @@ final class Pulling implements SyncLoop.Round {
     }
   }
 
-  /** Whether it is a source that is refused, and not this client, nor for now. */
+  /** Whether the error denies a source, rather than being temporary or about the client. */
   private static boolean refusesSource(GatewayException e) {
     return e.status() == 400 || e.code().equals("PERMISSION_DENIED");
   }
@@ -156,7 +154,7 @@ final class Pulling implements SyncLoop.Round {
     } catch (GatewayException e) {
       ended(open, e, System.nanoTime() - began, stream.retryMillis());
     } finally {
-      // Not waited for: an interrupt may have brought us here.
+      // Do not wait: the thread may have been interrupted.
       sync.changeLater(ledger -> ledger.sources().notCaughtUp());
     }
   }
@@ -168,7 +166,7 @@ final class Pulling implements SyncLoop.Round {
       return;
     }
     if (e.code().equals(MISSING)) {
-      // Pages find out in which source.
+      // Paged reads identify the affected source.
       for (Map.Entry<String, Followed> entry : sync.read(Pulling::open).entrySet()) {
         if (open.containsKey(entry.getKey()) && !catchUp(entry.getKey(), entry.getValue(), 0)) {
           break;
@@ -185,11 +183,11 @@ final class Pulling implements SyncLoop.Round {
       throw e;
     }
     loop.link(Link.down(e.problem()));
-    // Everybody else was cut off as well: do not all come back at once.
+    // Other clients were disconnected too: add jitter to avoid a reconnect storm.
     Thread.sleep(ThreadLocalRandom.current().nextLong(1 + retryMillis));
   }
 
-  /** The whole stream is refused: find out for which source. */
+  /** Finds the sources that caused the stream to be denied. */
   private void refuse(Map<String, Followed> open, GatewayException e)
       throws GatewayException, InterruptedException {
     int before = refusals.size();

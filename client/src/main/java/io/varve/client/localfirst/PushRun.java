@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * What to push next: neighbouring numbers.
+ * A batch of events with consecutive sequence numbers.
  *
- * @param bufferId whose numbers they are
- * @param logIdentity the log they are meant for, once known
- * @param first the number of the first
- * @param events event JSON; an empty text is a void
+ * @param bufferId the buffer id that scopes the numbers
+ * @param logIdentity the target log, once known
+ * @param first the first sequence number
+ * @param events the JSON of each event; an empty string is a void
  */
 record PushRun(String bufferId, Optional<UUID> logIdentity, long first, List<String> events) {
 

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Pushes what is queued, one run after the other, in order. Used by one thread. */
+/** Pushes queued events in order, one run at a time. Used by one thread. */
 final class Pushing implements SyncLoop.Round {
 
-  /** How much goes out in one request. */
+  /** The maximum number of events per request. */
   static final int MAX_EVENTS = 500;
 
   private final Sync sync;
@@ -63,7 +63,7 @@ final class Pushing implements SyncLoop.Round {
     long uncompared =
         answer.byName().containsKey("uncomparedThrough") ? answer.number("uncomparedThrough") : 0;
     if (uncompared > sent) {
-      // The log had numbers that never left this file: it is a copy of an older self.
+      // The log has numbers that this file never sent, so the file is an outdated copy.
       sync.change(
           ledger -> {
             ledger.outbox().landedBut(run, sent + 1, uncompared);
@@ -120,12 +120,12 @@ final class Pushing implements SyncLoop.Round {
       case "SEQUENCE_GAP" -> {
         long expected = e.expectedSeq().orElseThrow(() -> e);
         if (expected >= run.first()) {
-          throw e; // Not a gap: whoever says so is confused.
+          throw e; // Not a gap: the response is inconsistent.
         }
         sync.changeBuffer(run, e.code(), expected - 1);
       }
       case "ORIGIN_DIVERGED" -> {
-        // Those before the first that differs have landed: find it.
+        // Bisect to find the first diverging event; the earlier ones have landed.
         if (run.size() > 1) {
           limit = run.size() / 2;
         } else {
@@ -144,7 +144,7 @@ final class Pushing implements SyncLoop.Round {
         if (number.isEmpty()) {
           limit = run.size() / 2;
         } else if (number.getAsLong() > run.first()) {
-          // Those before it go first; then it is refused as the first of its run.
+          // Push the preceding events first, so that the rejected one starts the next run.
           limit = (int) (number.getAsLong() - run.first());
         } else {
           reject(run, e);
@@ -154,7 +154,7 @@ final class Pushing implements SyncLoop.Round {
     }
   }
 
-  /** Holds the first event of a run as rejected. */
+  /** Marks the first event of a run as rejected. */
   private void reject(PushRun run, GatewayException e) throws InterruptedException {
     sync.change(
         ledger -> {
@@ -164,10 +164,10 @@ final class Pushing implements SyncLoop.Round {
     limit = MAX_EVENTS;
   }
 
-  /** Whether it is an event that is refused for good, and not this client, nor for now. */
+  /** Whether the error rejects an event, rather than being temporary or about the client. */
   private static boolean refusesAnEvent(PushRun run, GatewayException e) {
     if (e.status() == 413) {
-      return true; // Also a proxy's, which knows no codes.
+      return true; // May come from a proxy, which sends no error code.
     }
     return switch (e.code()) {
       case "INVALID_ARGUMENT", "PERMISSION_DENIED" ->
@@ -177,7 +177,7 @@ final class Pushing implements SyncLoop.Round {
     };
   }
 
-  /** Asks what became of an intent whose verdict may have been missed; false if there is none. */
+  /** Looks up one verdict that may have been missed; returns false if no lookup is due. */
   private boolean askForAVerdict() throws GatewayException, InterruptedException {
     Optional<IntentBook.Question> question =
         sync.read(ledger -> ledger.sources().intents().question());
@@ -210,7 +210,7 @@ final class Pushing implements SyncLoop.Round {
     return true;
   }
 
-  /** With nothing to push: whether a gateway lets this client in, and what the log has of it. */
+  /** With nothing to push, checks gateway access and the log's last number for this buffer. */
   private void sayHello(PushRun run) throws GatewayException, InterruptedException {
     Answers.Fields origin = sync.origin(run.bufferId());
     if (!sync.requireSameLog(origin.logIdentity())) {

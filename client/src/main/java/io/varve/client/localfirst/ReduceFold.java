@@ -8,8 +8,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fold of the application's own. All events of the source are kept, so that the state is made
- * again when the file is opened, by whatever the function is by then.
+ * A fold with an application-supplied reducer. Stores all of the source's events, so that the state
+ * can be rebuilt on open even if the reducer has changed.
  */
 final class ReduceFold<S> implements Fold<S> {
 
@@ -53,7 +53,7 @@ final class ReduceFold<S> implements Fold<S> {
     try {
       merged = next(merged, LocalEvent.of(event));
     } catch (RuntimeException e) {
-      // The function's mistake must not stop what other sources, and the push, need to go on.
+      // A reducer bug must not stop other sources or the push loop.
       failure =
           new LocalBufferException(
               "reduce failed at position " + event.position() + " of " + event.source() + ": " + e,

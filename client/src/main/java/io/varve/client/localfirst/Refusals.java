@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The open sources that this client may not read: each is left alone for a while. Thread-safe,
- * since an application may want them to be tried at once.
+ * The open sources that this client may not read, each with a retry time. Thread-safe, because the
+ * application can force an immediate retry.
  */
 final class Refusals {
 
-  /** How long a source is left alone. */
+  /** The delay before a denied source is retried. */
   static final long NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private record Refusal(LocalProblem problem, long untilNanos) {}
@@ -23,7 +23,6 @@ final class Refusals {
     bySource.put(source, new Refusal(problem, System.nanoTime() + NANOS));
   }
 
-  /** A source may be asked for, whatever was said of it. */
   void remove(String source) {
     bySource.remove(source);
   }
@@ -32,7 +31,7 @@ final class Refusals {
     bySource.clear();
   }
 
-  /** Drops those that are over, and those of sources that are not open any more. */
+  /** Drops expired denials and those of closed sources. */
   void expire(Set<String> open) {
     long now = System.nanoTime();
     bySource.values().removeIf(refusal -> refusal.untilNanos() - now <= 0);
@@ -47,13 +46,12 @@ final class Refusals {
     return bySource.size();
   }
 
-  /** What to say of the link: that something is refused, if so. */
+  /** Returns a link state that reports a denial, or {@code otherwise} if there is none. */
   Link linkOr(Link otherwise) {
     Optional<Refusal> any = bySource.values().stream().findFirst();
     return any.map(refusal -> Link.upBut(refusal.problem())).orElse(otherwise);
   }
 
-  /** Why a source is not read; empty = it is. */
   Optional<LocalProblem> of(String source) {
     return Optional.ofNullable(bySource.get(source)).map(Refusal::problem);
   }

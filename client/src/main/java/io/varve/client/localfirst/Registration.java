@@ -1,10 +1,10 @@
 package io.varve.client.localfirst;
 
-/** A listener that is registered. Thread-safe. */
+/** A handle for removing a listener. Thread-safe. */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
 
-  /** No call starts after this; one under way runs to its end. Idempotent. */
+  /** Removes the listener. A notification already in progress may still complete. Idempotent. */
   @Override
   void close();
 }

@@ -4,14 +4,14 @@ import io.varve.client.NewEvent;
 import java.util.Objects;
 
 /**
- * An event that the log refuses for good: too large, invalid, or not granted. It stays visible, and
- * what was appended after it waits, until it is {@linkplain LocalBuffer#discard discarded} or
- * {@linkplain LocalBuffer#retry tried again}. One that breaks its schema, whose problem has a
- * {@linkplain LocalProblem#rule rule}, no longer shows and holds back no other.
+ * An event that the log has permanently rejected as too large, invalid or not permitted. It stays
+ * in the local state and blocks later events until it is {@linkplain LocalBuffer#discard discarded}
+ * or {@linkplain LocalBuffer#retry retried}. An event that violates its schema (its problem has a
+ * {@linkplain LocalProblem#rule rule}) instead leaves the local state and blocks nothing.
  *
- * @param clientSequence its number in the buffer
+ * @param clientSequence the event's sequence number in the buffer
  * @param event the event
- * @param problem why it is refused
+ * @param problem the reason for the rejection
  */
 public record RejectedEvent(long clientSequence, NewEvent event, LocalProblem problem) {
   public RejectedEvent {

@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** Tells a loop that there is something to look at. Thread-safe. */
+/** Wakes a loop when there is new work. Thread-safe. */
 final class Signal {
 
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition raised = lock.newCondition();
   private long count;
 
-  /** How often it was raised: ask before looking, then wait for more than that. */
+  /** The number of signals so far. Read it before checking for work, to avoid a lost wake-up. */
   long count() {
     lock.lock();
     try {
@@ -31,7 +31,7 @@ final class Signal {
     }
   }
 
-  /** Waits until it has been raised since {@code seen}, or a time has passed. */
+  /** Waits until the count differs from {@code seen} or the timeout expires. */
   void await(long seen, long nanos) throws InterruptedException {
     long left = nanos;
     lock.lockInterruptibly();
@@ -44,7 +44,7 @@ final class Signal {
     }
   }
 
-  /** As long as it takes: any wake-up is as good as another. */
+  /** Waits for up to an hour; a spurious wake-up is harmless. */
   void await(long seen) throws InterruptedException {
     await(seen, TimeUnit.HOURS.toNanos(1));
   }

@@ -10,10 +10,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An open source: the merged state, and on top of it the buffer's own events that have not come
- * back. Changed by the store thread, read by any; a lock keeps a view from mixing two moments.
+ * An open source's merged (pulled) state and its overlay of local events. Written by the store
+ * thread and read by any thread; a lock keeps views consistent.
  *
- * @param <S> the state's type
+ * @param <S> the state type
  */
 final class SourceState<S> {
 
@@ -56,14 +56,13 @@ final class SourceState<S> {
     return locked(() -> caughtUp);
   }
 
-  /** What it looks like now. */
   LocalView<S> view() {
     lock.lock();
     try {
       LocalView<S> known = view;
       if (known == null) {
         List<LocalEvent> overlay = new ArrayList<>(landed.values());
-        // Events that have landed lie before those that have not.
+        // Landed events precede queued ones.
         overlay.addAll(queued.values());
         overlay.addAll(wishes);
         known = new LocalView<>(fold.with(overlay), queued.size(), position, caughtUp);
@@ -75,7 +74,7 @@ final class SourceState<S> {
     }
   }
 
-  /** Whether anything changed since this was last asked. */
+  /** Returns and clears the changed flag. */
   boolean takeChanged() {
     lock.lock();
     try {
@@ -87,9 +86,9 @@ final class SourceState<S> {
     }
   }
 
-  // --- the store thread's ---
+  // --- store thread only ---
 
-  /** Until {@link #release}, others see this as it is now: what follows is one change. */
+  /** Blocks readers until {@link #release}, so that several changes appear atomic. */
   void hold() {
     lock.lock();
   }
@@ -98,7 +97,7 @@ final class SourceState<S> {
     lock.unlock();
   }
 
-  /** An event that is read from the file, at the start. */
+  /** Applies an event loaded from the file. */
   void restore(Event event) {
     change(() -> fold.apply(event));
   }
@@ -112,7 +111,7 @@ final class SourceState<S> {
         });
   }
 
-  /** Forgets the merged state only: a newer one of all keys follows. */
+  /** Clears only the merged state, before it is rebuilt. */
   void resetMerged() {
     change(fold::reset);
   }
@@ -129,10 +128,7 @@ final class SourceState<S> {
     change(() -> fold.apply(event));
   }
 
-  /**
-   * Everything up to here is in the merged state; what landed up to here is no longer on top:
-   * returned.
-   */
+  /** Advances the position and drops the overlay events that it covers; returns their positions. */
   List<Long> position(long upTo) {
     lock.lock();
     try {
@@ -179,14 +175,14 @@ final class SourceState<S> {
     }
   }
 
-  /** Takes what is queued up to a number, that included, off the top; returns those numbers. */
+  /** Removes queued events through {@code number} from the overlay; returns their numbers. */
   List<Long> dequeuedThrough(long number) {
     List<Long> numbers = List.copyOf(queued.headMap(number, true).keySet());
     numbers.forEach(this::dequeued);
     return numbers;
   }
 
-  /** The pending intents that show here, on top of all else. */
+  /** Sets the intents' optimistic events, which are applied last. */
   void wishes(List<LocalEvent> now) {
     if (!now.equals(wishes)) {
       change(() -> wishes = now);

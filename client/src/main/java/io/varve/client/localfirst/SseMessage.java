@@ -1,10 +1,10 @@
 package io.varve.client.localfirst;
 
 /**
- * One message of an event stream.
+ * One Server-Sent Events message.
  *
- * @param event its name; {@code message} when it has none
- * @param data its lines, joined by line feeds
- * @param id the last id that the stream had named by then; empty = none yet
+ * @param event the event name; {@code message} by default
+ * @param data the data lines, joined by line feeds
+ * @param id the stream's last event id; empty if none yet
  */
 record SseMessage(String event, String data, String id) {}

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Reads an event stream as the HTML standard (section 9.2.6, "Interpreting an event stream") says:
- * fed with bytes, split anywhere; lines end with LF, CR or CR LF; comments, unknown fields and a
- * leading byte order mark are read over. Bounded: a message may have {@link #MAX_MESSAGE_BYTES}.
+ * An incremental Server-Sent Events parser (HTML standard, section 9.2.6, "Interpreting an event
+ * stream"). Input may be split anywhere, and lines end with LF, CR or CR LF. Skips comments,
+ * unknown fields and a leading byte order mark. Messages are limited to {@link #MAX_MESSAGE_BYTES}.
  * Not thread-safe.
  */
 final class SseParser {
 
-  /** A log's event has at most 1 MiB of payload, a third more as base64, and labels. */
+  /** Fits an event's payload (at most 1 MiB, a third more in base64) and its labels. */
   static final int MAX_MESSAGE_BYTES = 8 << 20;
 
   private static final byte[] BOM = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
@@ -58,7 +58,7 @@ final class SseParser {
     return complete;
   }
 
-  /** How long to wait before connecting again, if the stream has said so. */
+  /** The reconnect delay, if the stream has specified one. */
   OptionalLong retryMillis() {
     return retryMillis;
   }
@@ -78,7 +78,7 @@ final class SseParser {
     }
     int colon = text.indexOf(':');
     if (colon == 0) {
-      // A comment; it belongs to no message, so that heartbeats never add up to a long one.
+      // Comments between messages (heartbeats) must not count towards the size limit.
       messageBytes = data.length() == 0 && event.isEmpty() ? 0 : messageBytes;
       return;
     }
@@ -97,7 +97,7 @@ final class SseParser {
         }
       }
       case "retry" -> {
-        // More digits would not be milliseconds anybody waits.
+        // Ignore implausibly long delays.
         if (value.matches("[0-9]{1,9}")) {
           retryMillis = OptionalLong.of(Long.parseLong(value));
         }

@@ -12,20 +12,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that changes the file and what is kept in memory of it. Whatever has queued while
- * the last commit was under way is done together and committed together: the more there is to do,
- * the fewer syncs an event costs. It is never interrupted. Thread-safe.
+ * The single thread that changes the buffer file and its in-memory state. Uses group commit: tasks
+ * queued during one commit share the next, so higher load means fewer fsyncs per event. The thread
+ * is never interrupted. Thread-safe.
  */
 final class StoreThread {
 
-  /** How many tasks share a commit at most: bounds what one commit writes. */
+  /** The maximum number of tasks per commit, which bounds its size. */
   private static final int BATCH = 1_024;
 
   private final BufferStore store;
   private final Runnable afterCommit;
   private final Consumer<LocalBufferException> onFailure;
   private final Thread thread;
-  // Bounded by who submits: appends up to the buffer's limit, and one task of each loop.
+  // Bounded by the submitters: appends up to the buffer's limit, and one task per loop.
   private final LinkedBlockingQueue<Task<?>> tasks = new LinkedBlockingQueue<>();
   private final ReentrantLock submitting = new ReentrantLock();
   private boolean closing;
@@ -53,10 +53,10 @@ final class StoreThread {
   }
 
   /**
-   * Runs something and commits what it changed before the future completes.
+   * Runs a task and commits its changes before the future completes.
    *
-   * @param durable whether the commit must be on disk by then
-   * @param work changes nothing if it throws
+   * @param durable whether the commit must also be fsynced
+   * @param work must change nothing if it throws
    */
   <T> CompletableFuture<T> submit(boolean durable, Supplier<T> work) {
     Task<T> task = new Task<>(durable, work, new CompletableFuture<>());
@@ -78,14 +78,14 @@ final class StoreThread {
     return await(submit(durable, work));
   }
 
-  /** Waits for something that was submitted. */
+  /** Waits for a submitted task. */
   <T> T await(CompletableFuture<T> future) {
     if (isCurrent()) {
       throw new IllegalStateException(
           "called by a reduce function, which must not append, open or close");
     }
     try {
-      // Not ended by an interrupt: what was handed to the file is in it, whoever waits for that.
+      // Wait uninterruptibly: the task is committed whether or not the caller waits.
       return future.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof RuntimeException cause) {
@@ -95,7 +95,7 @@ final class StoreThread {
     }
   }
 
-  /** Finishes what was submitted, closes the file, and waits for that. Idempotent. */
+  /** Waits until the submitted tasks have finished and the file is closed. Idempotent. */
   void close() {
     submitting.lock();
     try {
@@ -149,7 +149,7 @@ final class StoreThread {
       } catch (LocalBufferException e) {
         broken = e;
       } catch (RuntimeException e) {
-        // MVStore's, or a mistake of ours: what is in memory may not be what is in the file.
+        // An MVStore failure or a bug: the in-memory state may no longer match the file.
         broken = new LocalBufferException("the buffer's file failed: " + e.getMessage(), e);
       }
     }
@@ -198,7 +198,7 @@ final class StoreThread {
     }
   }
 
-  /** What a task throws that has changed nothing: only its own caller is told. */
+  /** Thrown by a task that has changed nothing; fails only that task. */
   static final class RefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What pushing and pulling have in common: the gateways, the way to the ledger, and what to do when
- * the log or the buffer is not what it was. Thread-safe.
+ * Shared by the push and pull loops: gateway access, ledger access, and recovery when the log and
+ * the buffer diverge. Thread-safe.
  */
 final class Sync {
 
@@ -24,9 +24,7 @@ final class Sync {
   private final String clientId;
   private final Consumer<BufferMove> moved;
 
-  /**
-   * @param moved told when the buffer goes on under another id, by the store thread
-   */
+  /** Calls {@code moved} on the store thread when the buffer id changes. */
   Sync(
       Gateways gateways,
       StoreThread storeThread,
@@ -52,20 +50,20 @@ final class Sync {
     return on(false, what);
   }
 
-  /** Changes something that need not be on disk: if it is lost, it is found out again. */
+  /** Applies a change without an fsync; for state that can be fetched again after a crash. */
   <T> T change(Function<Ledger, T> what) throws InterruptedException {
     return on(false, what);
   }
 
-  /** Changes something that is on disk when this returns. */
+  /** Applies a change durably. */
   <T> T changeForGood(Function<Ledger, T> what) throws InterruptedException {
     return on(true, what);
   }
 
   /**
-   * Takes over what came from the log.
+   * Applies pulled items.
    *
-   * @param names the sources that it is complete for
+   * @param names the sources that the items cover completely
    */
   void take(UUID identity, Set<String> names, List<Pulled> items) throws InterruptedException {
     change(
@@ -75,7 +73,7 @@ final class Sync {
         });
   }
 
-  /** Changes something without waiting for it. */
+  /** Applies a change asynchronously. */
   void changeLater(Consumer<Ledger> what) {
     var unused =
         storeThread.submit(
@@ -102,7 +100,7 @@ final class Sync {
     }
   }
 
-  /** How far the log has a buffer's events, in whatever log there is now. */
+  /** Fetches a buffer's last landed sequence number, whatever the log's current identity. */
   Answers.Fields origin(String bufferId) throws GatewayException, InterruptedException {
     return Answers.fields(
         gateways.get(
@@ -110,7 +108,9 @@ final class Sync {
                 + new Gateways.Query().add("bufferId", bufferId).add("clientId", clientId)));
   }
 
-  /** Learns the log's identity, or goes over to the other log: then false, and look again. */
+  /**
+   * Records the log identity. If it changed, switches logs and returns false to restart the round.
+   */
   boolean requireSameLog(UUID identity) throws GatewayException, InterruptedException {
     Optional<UUID> known =
         change(
@@ -126,11 +126,11 @@ final class Sync {
   }
 
   /**
-   * The log seems to have another identity: asks, and goes over to it. Afterwards the caller looks
-   * again at everything.
+   * Verifies a suspected change of log identity and switches to the new log. The caller must then
+   * restart its round.
    *
-   * @param believed the identity the caller took it to have; if it is not what is known by now, the
-   *     other loop was faster
+   * @param believed the identity that the caller assumed; if it is no longer current, the other
+   *     loop has already switched
    */
   void changeLog(Optional<UUID> believed) throws GatewayException, InterruptedException {
     changing.lockInterruptibly();
@@ -171,7 +171,7 @@ final class Sync {
         });
   }
 
-  /** This buffer's numbers no longer fit the log's. */
+  /** Switches to a new buffer id because the sequence numbers no longer match the log. */
   void changeBuffer(PushRun run, String reason, long through) throws InterruptedException {
     on(
         true,

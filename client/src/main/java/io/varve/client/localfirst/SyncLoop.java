@@ -8,9 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that does one round of work after the other until it is closed, and waits longer after
- * each failure in a row. An interrupt is not an end: it says that there is something new to look
- * at. Thread-safe.
+ * A thread that repeats a round of work until closed, with exponential backoff after failures. An
+ * interrupt restarts the round rather than stopping the thread. Thread-safe.
  */
 final class SyncLoop {
   private static final Logger LOG = LoggerFactory.getLogger(SyncLoop.class);
@@ -23,10 +22,9 @@ final class SyncLoop {
   private volatile boolean closed;
 
   /**
-   * A loop that waits to be started.
+   * Creates a loop without starting it.
    *
-   * @param retry how to wait after failures
-   * @param offline whether to do nothing for now; {@link #interrupt} after it has changed
+   * @param offline whether to pause; call {@link #interrupt} after it changes
    */
   SyncLoop(String name, LoopState state, Round round, RetryPolicy retry, BooleanSupplier offline) {
     this.state = state;
@@ -41,19 +39,19 @@ final class SyncLoop {
     thread.start();
   }
 
-  /** Cuts short whatever is under way: look again. */
+  /** Aborts the current round or backoff and starts a new round. */
   void interrupt() {
     state.signal().raise();
     thread.interrupt();
   }
 
-  /** Ends it; {@link #join} waits for that. */
+  /** Stops the loop; {@link #join} waits for it to exit. */
   void close() {
     closed = true;
     interrupt();
   }
 
-  /** Waits until the loop has ended, whatever interrupts the caller. */
+  /** Waits uninterruptibly for the loop to exit. */
   void join() {
     Threads.join(thread);
   }
@@ -82,17 +80,17 @@ final class SyncLoop {
           pause(backoff.nextNanos(0));
         }
       } catch (InterruptedException e) {
-        // Look again.
+        // Start the next round.
       }
     }
   }
 
-  /** New events to send are no reason to ask a gateway sooner that has just failed. */
+  /** Ignores the signal: new events are no reason to retry a failing gateway sooner. */
   private void pause(long nanos) throws InterruptedException {
     Thread.sleep(nanos / 1_000_000, (int) (nanos % 1_000_000));
   }
 
-  /** One round: returns when there is reason to look again. */
+  /** One round of work; returns when the next round should start. */
   @FunctionalInterface
   interface Round {
     void perform(long seen) throws GatewayException, InterruptedException;

@@ -1,11 +1,11 @@
 package io.varve.client.localfirst;
 
-/** Waiting for threads. */
+/** Thread utilities. */
 final class Threads {
 
   private Threads() {}
 
-  /** Waits until a thread has ended; an interrupt meanwhile is passed on to the caller then. */
+  /** Joins a thread uninterruptibly, then restores the caller's interrupt flag. */
   static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {

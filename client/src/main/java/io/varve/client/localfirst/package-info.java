@@ -1,12 +1,11 @@
 /**
- * Local-first: write and read while offline, synchronize exactly once through a gateway.
+ * Local-first: write and read while offline, and synchronize exactly once through a gateway.
  *
- * <p>A {@link io.varve.client.localfirst.LocalBuffer} keeps what a device or a service appends in a
- * file of its own, numbers it, and pushes it in that order whenever a gateway answers; the log
- * takes every number once, however often it is sent. A {@link
- * io.varve.client.localfirst.LocalSource} shows an event source as the log has it, with the
- * buffer's own events on top until they come back from the log. Everybody who has pulled the same
- * events shows the same state.
+ * <p>A {@link io.varve.client.localfirst.LocalBuffer} stores the events of a device or service in a
+ * local file, assigns sequence numbers, and pushes them in order whenever a gateway is reachable.
+ * The log deduplicates retries by sequence number. A {@link io.varve.client.localfirst.LocalSource}
+ * holds the state pulled from an event source, overlaid with local events until they are pulled
+ * back from the log. Clients that have pulled the same events have the same state.
  *
  * <pre>{@code
  * try (LocalBuffer buffer =
