@@ -30,15 +30,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Makes the calls about consumer groups. */
+/** Implements {@link Groups} with the group service's RPCs. */
 final class DefaultGroups implements Groups {
-  /** A long wait is made of short ones, so that a lost node or caller is noticed soon. */
+  /** A long wait is split into short polls, so that a lost node or caller is noticed soon. */
   private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
 
   private final WaitingCalls calls;
   private final SharedParts shared;
 
-  /** Without a group's own name. */
+  /** The log or log prefix; the group name is unset. */
   private final GroupName logs;
 
   DefaultGroups(WaitingCalls calls, GroupName logs) {
@@ -225,7 +225,7 @@ final class DefaultGroups implements Groups {
                                 0,
                                 Math.min(untilNanos - System.nanoTime(), LONGEST_POLL.toNanos())))))
                 .build();
-    // An attempt has a third of the deadline.
+    // Each attempt gets a third of the deadline, which must cover one poll.
     Duration deadline = shared.settings.deadline().plus(LONGEST_POLL.multipliedBy(3));
     var unused =
         shared
@@ -245,7 +245,7 @@ final class DefaultGroups implements Groups {
                       && untilNanos - System.nanoTime() > 0) {
                     poll(request, untilNanos, result);
                   } else if (!result.complete(deliveries) && !deliveries.isEmpty()) {
-                    // If this fails too, their time passes.
+                    // The caller is gone. If handing back fails too, the deliveries time out.
                     var unusedReceipt =
                         answerAsync(
                             request.getJoin().getGroup().getName(),

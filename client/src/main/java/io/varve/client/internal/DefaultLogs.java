@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Makes, lists and drops logs. */
+/** Creates, lists and drops logs. */
 final class DefaultLogs implements Logs {
-  /** As many as a node takes in one call. */
+  /** A node's limit per request. */
   private static final int NAMES_AT_A_TIME = 1_000;
 
   private final SharedParts shared;
@@ -70,7 +70,7 @@ final class DefaultLogs implements Logs {
 
   @Override
   public CompletableFuture<Optional<LogDescription>> describeAsync(String name) {
-    // Of all names with this prefix, the name itself is the first.
+    // An exact match sorts first among the names with this prefix.
     return shared.unary.call(
         LogServiceGrpc.getListLogsMethod(),
         () -> ListLogsRequest.newBuilder().setPrefix(name).setLimit(1).build(),

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Makes the calls about schemas. */
+/** Implements {@link Schemas} with the schema service's RPCs. */
 final class DefaultSchemas implements Schemas {
 
   private static final String MODE_PREFIX = "SCHEMA_MODE_";
@@ -116,7 +116,7 @@ final class DefaultSchemas implements Schemas {
     return checkAll(Optional.of(schema));
   }
 
-  /** Ends at the head that it began with, or it might never catch up with the writers. */
+  /** Stops at the initial head; otherwise the check might never catch up with writers. */
   private SchemaCheck checkAll(Optional<EventSchema> schema) {
     CheckSchemasResponse.Builder sum = call(schema, 0).toBuilder();
     while (sum.getNextAfter() != 0 && sum.getNextAfter() < sum.getHead()) {

@@ -66,12 +66,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
-/** Creates the parts of a client, and passes each call to the part that makes it. */
+/** Wires up a client's components and delegates each call to one of them. */
 public final class DefaultVarveClient implements VarveClient {
 
-  /**
-   * More would cost nodes more; with fewer, callers would wait longer for the next one to begin.
-   */
+  /** A trade-off: more adds load on the nodes, fewer makes callers queue longer. */
   private static final int HEAD_READS_AT_A_TIME = 2;
 
   private final SharedParts shared;
@@ -89,7 +87,7 @@ public final class DefaultVarveClient implements VarveClient {
   /** Replaced when the client forgets the log's identity. */
   private volatile LookedThrough lookedThrough = new LookedThrough();
 
-  /** Makes a client; it connects when it is first used. */
+  /** Creates a client that connects on first use. */
   public DefaultVarveClient(ClientSettings settings) {
     this(new SharedParts(settings), new LogState(settings.log(), settings.logIdentity()), true);
   }
@@ -145,7 +143,7 @@ public final class DefaultVarveClient implements VarveClient {
     return new DefaultLogs(shared, this::await);
   }
 
-  // ---- letting go ----
+  // ---- erasure and retention ----
 
   @Override
   public Erasures erasures() {
@@ -157,7 +155,7 @@ public final class DefaultVarveClient implements VarveClient {
     return new DefaultRules(log, new WaitingCalls(shared, this::await));
   }
 
-  // ---- what events must be ----
+  // ---- schemas ----
 
   @Override
   public Schemas schemas() {
@@ -165,7 +163,7 @@ public final class DefaultVarveClient implements VarveClient {
         new WaitingCalls(shared, this::await), SchemaScope.newBuilder().setLog(log.name()).build());
   }
 
-  // ---- sharing the work ----
+  // ---- consumer groups ----
 
   @Override
   public Groups groups() {
@@ -192,7 +190,7 @@ public final class DefaultVarveClient implements VarveClient {
     return connected;
   }
 
-  /** A connection to one node, as this client makes them; ends with this client. */
+  /** Opens a channel to one node with this client's settings; it closes with the client. */
   Channel channel(String address) {
     return transport.networkChannel(Address.parse(address));
   }
@@ -223,7 +221,7 @@ public final class DefaultVarveClient implements VarveClient {
     try {
       return Waiting.await(answer);
     } catch (InterruptedException interrupted) {
-      // Keeps it from being sent if it has not been; whether it has, only the append thread knows.
+      // Cancelling stops an unsent append, but only the append thread knows whether it was sent.
       answer.cancel(false);
       Thread.currentThread().interrupt();
       AppendOp sent =

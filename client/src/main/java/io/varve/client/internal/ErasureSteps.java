@@ -11,10 +11,10 @@ import java.util.function.Function;
 final class ErasureSteps {
   private static final int MAX_POSITIONS = 4_096;
 
-  /** Every node reads and hashes what one step erases, and applies nothing else meanwhile. */
+  /** Every node reads and hashes a step's events, and applies nothing else meanwhile. */
   private static final long MAX_BYTES = 128 << 20;
 
-  /** So many names stay well within a message. */
+  /** Keeps the source names well within the message size limit. */
   private static final int MAX_WHOLE_SOURCES = 1_000;
 
   private final EraseRequest template;
@@ -28,10 +28,7 @@ final class ErasureSteps {
   private long unprovable;
   private Expired expired = Expired.NONE;
 
-  /**
-   * Makes one dry call, so that a missing right, level or reason is reported before anything is
-   * read.
-   */
+  /** Makes a dry run to report a missing right, format level or reason before reading anything. */
   ErasureSteps(EraseRequest template, Function<EraseRequest.Builder, EraseResponse> call) {
     this.template = template;
     this.call = call;
@@ -39,7 +36,7 @@ final class ErasureSteps {
     this.coversExpired = call.apply(template.toBuilder().setDryRun(true)).getCoversExpired();
   }
 
-  /** Has the leader refuse a wrong position before any is erased. */
+  /** Validates all positions with the leader before any is erased. */
   void check(List<Long> positions) {
     for (int from = 0; from < positions.size(); from += MAX_POSITIONS) {
       List<Long> some = positions.subList(from, Math.min(positions.size(), from + MAX_POSITIONS));

@@ -85,7 +85,7 @@ final class ErasureTargets {
         ReadOptions.builder().source(source),
         event -> steps.add(event.position(), source, event.data().size()),
         () -> hasExpired.set(true));
-    // Last, since its notice says that everything up to the expired events is gone.
+    // Add this last: its notice declares everything up to the expired events erased.
     if (hasExpired.get()) {
       steps.addWholeSource(source);
     }
@@ -113,7 +113,7 @@ final class ErasureTargets {
     }
   }
 
-  /** A key's newest event goes last: after an interruption it still leads to the older ones. */
+  /** Erases a key's newest event last, so that a rerun can still find the older ones through it. */
   private void finishPage(Predicate<Event> selected) {
     keys.forEach((source, newest) -> addOlderOfKeys(source, newest, selected));
     page.forEach(target -> steps.add(target.position, target.source, target.bytes));
@@ -121,7 +121,7 @@ final class ErasureTargets {
     page.clear();
   }
 
-  /** Otherwise a replay would show an older value of a key that has none. */
+  /** Adds the older events of erased keys, or a replay would bring back an old value. */
   private void addOlderOfKeys(String source, Map<String, Long> newest, Predicate<Event> selected) {
     AtomicBoolean passedNewest = new AtomicBoolean();
     read(

@@ -6,22 +6,22 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.client.internal.transport.Failure;
 
-/** For calls to one node that the client has no method for, as the command line makes them. */
+/** Lets the command line make single-node RPCs that the client API does not expose. */
 public final class NodeCalls {
   private NodeCalls() {}
 
   /**
-   * Connects to a node, when it is first called, with the certificates and the token of a client.
+   * Returns a lazily connecting channel that uses a client's certificates and token.
    *
-   * @param client a client; the connection ends when it is closed
-   * @param address the node's, HOST:PORT
-   * @throws IllegalArgumentException if it is no address
+   * @param client closing this client closes the channel
+   * @param address the node's HOST:PORT
+   * @throws IllegalArgumentException if the address is malformed
    */
   public static Channel channel(VarveClient client, String address) {
     return ((DefaultVarveClient) client).channel(address);
   }
 
-  /** What the end of a call means. */
+  /** Converts a gRPC status to the matching client exception. */
   public static VarveException exception(StatusException end) {
     return Failure.of(end.getStatus(), end.getTrailers()).exception();
   }

@@ -61,7 +61,7 @@ final class SharedParts {
     nodes.onLeader(this::learnMembers);
   }
 
-  /** After a change of leader, learns where the nodes are that joined meanwhile. */
+  /** Refreshes the member addresses after a leader change. */
   private void learnMembers() {
     UnaryCall.start(
         nodes,
@@ -78,12 +78,12 @@ final class SharedParts {
 
           @Override
           public void failed(Failure failure, Optional<Address> leader) {
-            // The next change of leader asks again.
+            // Retried at the next leader change.
           }
         });
   }
 
-  /** The client of a log, the same one each time. */
+  /** Returns the cached client for a log, creating it if needed. */
   synchronized DefaultVarveClient clientOf(String log) {
     if (others.isEmpty()) {
       restLater();
@@ -102,7 +102,7 @@ final class SharedParts {
   }
 
   private void restLater() {
-    // Not once the client is closed.
+    // A closed client drops the task.
     TaskThread.Timer unused =
         transport
             .appendThread()
@@ -114,7 +114,7 @@ final class SharedParts {
                 REST_AFTER_NANOS);
   }
 
-  /** Ends everything, for all logs. */
+  /** Closes the clients of all logs. */
   void close(Appender first) {
     if (!open.refuseNew()) {
       return;
@@ -122,7 +122,7 @@ final class SharedParts {
     synchronized (this) {
       closed = true;
     }
-    // The append thread works in order, so waiting for the last is waiting for all.
+    // The append thread runs tasks in order, so waiting for the last close covers them all.
     otherAppenders().forEach(Appender::closeSoon);
     first.close();
     batches.close();

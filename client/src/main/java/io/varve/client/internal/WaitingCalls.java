@@ -2,7 +2,7 @@ package io.varve.client.internal;
 
 import io.grpc.MethodDescriptor;
 
-/** Makes calls that may be repeated, and waits for their answers. */
+/** Makes blocking calls that are safe to retry. */
 record WaitingCalls(SharedParts shared, DefaultClusterAdmin.Waiter waiter) {
   <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
     return waiter.await(

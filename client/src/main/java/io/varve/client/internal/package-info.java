@@ -1,4 +1,4 @@
-/** How the client does it. Nothing here is for callers; all of it changes without notice. */
+/** The client's implementation. Not public API; may change without notice. */
 @NullMarked
 package io.varve.client.internal;
 

@@ -5,8 +5,8 @@ import io.varve.client.internal.transport.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection that carries the append stream. It is kept from one stream to the next while they
- * go to the same node. Belongs to the append thread.
+ * Holds the append stream's connection, reusing it for successive streams to the same node. Append
+ * thread only.
  */
 final class AppendChannel {
 
@@ -17,7 +17,7 @@ final class AppendChannel {
     this.connections = connections;
   }
 
-  /** The connection to a node; lets go of the one to another node. */
+  /** Returns a connection to the node, releasing any connection to another node. */
   ManagedChannel to(Address node) {
     if (held == null || !node.equals(held.address)) {
       release();
@@ -26,7 +26,7 @@ final class AppendChannel {
     return held.channel;
   }
 
-  /** The connection seems broken: the next call of {@link #to} gets another. */
+  /** Discards a suspect connection, so that the next {@link #to} gets another. */
   void failed() {
     if (held != null) {
       connections.distrust(held);
@@ -34,7 +34,6 @@ final class AppendChannel {
     release();
   }
 
-  /** Lets go of the connection, if there is one. */
   void release() {
     if (held != null) {
       connections.release(held);

@@ -6,11 +6,9 @@ import io.varve.client.internal.transport.Network;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The connections that carry the append streams of a client's logs. Belongs to the append thread.
- */
+/** The connection pool for the append streams of a client's logs. Append thread only. */
 public final class AppendConnections {
-  /** Well below the calls that a node takes on one connection. */
+  /** Well below a node's limit on concurrent calls per connection. */
   private static final int MOST_STREAMS = 250;
 
   /** A connection to a node, and how many logs use it. */
@@ -32,7 +30,7 @@ public final class AppendConnections {
     this.network = network;
   }
 
-  /** A connection with room for one more stream. The caller must {@link #release} it. */
+  /** Returns a connection with capacity for another stream. The caller must {@link #release} it. */
   Connection take(Address node) {
     for (Connection connection : sound) {
       if (connection.address.equals(node) && connection.users < MOST_STREAMS) {
@@ -46,7 +44,7 @@ public final class AppendConnections {
     return made;
   }
 
-  /** Gives no further stream this connection. Those that it carries find out for themselves. */
+  /** Stops assigning streams to a connection. Existing streams detect a failure themselves. */
   void distrust(Connection connection) {
     sound.remove(connection);
   }

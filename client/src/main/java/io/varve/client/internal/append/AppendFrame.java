@@ -26,15 +26,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code AppendStreamRequest} as bytes, with one append or several.
+ * An encoded {@code AppendStreamRequest} with one or more appends.
  *
- * <p>Events and conditions are encoded once, on the caller's thread; sending (again) only adds what
- * belongs to the attempt. Protobuf allows a message's fields to be written one after the other, so
- * this is plain concatenation.
+ * <p>Events and conditions are encoded once, on the caller's thread, and each attempt adds only its
+ * own fields. Protobuf allows encoded fields to be concatenated.
  */
 public final class AppendFrame {
 
-  /** {@code AppendStream}, with requests that are already bytes. */
+  /** The {@code AppendStream} RPC with pre-encoded requests. */
   static final MethodDescriptor<AppendFrame, AppendStreamResponse> METHOD =
       LogServiceGrpc.getAppendStreamMethod().toBuilder(
               new Marshaller(), LogServiceGrpc.getAppendStreamMethod().getResponseMarshaller())
@@ -44,14 +43,14 @@ public final class AppendFrame {
 
   private static final int LENGTH_DELIMITED = 2;
 
-  /** A larger append goes alone. */
+  /** A larger append is sent in its own frame. */
   private static final int MAX_BYTES = 256 << 10;
 
   private final byte[] log;
   private final List<Part> parts = new ArrayList<>();
   private int size;
 
-  /** One append. Its fields have the same numbers in the request and in a further append. */
+  /** One append. Its field numbers are the same at the top level and within {@code further}. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Part(byte[] body, byte[] id, int timeoutMillis) {
     int size() {
@@ -75,7 +74,7 @@ public final class AppendFrame {
     size = log.length + parts.get(0).size();
   }
 
-  /** Adds a further append to the same log; false if there is no room for it. */
+  /** Adds another append to the same log; returns false if the frame is full. */
   boolean add(byte[] body, byte[] id, int timeoutMillis) {
     if (parts.size() == Feature.MAX_FRAME_APPENDS || size + body.length > MAX_BYTES) {
       return false;
@@ -86,7 +85,7 @@ public final class AppendFrame {
     return true;
   }
 
-  /** The size of a field with so many bytes, whose tag takes one. */
+  /** The encoded size of a length-delimited field with a one-byte tag. */
   private static int delimited(int bytes) {
     return 1 + CodedOutputStream.computeUInt32SizeNoTag(bytes) + bytes;
   }
@@ -101,8 +100,8 @@ public final class AppendFrame {
   }
 
   /**
-   * Encodes the parts that are the same for every attempt, with events and conditions in place of
-   * the request's.
+   * Encodes the fields common to all attempts, using the given events and conditions instead of the
+   * request's.
    */
   public static byte[] encodeBody(
       AppendRequest request, List<NewEvent> events, List<Condition> conditions) {
@@ -118,7 +117,6 @@ public final class AppendFrame {
     return append.build().toByteArray();
   }
 
-  /** Encodes an append id. */
   static byte[] encodeId(ByteString id, long knownPosition) {
     return Append.newBuilder()
         .setAppendId(AppendId.newBuilder().setId(id).setKnownPosition(knownPosition))
@@ -126,12 +124,11 @@ public final class AppendFrame {
         .toByteArray();
   }
 
-  /** Encodes an origin, which stands in an append id's stead. */
+  /** Encodes an origin, which replaces the append id. */
   static byte[] encodeOrigin(Origin origin) {
     return Append.newBuilder().setOrigin(Convert.origin(origin)).build().toByteArray();
   }
 
-  /** Encodes that there is no append id. */
   static byte[] noId() {
     return NONE;
   }
@@ -171,7 +168,7 @@ public final class AppendFrame {
     }
   }
 
-  /** Hands a frame to gRPC without an array in between. */
+  /** Passes a frame to gRPC without an intermediate copy. */
   private static final class Stream extends InputStream implements Drainable, KnownLength {
     private final AppendFrame frame;
     private int remaining;
@@ -195,7 +192,7 @@ public final class AppendFrame {
       return copied == null ? remaining : copied.available();
     }
 
-    // gRPC drains what can be drained; reading is only for whoever does not know that.
+    // Fallback for readers that, unlike gRPC, do not use drainTo.
 
     private ByteArrayInputStream copied() throws IOException {
       if (copied == null) {

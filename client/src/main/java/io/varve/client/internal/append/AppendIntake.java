@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes appends from callers' threads and hands them to the append thread. All that arrive while
- * that thread is busy are taken together. Thread-safe.
+ * Passes appends from callers' threads to the append thread, batching those that arrive while it is
+ * busy. Thread-safe.
  */
 final class AppendIntake {
 
@@ -71,20 +71,19 @@ final class AppendIntake {
     completions.fail(op, reason);
   }
 
-  /** The oldest append that was not taken yet. */
   @Nullable AppendOp poll() {
     return arrivals.poll();
   }
 
-  /** Makes the append thread take what has arrived, unless it is about to. */
+  /** Schedules a drain on the append thread, unless one is pending. */
   void wake() {
-    // Reading first spares most callers a write to the cache line that all of them share.
+    // Read before the CAS, so that most callers avoid writing to a contended cache line.
     if (!awake.get() && awake.compareAndSet(false, true) && !thread.execute(take)) {
       failArrivals();
     }
   }
 
-  /** The client is closed and its thread is gone, but callers still need an answer. */
+  /** Fails the queued appends after the client has closed and its thread is gone. */
   private void failArrivals() {
     AppendOp op;
     while ((op = arrivals.poll()) != null) {

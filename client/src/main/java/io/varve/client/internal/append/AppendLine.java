@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's appends in their order. They wait, are sent, and are answered in that order. Those
- * that must be sent again are put before everything that waits, once everything sent is answered.
- * Belongs to the append thread.
+ * The ordered queues of waiting, in-flight and to-be-retried appends. Once all in-flight appends
+ * are answered, retries go ahead of the waiting ones. Append thread only.
  */
 final class AppendLine {
 
@@ -20,44 +19,44 @@ final class AppendLine {
   private long sentBytes;
 
   /**
-   * An empty line.
+   * Creates empty queues.
    *
-   * @param maxSent how many appends may be sent and not answered
-   * @param maxSentBytes how many bytes of them; a single larger append goes alone
+   * @param maxSent the maximum number of appends in flight
+   * @param maxSentBytes the in-flight size at which sending pauses; one append may exceed it
    */
   AppendLine(int maxSent, long maxSentBytes) {
     this.maxSent = maxSent;
     this.maxSentBytes = maxSentBytes;
   }
 
-  /** Those that wait to be sent. */
+  /** Appends waiting to be sent. */
   ArrayDeque<AppendOp> waiting() {
     return waiting;
   }
 
-  /** Those that were sent and are not answered, the oldest first. */
+  /** Appends in flight, oldest first. */
   ArrayDeque<AppendOp> sent() {
     return sent;
   }
 
-  /** Those that were answered or lost, and must be sent again. */
+  /** Rejected or unanswered appends that must be retried. */
   List<AppendOp> again() {
     return again;
   }
 
-  /** The next one to send, if one waits and may be sent now. */
+  /** Removes the next waiting append; null if there is none or the window is full. */
   @Nullable AppendOp next() {
     boolean room = sent.size() < maxSent && (sentBytes < maxSentBytes || sent.isEmpty());
     return room ? waiting.poll() : null;
   }
 
-  /** Notes that the one that {@link #next} gave was sent. */
+  /** Marks an append from {@link #next} as in flight. */
   void sent(AppendOp op) {
     sent.add(op);
     sentBytes += op.size();
   }
 
-  /** Takes the oldest that was sent: it is answered, or its stream has ended. */
+  /** Removes the oldest in-flight append, after its response or the end of its stream. */
   @Nullable AppendOp pollSent() {
     AppendOp op = sent.poll();
     if (op != null) {
@@ -66,7 +65,7 @@ final class AppendLine {
     return op;
   }
 
-  /** Puts those that must be sent again before everything newer, in their order. */
+  /** Moves the retries to the front of the waiting queue, in order. */
   void requeue() {
     for (int i = again.size() - 1; i >= 0; i--) {
       waiting.addFirst(again.get(i));
@@ -75,8 +74,7 @@ final class AppendLine {
   }
 
   /**
-   * Whether the numbers a run lacks are those of a run that was turned away before it, and will be
-   * sent again before it too.
+   * Whether an earlier run of the same buffer awaits a retry, which will close the sequence gap.
    */
   boolean isBehindOneOfItsBuffer(AppendOp op) {
     for (AppendOp before : again) {

@@ -13,20 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append on its way, and the future its caller holds. Everything but the future belongs to the
- * append thread.
+ * The state of one append, and its caller's future. All but the future is confined to the append
+ * thread.
  */
 public final class AppendOp extends CompletableFuture<AppendResult> {
 
-  /** How the append is named. */
+  /** How the append is identified for deduplication. */
   enum Naming {
-    /** By an id the client draws. */
+    /** By a client-generated id. */
     AUTOMATIC,
     /** By the caller's id. */
     EXPLICIT,
-    /** By the numbers its events have in a client's buffer. */
+    /** By its events' sequence numbers in a local buffer. */
     ORIGIN,
-    /** Not at all: never sent twice. */
+    /** Not identified, and therefore never sent twice. */
     NONE
   }
 
@@ -34,30 +34,29 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
   final byte[] body;
   final long deadlineNanos;
 
-  /** Counts towards the bounds while true: handed in, and its caller has no answer yet. */
+  /** True until the caller has a result; counts towards the limits meanwhile. */
   boolean open = true;
 
-  /** Set when it is first sent, then the same on every attempt. */
+  /** Set by the first attempt at the latest, and reused by retries. */
   @Nullable AppendId appendId;
 
-  /** Its origin, if it is named by one. */
   final @Nullable Origin origin;
 
-  /** {@link #appendId} or {@link #origin} as it is sent. */
+  /** The encoded {@link #appendId} or {@link #origin}. */
   byte[] encodedId = AppendFrame.noId();
 
-  /** When the node must have answered the attempt under way. */
+  /** When the response to the current attempt is due. */
   long answerDueNanos;
 
-  /** How often it was sent. */
+  /** How often the append was sent. */
   int sends;
 
-  /** Attempts, those that found no node to send to included. */
+  /** All attempts, including those that found no node. */
   int attempts;
 
   /**
-   * Whether an attempt ended without a certain answer. From then on only a certain answer to a
-   * later attempt says that it did not land.
+   * Whether an attempt had an unknown outcome. If so, only a definite response to a later attempt
+   * can show that the append did not land.
    */
   boolean maybeLanded;
 
@@ -86,7 +85,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     encodedId = AppendFrame.encodeId(Uuids.toBytes(id.id()), id.knownPosition());
   }
 
-  /** Names it before its first attempt, unless it has a name or is to have none. */
+  /** Generates an append id if the naming is automatic and there is none yet. */
   void nameIfNeeded(UuidSource uuids, long knownPosition) {
     if (naming == Naming.AUTOMATIC && appendId == null) {
       UUID id = uuids.next();
@@ -94,7 +93,7 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     }
   }
 
-  /** Takes the name away after an attempt that certainly appended nothing and was the only one. */
+  /** Clears the append id. Safe only if the sole attempt definitely appended nothing. */
   void unname() {
     appendId = null;
     encodedId = AppendFrame.noId();
@@ -104,7 +103,6 @@ public final class AppendOp extends CompletableFuture<AppendResult> {
     return naming != Naming.NONE || sends == 0;
   }
 
-  /** Whether another is a run of the same buffer. */
   boolean isOfTheSameBuffer(AppendOp other) {
     Origin mine = origin;
     Origin others = other.origin;

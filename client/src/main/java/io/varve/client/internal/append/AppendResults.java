@@ -9,10 +9,7 @@ import io.varve.client.internal.transport.LogState;
 import io.varve.proto.v1.AppendStreamResponse;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives each append its result or its error, once, and frees its place for another. Belongs to the
- * append thread.
- */
+/** Completes each append exactly once and releases its capacity. Append thread only. */
 final class AppendResults {
 
   private final OpenAppends openAppends;
@@ -26,12 +23,12 @@ final class AppendResults {
   }
 
   /**
-   * Completes an append with the answer that it has landed or conflicts.
+   * Completes an append with a success or conflict response.
    *
-   * @return false if the answer is from another log than the client's; the append fails then
+   * @return false if the response has a different log identity, which fails the append
    */
   boolean complete(AppendOp op, AppendStreamResponse response) {
-    // A node replays an answer of another log only if its own was restored from that one.
+    // A replayed result has a different identity only if that log was restored from ours.
     boolean restored =
         response.getAppended().getReplayed() && log.isAnother(response.getLogIdentity());
     if (!restored) {
@@ -53,7 +50,7 @@ final class AppendResults {
     return true;
   }
 
-  /** Fails an append, unless it has its answer already. */
+  /** Fails an append unless it is already complete. */
   void fail(AppendOp op, VarveException error) {
     if (op.open) {
       free(op);
@@ -62,10 +59,9 @@ final class AppendResults {
   }
 
   /**
-   * Whether an append is still to be sent. One that was cancelled, or whose deadline has passed,
-   * ends here.
+   * Returns whether to send an append, finishing it if it was cancelled or has expired.
    *
-   * @param connectFailure why the client has no stream, if it has none
+   * @param connectFailure the reason why there is no stream, or null
    */
   boolean stillWanted(AppendOp op, long now, @Nullable Failure connectFailure) {
     if (!op.open) {
@@ -80,9 +76,9 @@ final class AppendResults {
   }
 
   /**
-   * Fails an append whose deadline has passed, unless it has its answer already.
+   * Fails an incomplete append whose deadline has passed.
    *
-   * @param connectFailure why the client has no stream, if it has none
+   * @param connectFailure the reason why there is no stream, or null
    */
   void failIfExpired(AppendOp op, long now, @Nullable Failure connectFailure) {
     if (op.open && op.deadlineNanos - now <= 0) {

@@ -12,15 +12,11 @@ import io.varve.client.VarveException;
 import io.varve.client.internal.transport.Failure;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Decides whether an append is sent again after an attempt that did not succeed, and what its
- * caller is told if not. Changes nothing.
- */
+/** Decides whether to retry a failed append, and which error to report if not. No side effects. */
 final class AppendRetry {
 
-  /** What follows. */
   enum Next {
-    /** Another attempt, as the same append. */
+    /** Retry with the same identity. */
     SEND_AGAIN,
     /** Another attempt, under a new append id: nothing can have landed under the old one. */
     SEND_AGAIN_RENAMED,
@@ -31,18 +27,17 @@ final class AppendRetry {
   private AppendRetry() {}
 
   /**
-   * A node has refused the append.
+   * Decides after an error response.
    *
-   * @param isBehindOneOfItsBuffer whether an earlier run of the same buffer will be sent again
-   * @param maxAttempts how often an append is tried at all
+   * @param isBehindOneOfItsBuffer whether an earlier run of the same buffer will be retried
    */
   static Next refused(
       AppendOp op, Failure failure, boolean isBehindOneOfItsBuffer, int maxAttempts) {
     if (failure.exception() instanceof FateUnknownException
         && op.naming == AppendOp.Naming.AUTOMATIC
         && op.sends == 1) {
-      // Only the head we knew was too old (the client idled while others appended a whole window):
-      // this attempt, the only one, certainly appended nothing, so it may get a newer name.
+      // Our known head was older than the deduplication window, because the client idled while
+      // others appended. The only attempt definitely appended nothing, so a new id is safe.
       return Next.SEND_AGAIN_RENAMED;
     }
     if (!op.open || op.attempts >= maxAttempts) {
@@ -55,26 +50,26 @@ final class AppendRetry {
         : Next.GIVE_UP;
   }
 
-  /** The stream over which the append was sent has ended without an answer. */
+  /** Decides after the stream ended without a response to the append. */
   static Next unanswered(AppendOp op, int maxAttempts) {
     return op.mayBeSentAgain() && op.attempts < maxAttempts && !op.isDone()
         ? Next.SEND_AGAIN
         : Next.GIVE_UP;
   }
 
-  /** No node was found to send the append to. */
+  /** Decides after no node was found. */
   static Next notSent(AppendOp op, Failure failure, int maxAttempts) {
     return failure.retriable() && op.attempts < maxAttempts ? Next.SEND_AGAIN : Next.GIVE_UP;
   }
 
   /**
-   * What the caller is told when there is no further attempt.
+   * Returns the error to report after the last attempt.
    *
-   * @param cause why the last one failed
+   * @param cause that attempt's failure
    */
   static VarveException givenUp(AppendOp op, VarveException cause) {
-    // These say for certain what became of this attempt, and of a run nothing more is ever needed:
-    // what landed of it is skipped when it is sent again.
+    // These errors are definite for this attempt. That suffices for a buffer's run, because events
+    // that have landed are skipped when it is resent.
     boolean certain =
         cause instanceof FateUnknownException
             || cause instanceof SequenceGapException
@@ -88,9 +83,9 @@ final class AppendRetry {
   }
 
   /**
-   * What the caller is told when the append's deadline has passed.
+   * Returns the error to report when the deadline has passed.
    *
-   * @param trouble why there is no stream now; null = there is one
+   * @param trouble the reason why there is no stream, or null
    */
   static VarveException expired(AppendOp op, @Nullable Failure trouble) {
     Failure last = op.lastFailure == null ? trouble : op.lastFailure;
@@ -109,7 +104,7 @@ final class AppendRetry {
         : new UnavailableException("not appended within the deadline" + why, cause);
   }
 
-  /** A node speaks of the attempt that it saw; an earlier one may have landed. */
+  /** Strips the node's "nothing was appended", because an earlier attempt may have landed. */
   private static String ofOneAttempt(VarveException failure) {
     return String.valueOf(failure.getMessage()).replace("; nothing was appended", "");
   }

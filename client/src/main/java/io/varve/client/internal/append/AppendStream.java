@@ -14,20 +14,20 @@ import io.varve.proto.v1.AppendStreamResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of appends to a node. Belongs to the append thread: its owner hears of everything
- * there, in order, and of nothing once it has abandoned the stream.
+ * One append stream to a node. Append thread only. The owner's callbacks run there in order; no
+ * response or end is reported after {@link #abandon}.
  */
 final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
 
-  /** Whoever sends appends over the stream. */
+  /** Receives the stream's callbacks. */
   interface Owner {
-    /** The stream takes appends. May be called more than once. */
+    /** Called when the stream is ready, possibly more than once. */
     void opened(AppendStream stream);
 
-    /** The oldest append that was sent and not answered is answered. */
+    /** Called with the response to the oldest in-flight append. */
     void answered(AppendStreamResponse response);
 
-    /** The stream is gone: what it has not answered may or may not have landed. */
+    /** Called when the stream ends. Unanswered appends may or may not have landed. */
     void ended(AppendStream stream, Failure failure);
   }
 
@@ -41,16 +41,16 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
   private boolean abandoned;
   private @Nullable AppendFrame gathered;
 
-  /** Whether the node has announced, with its first answer, that it takes frames. */
+  /** Whether the node's response headers announced support for multi-append frames. */
   private volatile boolean frames;
 
-  /** Set once gRPC has called from another thread: from then on order needs the task queue. */
+  /** Set once gRPC calls back on another thread; later callbacks are queued to keep their order. */
   private volatile boolean offThread;
 
   /**
-   * A stream, still to be started.
+   * Creates a stream without starting it.
    *
-   * @param leads whether the node leads; otherwise it forwards
+   * @param leads whether the node is the leader; otherwise it forwards
    */
   AppendStream(
       Address address,
@@ -69,7 +69,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
 
   void start() {
     call.start(this, Feature.announceAll(new Metadata()));
-    // Answers are bounded by what was sent.
+    // The send window already bounds the responses.
     call.request(Integer.MAX_VALUE);
   }
 
@@ -87,9 +87,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
     return answeredAny;
   }
 
-  /**
-   * Sends an append, at the next {@link #flush} at the latest. The log stays the same until then.
-   */
+  /** Sends an append by the next {@link #flush}. {@code log} must not change before then. */
   void send(byte[] log, AppendOp op, int timeoutMillis) {
     if (gathered == null || !frames || !gathered.add(op.body, op.encodedId, timeoutMillis)) {
       flush();
@@ -105,7 +103,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
     }
   }
 
-  /** Ends it from this side; nothing it still says is heard. */
+  /** Cancels the stream and ignores further responses. */
   void abandon(String why) {
     abandoned = true;
     call.cancel(why, null);
@@ -116,7 +114,7 @@ final class AppendStream extends ClientCall.Listener<AppendStreamResponse> {
       task.run();
     } else {
       offThread = true;
-      // Not if the client is closed: nobody waits for an answer then.
+      // A closed client drops the task; no caller is waiting by then.
       boolean unused = thread.execute(task);
     }
   }

@@ -29,53 +29,53 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends appends over one stream to the leader and finds an answer for each.
+ * Pipelines appends over one stream to the leader and resolves the outcome of each.
  *
- * <p>All state belongs to the append thread, which also carries the stream, so there are no locks.
- * {@link AppendIntake} brings the appends to that thread, {@link AppendLine} keeps them in order,
- * {@link AppendRetry} decides whether one is sent again, and {@link AppendResults} answers the
- * callers. While an append must be sent again, nothing newer is sent.
+ * <p>All state is confined to the append thread, which also does the stream's I/O, so there are no
+ * locks. {@link AppendIntake} passes appends to that thread, {@link AppendLine} orders them, {@link
+ * AppendRetry} decides on retries, and {@link AppendResults} completes the futures. No newer append
+ * is sent while a retry is pending.
  *
- * <p>An append that was sent and has no certain answer is {@code maybeLanded} until a later attempt
- * is answered. It never fails as "not appended".
+ * <p>An append sent without a definite response is {@code maybeLanded} until a later attempt is
+ * answered. It never fails as "not appended".
  *
  * <table>
- * <caption>States</caption>
- * <tr><th>state</th><th>meaning</th><th>event: next state</th></tr>
- * <tr><td>IDLE</td><td>no stream, and no need for one</td><td>an append: SEARCHING</td></tr>
- * <tr><td>SEARCHING</td><td>the nodes are asked who leads</td>
- *     <td>one is found: OPENING; none: WAITING</td></tr>
- * <tr><td>OPENING</td><td>the stream is being opened</td>
- *     <td>it is ready: OPEN; it fails or takes too long: WAITING</td></tr>
- * <tr><td>OPEN</td><td>appends are sent</td>
- *     <td>the stream ends: WAITING; another node leads: OPENING; it rests: IDLE</td></tr>
- * <tr><td>WAITING</td><td>a pause before the next attempt</td><td>its end: IDLE</td></tr>
- * <tr><td>CLOSED</td><td>the client is closed</td><td></td></tr>
+ *   <caption>States</caption>
+ *   <tr><th>state</th><th>meaning</th><th>event: next state</th></tr>
+ *   <tr><td>IDLE</td><td>no stream is needed</td><td>an append: SEARCHING</td></tr>
+ *   <tr><td>SEARCHING</td><td>discovering the leader</td> <td>found: OPENING; not found:
+ *       WAITING</td></tr>
+ *   <tr><td>OPENING</td><td>opening the stream</td> <td>ready: OPEN; failure or timeout:
+ *       WAITING</td></tr>
+ *   <tr><td>OPEN</td><td>sending appends</td> <td>stream ends: WAITING; leader changes: OPENING;
+ *       unused: IDLE</td></tr>
+ *   <tr><td>WAITING</td><td>backing off</td><td>backoff ends: IDLE</td></tr>
+ *   <tr><td>CLOSED</td><td>the client is closed</td><td></td></tr>
  * </table>
  */
 public final class Appender implements AppendStream.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(Appender.class);
 
-  /** Bytes sent and not answered; a single larger append goes alone. */
+  /** The limit on bytes in flight; a single append may exceed it. */
   private static final long MAX_SENT_BYTES = 16 << 20;
 
-  /** Bytes waiting to be sent; a single larger append may wait alone. */
+  /** The limit on queued bytes; a single append may exceed it. */
   private static final long MAX_QUEUED_BYTES = 64 << 20;
 
-  /** A stream that answers nothing for this long makes the client ask the others who leads. */
+  /** After this long without a response, the other nodes are asked for the leader. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-  /** How soon it asks them again. */
+  /** The interval at which that query is repeated. */
   private static final long SILENCE_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** An answer this much overdue means that the node is broken. */
+  /** A response this late marks the node as failed. */
   private static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /** How much of an append's deadline is left for the node's own answer to arrive in. */
+  /** The most of an append's deadline that is reserved for the response to travel back. */
   private static final long MAX_MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /** How long closing waits for callers' code that holds up the append thread. */
+  /** How long close waits for caller code that blocks the append thread. */
   private static final long MAX_CLOSE_SECONDS = 2;
 
   private enum State {
@@ -113,24 +113,22 @@ public final class Appender implements AppendStream.Owner {
   private byte @Nullable [] encodedLog;
   private ByteString encodedIdentity = ByteString.EMPTY;
 
-  /**
-   * Whether sending waits until all that was sent is answered: before a retry, or a change of node.
-   */
+  /** Whether sending is paused until nothing is in flight, before a retry or node change. */
   private boolean draining;
 
-  /** How long the next pause lasts at least, as a node has asked for. */
+  /** The minimum for the next backoff, as requested by a node. */
   private long leastPauseNanos;
 
-  /** Why there is no stream now, if one was sought. */
+  /** Why the last stream ended or failed to open; null while one is open. */
   private @Nullable Failure connectFailure;
 
-  /** The node ends the stream once everything sent is answered, for this reason. */
+  /** Why the node will end the stream once it has drained. */
   private @Nullable Failure endReason;
 
-  /** The leader to turn to once everything sent is answered. */
+  /** The leader to switch to once the stream has drained. */
   private @Nullable Address moveTo;
 
-  /** The leader to turn to without a search. */
+  /** The leader to connect to next, without a search. */
   private @Nullable Address nextLeader;
 
   private boolean needsHead;
@@ -172,7 +170,7 @@ public final class Appender implements AppendStream.Owner {
 
   // ---- any thread ----
 
-  /** Takes an append in. Returns its future. */
+  /** Submits an append and returns its future. */
   public AppendOp append(AppendOp op) {
     intake.add(op);
     return op;
@@ -192,8 +190,8 @@ public final class Appender implements AppendStream.Owner {
   }
 
   /**
-   * Ends the stream if nothing was appended since the call before, so that a client of many logs
-   * holds streams only for those in use. For the append thread.
+   * Closes the stream if nothing was appended since the previous call, so that a client of many
+   * logs holds streams only for active ones. Append thread only.
    */
   public void restIfIdle() {
     boolean idle =
@@ -235,7 +233,7 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  // ---- the append thread: taking in and sending ----
+  // ---- append thread: intake and sending ----
 
   private void takeArrivals() {
     AppendOp op;
@@ -251,7 +249,7 @@ public final class Appender implements AppendStream.Owner {
     advance();
   }
 
-  /** Does whatever can be done now. */
+  /** Takes the next step for the current state. */
   private void advance() {
     switch (state) {
       case IDLE -> {
@@ -291,8 +289,7 @@ public final class Appender implements AppendStream.Owner {
       return;
     }
     if (log.knownHead() == LogState.UNKNOWN || needsHead) {
-      // The identity was forgotten, or our head is older than the window: ask before naming
-      // appends.
+      // Append ids need a recent head. Ours was reset or is outside the deduplication window.
       if (line.sent().isEmpty()) {
         needsHead = false;
         stream = null;
@@ -310,8 +307,8 @@ public final class Appender implements AppendStream.Owner {
       }
       op.nameIfNeeded(uuids, log.knownHead());
       long remaining = op.deadlineNanos - now;
-      // The node gives up a little before the caller does, so that its answer (which may be a
-      // certain one) comes first.
+      // Give the node a slightly shorter timeout, so that its response, which may be definite,
+      // arrives before the caller's deadline.
       long node = remaining - Math.min(MAX_MARGIN_NANOS, remaining / 10);
       int millis =
           (int) Math.min(Math.max(1, TimeUnit.NANOSECONDS.toMillis(node)), Integer.MAX_VALUE);
@@ -357,7 +354,7 @@ public final class Appender implements AppendStream.Owner {
     try {
       settle(op, response);
     } catch (RuntimeException fault) {
-      // Whatever it is, the caller must not wait for ever.
+      // The caller's future must complete whatever went wrong.
       LOG.error("a node's answer makes no sense", fault);
       results.fail(op, op.outcomeUnknown("the node's answer makes no sense: " + fault, fault));
     }
@@ -366,7 +363,7 @@ public final class Appender implements AppendStream.Owner {
         afterDrain();
       }
     } else if (!line.waiting().isEmpty()) {
-      // Not at once: the answers that came with this one make room too.
+      // Defer sending: the other responses of this batch will free more of the window.
       intake.wake();
     }
   }
@@ -388,10 +385,10 @@ public final class Appender implements AppendStream.Owner {
     Failure failure = Failure.of(error);
     op.lastFailure = failure;
     boolean unknown = error.getCode() == ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN;
-    // A fault of the node's own says nothing certain about the append either.
+    // An internal error also leaves the outcome unknown.
     op.maybeLanded |= unknown || error.getCode() == ErrorCode.ERROR_CODE_INTERNAL;
     if (unknown) {
-      // The node ends the stream now, after it has turned away everything behind this append.
+      // The node will reject all later appends and then end the stream.
       endReason = failure;
       draining = true;
     }
@@ -416,7 +413,7 @@ public final class Appender implements AppendStream.Owner {
     leastPauseNanos = Math.max(leastPauseNanos, retryAfterNanos);
   }
 
-  /** Everything sent is answered: turn to what must be sent again, or to another node. */
+  /** Once nothing is in flight, starts the pending retries or switches nodes. */
   private void afterDrain() {
     if (!line.sent().isEmpty() || pause != null) {
       return;
@@ -442,7 +439,7 @@ public final class Appender implements AppendStream.Owner {
       return;
     }
     line.requeue();
-    // The stream stays open meanwhile; if it ends, that is dealt with first.
+    // The stream stays open during the backoff; if it ends, reconnecting takes over.
     pause = thread.schedule(this::resume, backoff.nextNanos(leastPauseNanos));
     leastPauseNanos = 0;
   }
@@ -461,7 +458,7 @@ public final class Appender implements AppendStream.Owner {
   private void search() {
     Address known = nextLeader;
     if (known != null) {
-      // Found already. (Its predecessor may still take itself for the leader, and answer first.)
+      // Skip the search: the old leader may still claim leadership and respond first.
       nextLeader = null;
       open(known, true);
       return;
@@ -539,7 +536,7 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  /** The stream is gone: whatever it had not answered may or may not have landed. */
+  /** Handles the end of the stream. Unanswered appends may or may not have landed. */
   private void streamEnded(Failure failure) {
     AppendStream ended = stream;
     if (ended == null) {
@@ -578,7 +575,7 @@ public final class Appender implements AppendStream.Owner {
     attemptFailed(failure);
   }
 
-  /** There is no stream now. Waits and tries again, as long as anybody wants it. */
+  /** Backs off after a stream ends or fails to open, then reconnects if needed. */
   private void attemptFailed(Failure failure) {
     boolean opening = state == State.SEARCHING || state == State.OPENING;
     state = State.WAITING;
@@ -610,7 +607,7 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  // ---- another node leads ----
+  // ---- leader changes ----
 
   private void leaderNamed() {
     AppendStream from = stream;
@@ -626,7 +623,7 @@ public final class Appender implements AppendStream.Owner {
     LOG.debug("moving from {} to {}", from.address(), to);
     nodes.leader(to);
     if (silentSince(clock.nanoTime()) >= SILENCE_NANOS) {
-      // It will not answer any more: a stopped process, a cut network.
+      // Do not wait for responses: the node is stopped or partitioned.
       from.abandon("silent while " + to + " leads");
       nextLeader = to;
       streamEnded(Failure.local(from.address() + " is silent while " + to + " leads"));
@@ -641,7 +638,7 @@ public final class Appender implements AppendStream.Owner {
     return line.sent().isEmpty() ? 0 : now - lastAnswerNanos;
   }
 
-  // ---- time ----
+  // ---- deadlines ----
 
   /** Fails appends whose deadline has passed, and checks a stream that has not answered. */
   private void checkDeadlines() {
@@ -661,7 +658,7 @@ public final class Appender implements AppendStream.Owner {
     }
   }
 
-  /** Ends those whose deadline has passed; returns the next deadline of the others. */
+  /** Fails expired appends and returns the earliest remaining deadline. */
   private long endExpired(Iterable<AppendOp> ops, long now, long never) {
     long wake = never;
     for (AppendOp op : ops) {
@@ -673,7 +670,7 @@ public final class Appender implements AppendStream.Owner {
     return wake;
   }
 
-  /** A silent node may be broken, or no longer lead. Returns when to check again. */
+  /** Checks whether a silent node has failed or lost leadership; returns the next check time. */
   private long checkSilence(AppendStream on, long now, long never) {
     if (now - line.sent().element().answerDueNanos >= OVERDUE_NANOS) {
       on.abandon("answers are overdue");

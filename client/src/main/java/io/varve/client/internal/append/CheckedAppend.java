@@ -31,18 +31,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An append under concurrency scopes, which the log may refuse as they were asked for.
+ * An append with concurrency scopes, including recovery when the log rejects a scope as too wide.
  *
- * <p>A scope that takes the log too many steps is looked through by reading first. If nothing
- * matches up to a head, the append is sent again with that head as the scope's position: then
- * exactly the same is checked, and the log need look only at what came since. If something matches,
- * the append is a conflict for ever; what is left to learn is which other conditions fail too.
+ * <p>If a scope takes the log too many steps to check, the client scans it with reads. If nothing
+ * matches up to some head, the append is resent with that head as the scope's position: the
+ * condition is equivalent, and the log checks only newer events. A match makes the conflict
+ * permanent, and it only remains to find out which other conditions fail.
  *
- * <p>The steps follow one another, each on the thread that completed the one before.
+ * <p>Steps run sequentially, each on the thread that completed the previous one.
  */
 public final class CheckedAppend extends CompletableFuture<AppendResult> {
 
-  /** More looks than this never help: what comes between two is not what makes a scope wide. */
+  /** More scans would not help: events appended between scans are not what makes a scope wide. */
   private static final int MAX_LOOKS = 3;
 
   private final AppendRequest request;
@@ -51,10 +51,10 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   private final Function<ReadOptions, CompletableFuture<EventsPage>> read;
   private final LookedThrough before;
 
-  /** Up to where each scope that was looked through is known, by its index. */
+  /** The position up to which each scope was scanned, by condition index. */
   private final Map<Integer, Long> lookedUpTo = new HashMap<>();
 
-  /** The newest match up to there, if there is one. */
+  /** The newest match that each scan found, by condition index. */
   private final Map<Integer, ConflictingEvent> found = new TreeMap<>();
 
   private int looks;
@@ -62,11 +62,11 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   private volatile @Nullable CompletableFuture<EventsPage> lastRead;
 
   /**
-   * Begins.
+   * Starts the append.
    *
    * @param append sends one append
    * @param read reads a page
-   * @param before what earlier appends have looked through
+   * @param before the ranges that earlier appends have scanned
    */
   public CheckedAppend(
       AppendRequest request,
@@ -92,7 +92,6 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     send(lastSent, conditions, Optional.empty());
   }
 
-  /** What was sent last. */
   public AppendOp lastSent() {
     return lastSent;
   }
@@ -120,10 +119,10 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
         deadlineNanos);
   }
 
-  /** Sends the conditions as far as they are undecided, with the events if they may land. */
+  /** Resends the conditions, with the events unless a conflict was already found. */
   private void sendAgain(SentConditions conditions, Optional<VarveException> refusedInParts) {
-    // A conflict appends nothing, so what remains is to check the other conditions. The caller's
-    // own append id goes with them, in case another attempt has landed.
+    // After a conflict, only the other conditions remain to be checked. The caller's append id is
+    // still sent, in case another attempt has landed.
     AppendOp op = op(conditions, found.isEmpty());
     lastSent = op;
     if (!isCancelled()) {
@@ -134,7 +133,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
   /**
    * Sends an append.
    *
-   * @param refusedInParts why the same was refused when it was sent in parts
+   * @param refusedInParts the error from an earlier attempt with split filters, if any
    */
   private void send(
       AppendOp op, SentConditions conditions, Optional<VarveException> refusedInParts) {
@@ -176,15 +175,15 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     if (conditions.areTooManyParts(sent)) {
       sendAgain(SentConditions.whole(conditions()), Optional.of(refused));
     } else if (refused instanceof OutOfRangeException && !lookedUpTo.isEmpty()) {
-      // The log was put back to an earlier state: only what the caller says counts.
+      // The log was restored to an earlier state: use only the caller's positions.
       forget();
       sendAgain(SentConditions.inParts(conditions()), Optional.empty());
     } else if (refused instanceof ScopeTooWideException tooWide && looks < MAX_LOOKS) {
       looks++;
       look(0, tooWide);
     } else if (refused instanceof AppendIdReusedException && !found.isEmpty()) {
-      // Another attempt has landed meanwhile, perhaps as the very match that was found. The log
-      // tells a repeated append its answer before it looks at conditions.
+      // Another attempt has landed, and may be the match that the scan found. Resend in full: the
+      // log deduplicates before it checks conditions.
       forget();
       sendAgain(SentConditions.inParts(conditions()), Optional.empty());
     } else if (refused instanceof OutcomeUnknownException && !found.isEmpty()) {
@@ -203,7 +202,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     found.clear();
   }
 
-  /** Those asked for, each scope from where nothing is known of it. */
+  /** Returns the caller's conditions, with each scope advanced past its scanned range. */
   private List<Condition> conditions() {
     List<Condition> conditions = new ArrayList<>(request.conditions());
     lookedUpTo.forEach(
@@ -235,9 +234,9 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
                 .toList()));
   }
 
-  // ---- looking ----
+  // ---- scanning ----
 
-  /** Looks through the scopes from this index on, and then sends the append again. */
+  /** Scans the scopes from this index on, then resends the append. */
   private void look(int index, ScopeTooWideException refused) {
     int next = index;
     while (next < request.conditions().size()
@@ -263,7 +262,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
     ConcurrencyScope scope = (ConcurrencyScope) request.conditions().get(index);
     long after = lookedUpTo.getOrDefault(index, scope.after());
     if (after == Long.MAX_VALUE) {
-      return CompletableFuture.completedFuture(null); // above every head, as the log will say
+      return CompletableFuture.completedFuture(null); // beyond any head; the log rejects it
     }
     ReadOptions.Builder first = ReadOptions.builder().filter(scope.filter());
     return read(first.fromPosition(after + 1))
@@ -285,7 +284,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
             });
   }
 
-  /** The first match, if there is one. As a scope does, it passes over what has expired. */
+  /** Reads the first match, if any. Ignores expired events, as a scope does. */
   private CompletableFuture<EventsPage> read(ReadOptions.Builder options) {
     long left = Math.max(1, deadlineNanos - System.nanoTime());
     ReadOptions asked = options.tellMissing().limit(1).deadline(Duration.ofNanos(left)).build();
@@ -303,7 +302,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
             return CompletableFuture.completedFuture(
                 new EventsPage(first, found.head(), Optional.empty()));
           }
-          // Each read says anew that some are missing, so the next has room for that and an event.
+          // Each read repeats the missing-events marker, so request two: the marker and an event.
           ReadOptions next = found.next().get();
           return readPastMissing(
               new ReadOptions(

@@ -9,13 +9,10 @@ import io.varve.client.internal.transport.Nodes;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
-/**
- * Finds out whether another node leads than the one that takes the client's appends. Belongs to the
- * append thread.
- */
+/** Detects when the node receiving the appends is no longer the leader. Append thread only. */
 final class LeaderWatch {
 
-  /** How often, while there are appends, the node is asked who leads. */
+  /** How often the node is asked for the leader while appends are being sent. */
   private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Nodes nodes;
@@ -26,10 +23,9 @@ final class LeaderWatch {
   private boolean searching;
 
   /**
-   * A watch.
+   * Creates a watch.
    *
-   * @param whenAnotherLeads takes the stream that was asked about, and the node that leads; called
-   *     on the append thread
+   * @param whenAnotherLeads called on the append thread with the checked stream and the new leader
    */
   LeaderWatch(
       Nodes nodes,
@@ -42,12 +38,12 @@ final class LeaderWatch {
     this.whenAnotherLeads = whenAnotherLeads;
   }
 
-  /** A stream was opened. */
+  /** Restarts the interval for a new stream. */
   void opened() {
     askedNanos = network.clock().nanoTime();
   }
 
-  /** Some answer has named a leader. */
+  /** Starts a search if a response has named a different leader. */
   void leaderNamed(AppendStream on) {
     if (nodes.leader().filter(named -> !named.equals(on.address())).isPresent()) {
       search(on);
@@ -55,8 +51,8 @@ final class LeaderWatch {
   }
 
   /**
-   * Asks the node itself who leads, if that is due: one that has stepped down forwards without a
-   * word, since a stream's headers come only once.
+   * Periodically asks the stream's node for the leader. A node that has stepped down forwards
+   * silently, because a stream's headers are sent only once.
    */
   void askIfDue(AppendStream on, long now) {
     if (now - askedNanos < ASK_NANOS) {
@@ -70,13 +66,13 @@ final class LeaderWatch {
         on.address(),
         named -> {
           if (!named.equals(on.address())) {
-            // Not if the client is closed.
+            // A closed client drops the task.
             boolean unused = network.appendThread().execute(() -> search(on));
           }
         });
   }
 
-  /** Asks the others; only a node that says of itself that it leads counts. */
+  /** Queries the other nodes, and accepts only one that confirms its own leadership. */
   void search(AppendStream on) {
     if (searching) {
       return;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Bounds how many appends a client holds that have no answer yet, and their bytes. Thread-safe. */
+/** Limits the number and total size of a client's outstanding appends. Thread-safe. */
 final class OpenAppends {
 
   private final int maxAppends;
@@ -20,9 +20,9 @@ final class OpenAppends {
   }
 
   /**
-   * Takes an append in. A single one may be larger than the bound.
+   * Reserves capacity for an append. A lone append may exceed the byte limit.
    *
-   * @return why there is no room for it; empty = it was taken in
+   * @return the error if a limit is exceeded; empty on success
    */
   Optional<OverloadedException> add(int size) {
     int count = appends.incrementAndGet();
@@ -45,7 +45,7 @@ final class OpenAppends {
             Duration.ZERO));
   }
 
-  /** An append has its answer. */
+  /** Releases an append's capacity. */
   void remove(int size) {
     appends.decrementAndGet();
     bytes.addAndGet(-size);

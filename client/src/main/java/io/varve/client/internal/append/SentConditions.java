@@ -20,9 +20,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * An append's conditions as the log takes them, and its answers in the terms of those asked for. A
- * scope whose filter has too many items for one is sent as several: nothing matches all of them
- * together exactly if nothing matches each. Immutable.
+ * Maps an append's conditions to those sent, and responses back to the caller's conditions. A scope
+ * with too many filter items is split into several, which is equivalent: the scope holds exactly if
+ * each part holds. Immutable.
  */
 final class SentConditions {
 
@@ -35,7 +35,7 @@ final class SentConditions {
   private final List<Condition> asked;
   private final List<Condition> sent;
 
-  /** Of each condition that is sent, the index of the one that was asked for. */
+  /** For each sent condition, the index of the caller's condition. */
   private final List<Integer> askedIndexes;
 
   private SentConditions(List<Condition> asked, List<Condition> sent, List<Integer> askedIndexes) {
@@ -44,7 +44,7 @@ final class SentConditions {
     this.askedIndexes = askedIndexes;
   }
 
-  /** In parts where they are too wide for one. */
+  /** Splits the scopes that have too many filter items. */
   static SentConditions inParts(List<Condition> asked) {
     List<Condition> sent = new ArrayList<>(asked.size());
     List<Integer> indexes = new ArrayList<>(asked.size());
@@ -62,24 +62,23 @@ final class SentConditions {
     return new SentConditions(asked, sent, indexes);
   }
 
-  /** As they are: a log may be configured for wider filters, and for few conditions. */
+  /** Leaves conditions unsplit, for a log configured with wider filters and fewer conditions. */
   static SentConditions whole(List<Condition> asked) {
     return new SentConditions(asked, asked, IntStream.range(0, asked.size()).boxed().toList());
   }
 
-  /** Whether the log refuses them for being too many, though fewer were asked for. */
+  /** Whether the log rejected the number of conditions after splitting had increased it. */
   boolean areTooManyParts(Throwable refused) {
     return sent.size() > asked.size()
         && refused instanceof InvalidArgumentException invalid
         && invalid.field().equals(CONDITIONS);
   }
 
-  /** What goes over the wire. */
   List<Condition> sent() {
     return sent;
   }
 
-  /** The failed conditions of those asked for, by their indexes there. */
+  /** Maps failed conditions back to the caller's conditions and indexes. */
   SortedMap<Integer, FailedCondition> failed(List<FailedCondition> answered) {
     SortedMap<Integer, FailedCondition> failed = new TreeMap<>();
     for (FailedCondition part : answered) {
@@ -99,7 +98,7 @@ final class SentConditions {
     return new FailedCondition(one.index(), one.expected(), one.foundVersion(), newest);
   }
 
-  /** A refusal in the terms of the conditions asked for. */
+  /** Rewrites an error to refer to the caller's conditions. */
   VarveException refused(VarveException refused) {
     if (areTooManyParts(refused)) {
       return new InvalidArgumentException(

@@ -6,8 +6,8 @@ import java.security.SecureRandom;
 import java.util.UUID;
 
 /**
- * Draws random UUIDs (version 4). Asking a secure random source for many bytes at once is several
- * times cheaper than asking for each. Not thread-safe.
+ * Generates random (version 4) UUIDs. Fetches secure random bytes in bulk, which is several times
+ * cheaper than once per UUID. Not thread-safe.
  */
 final class UuidSource {
 

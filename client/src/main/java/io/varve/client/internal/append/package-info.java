@@ -1,4 +1,4 @@
-/** Sends appends to the leader, and again until their outcome is known. Not for callers. */
+/** Sends appends to the leader and retries until their outcome is known. Not public API. */
 @NullMarked
 package io.varve.client.internal.append;
 

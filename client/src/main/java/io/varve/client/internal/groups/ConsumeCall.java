@@ -29,10 +29,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@code Consume}, on a connection of its own. Credit bounds what it holds. */
+/** One {@code Consume} stream on a dedicated connection. Granted credit bounds its buffer. */
 public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
     implements DeliveryStream {
-  /** A node speaks every 2 s. */
+  /** Nodes send a heartbeat every 2 s. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MOST_ANSWERS = 2_048;
@@ -63,9 +63,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   }
 
   /**
-   * Starts one, which ends with its client at the latest.
+   * Starts a stream, which also ends when the client closes.
    *
-   * @param sender one thread. What is said until it comes to it goes in one message
+   * @param sender a single-threaded executor; credit and answers are batched until it runs
    */
   public static DeliveryStream begin(Nodes nodes, Executor sender, OpenReads open, Join join) {
     open.requireClientOpen();
@@ -110,7 +110,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
           this, Math.min(patienceNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
     }
     ConsumeResponse first = heard.remove();
-    // Deliveries have ended with the call; what it has confirmed still holds.
+    // Deliveries are void once the call has ended, but its confirmations remain valid.
     return Optional.of(end == null ? first : first.toBuilder().clearDeliveries().build());
   }
 
@@ -173,7 +173,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
     ended(why);
   }
 
-  /** A call takes one thing at a time, and nothing after it was cut. */
+  /** Serializes operations on the gRPC call, and drops them once it has ended. */
   private void inOrder(Runnable step) {
     try {
       if (end == null) {
@@ -219,7 +219,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
       return;
     }
     Failure failure = Failure.of(status, trailers);
-    // A node that names the leader is well; one that names none may be cut off.
+    // A node that names the leader is healthy; one that does not may be partitioned.
     if (nodes.learn(trailers).isEmpty() && failure.blamesNode() && !hasEnded()) {
       nodes.failed(address);
     }

@@ -19,9 +19,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Between the public values of groups and what goes over the wire. */
+/** Converts between the public consumer group types and protobuf messages. */
 public final class GroupMessages {
-  /** A node keeps less. */
+  /** More than a node stores of an error message. */
   private static final int ERROR_CHARACTERS = 1_000;
 
   private GroupMessages() {}

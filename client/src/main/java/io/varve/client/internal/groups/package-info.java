@@ -1,4 +1,4 @@
-/** The calls of consumer groups, as they go over the wire. Not part of the API. */
+/** The wire protocol of consumer groups. Not public API. */
 @NullMarked
 package io.varve.client.internal.groups;
 

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands a stream's items to one consumer that waits for them. Holds at most {@link
- * ResumableStream#BUFFERED} responses.
+ * Queues a stream's items for one blocking consumer. Holds at most {@link ResumableStream#BUFFERED}
+ * responses.
  */
 final class BlockingItems implements Sink {
 
@@ -20,7 +20,7 @@ final class BlockingItems implements Sink {
   private volatile boolean over;
   private volatile @Nullable Throwable error;
 
-  // The consumer only.
+  // Consumer thread only.
   private @Nullable ResumableStream<?, ?> stream;
   private @Nullable Chunk current;
 
@@ -54,7 +54,7 @@ final class BlockingItems implements Sink {
 
   // ---- the consumer ----
 
-  /** Whether an item is there, waiting for one at most this long. */
+  /** Waits up to the timeout and returns whether an item is available. */
   boolean await(long timeoutNanos) {
     if (current != null && current.hasNext()) {
       return true;
@@ -94,12 +94,12 @@ final class BlockingItems implements Sink {
     transport.requireMayWait();
   }
 
-  /** Whether nothing more comes, apart from what {@link #await} still finds. */
+  /** Whether the stream has ended; {@link #await} may still find buffered items. */
   boolean isOver() {
     return over;
   }
 
-  /** The next item; only after {@link #await} said that there is one. */
+  /** Returns the next item; call only after {@link #await} returned true. */
   SubscriptionItem next() {
     Chunk from = current;
     if (from == null) {
@@ -111,7 +111,7 @@ final class BlockingItems implements Sink {
   private void throwIfFailed() {
     Throwable failure = error;
     if (failure instanceof VarveException varve) {
-      // The consumer's own frame belongs in the trace; the exception was made on a network thread.
+      // The exception was created on a network thread; add the consumer's stack trace.
       varve.addSuppressed(new ConsumerTrace());
       throw varve;
     }
@@ -120,7 +120,7 @@ final class BlockingItems implements Sink {
     }
   }
 
-  /** Where the consumer was when a failure reached it. */
+  /** Carries the consumer's stack trace. */
   private static final class ConsumerTrace extends Exception {
     private static final long serialVersionUID = 1L;
 

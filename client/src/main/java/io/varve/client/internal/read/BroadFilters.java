@@ -5,16 +5,14 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.UnimplementedException;
 import java.util.Optional;
 
-/**
- * Filters that leave out types, match any event or name prefixes, and nodes that do not know them.
- */
+/** Explains errors from older nodes that lack type-exclusion, match-all or prefix filters. */
 final class BroadFilters {
 
   private BroadFilters() {}
 
   /**
-   * Why a read or subscription failed. To a node of an older release such a filter is one without
-   * items, which it refuses as that.
+   * Returns the error to report. An older node sees such a filter as having no items and rejects it
+   * as invalid, which this translates to "unimplemented".
    */
   static Throwable told(Optional<Filter> filter, Throwable error) {
     boolean broad = filter.isPresent() && filter.get().exceptTypes().isPresent();

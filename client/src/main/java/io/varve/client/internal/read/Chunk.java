@@ -5,7 +5,7 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.RecordedEvent;
 import java.util.List;
 
-/** One response on its way to the consumer, who converts it item by item. */
+/** One response, whose items the consumer converts lazily. */
 final class Chunk {
 
   private final List<RecordedEvent> events;
@@ -21,7 +21,7 @@ final class Chunk {
     return new Chunk(events, List.of());
   }
 
-  /** Of items that need no converting. */
+  /** Wraps items that are already converted. */
   static Chunk ofItems(List<? extends SubscriptionItem> items) {
     return new Chunk(List.of(), items);
   }
@@ -30,7 +30,7 @@ final class Chunk {
     return new Chunk(List.of(), List.of(notice));
   }
 
-  /** An empty one that only wakes the consumer. */
+  /** An empty chunk, used to wake the consumer. */
   static Chunk empty() {
     return new Chunk(List.of(), List.of());
   }

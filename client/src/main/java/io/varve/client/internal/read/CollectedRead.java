@@ -29,7 +29,7 @@ public final class CollectedRead implements Sink {
     return future;
   }
 
-  /** The head the read answers from; called before it ends. */
+  /** Sets the read's head; called before the read ends. */
   void head(long position) {
     head = position;
   }
@@ -48,10 +48,9 @@ public final class CollectedRead implements Sink {
   }
 
   /**
-   * A page of these events.
+   * Builds a page and its continuation.
    *
-   * @param options what was asked for
-   * @param events all there are up to the head, or as many as the limit allows
+   * @param events all matching events up to the head or the limit
    */
   public static EventsPage page(ReadOptions options, List<Event> events, long head) {
     return new EventsPage(events, head, next(options, events, head));
@@ -76,7 +75,7 @@ public final class CollectedRead implements Sink {
             bySource ? OptionalLong.of(last.version() + step) : OptionalLong.empty(),
             options.backward(),
             options.limit(),
-            ReadConsistency.atLeast(head), // no page is older than the one before
+            ReadConsistency.atLeast(head), // keeps pages monotonic
             options.deadline(),
             options.tellMissing(),
             options.tellErasures()));

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** A read, consumed by waiting. */
+/** A blocking iterator over a read. */
 final class DefaultEventStream implements EventStream {
 
   private final ReadCall call;
@@ -25,10 +25,10 @@ final class DefaultEventStream implements EventStream {
   private volatile boolean closed;
 
   /**
-   * A read that was started.
+   * Wraps a read call.
    *
    * @param deadlineNanos how long to wait for progress
-   * @param whenClosed told once it is over
+   * @param whenClosed called when the read ends
    */
   DefaultEventStream(
       ReadCall call, BlockingItems items, long deadlineNanos, Consumer<AutoCloseable> whenClosed) {
@@ -78,8 +78,7 @@ final class DefaultEventStream implements EventStream {
   private boolean awaitMore() {
     requireOpen();
     long progress = call.progress();
-    // In thirds: a node that says nothing must not use up the deadline of a read another could
-    // serve.
+    // Wait in thirds of the deadline, leaving time to fail over from an unresponsive node.
     for (int third = 0; third < 3; third++) {
       if (items.await(deadlineNanos / 3)) {
         return true;
@@ -94,7 +93,7 @@ final class DefaultEventStream implements EventStream {
       }
       if (call.progress() != progress) {
         progress = call.progress();
-        third = -1; // it has found nothing, but it is looking
+        third = -1; // no match yet, but the node is scanning
       } else if (third < 2) {
         call.restart("no progress");
       }

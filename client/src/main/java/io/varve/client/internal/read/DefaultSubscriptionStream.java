@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A subscription, consumed by waiting. */
+/** A blocking iterator over a subscription. */
 final class DefaultSubscriptionStream implements SubscriptionStream {
 
-  /** Waiting for an event has no end; this is only as long as one wait can be. */
+  /** The length of one wait, which is repeated indefinitely. */
   private static final long FOREVER = TimeUnit.DAYS.toNanos(365);
 
   private final SubscribeCall call;

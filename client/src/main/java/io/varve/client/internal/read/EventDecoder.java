@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes events of the encoded {@link RecordedEvent}s in one array, without a message in between.
- * Events that follow each other share the strings and times that are the same. Not thread-safe.
+ * Decodes the {@link RecordedEvent}s in a byte array directly into events, without protobuf
+ * objects. Consecutive events share equal strings and timestamps. Not thread-safe.
  */
 final class EventDecoder {
   private static final int NUMBER = WireFormat.WIRETYPE_VARINT;
@@ -26,18 +26,18 @@ final class EventDecoder {
   private final byte[] bytes;
   private final CodedInputStream in;
 
-  // By field number: where its last value stood, with its length, and what that was.
+  // Per field number: the last value's byte range, including its length prefix, and decoded form.
   private final int[] starts = new int[FIELDS];
   private final int[] ends = new int[FIELDS];
   private final Object[] values = new Object[FIELDS];
 
-  /** One that reads from a stream over a whole array. */
+  /** Requires {@code in} to cover the whole of {@code bytes}. */
   EventDecoder(byte[] bytes, CodedInputStream in) {
     this.bytes = bytes;
     this.in = in;
   }
 
-  /** Reads the event whose length comes next. */
+  /** Reads the next length-delimited event. */
   Event next() throws IOException {
     long position = 0;
     long version = 0;
@@ -124,7 +124,7 @@ final class EventDecoder {
     return (Instant) values[field];
   }
 
-  /** Passes a field's value if it is the same as the last time. Otherwise notes where it starts. */
+  /** Skips a value equal to the field's previous one; otherwise records its start offset. */
   private boolean skipsRepeated(int field) throws IOException {
     int start = in.getTotalBytesRead();
     int size = ends[field] - starts[field];

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads of the head, shared: whoever asks while as many are under way as may be waits
- * for the next one, together with all others who do. None is answered by a read that began before
- * it asked, so each is as fresh as one of its own, however many ask. Thread-safe.
+ * Coalesces linearizable head reads. At the concurrency limit, callers share the next read. {@link
+ * #read} never uses a read that started before the call, which preserves linearizability.
+ * Thread-safe.
  */
 public final class HeadReads {
 
@@ -22,11 +22,11 @@ public final class HeadReads {
   private @Nullable CompletableFuture<Head> newest;
 
   /**
-   * Shares calls.
+   * Creates the coalescer.
    *
-   * @param atATime how many reads may be under way, 1 or more
-   * @param call one read; ends within the client's deadline
-   * @param deadline makes a future that waits for its turn fail in time
+   * @param atATime the maximum number of reads in flight, at least 1
+   * @param call performs one read within the client's deadline
+   * @param deadline applies a timeout to a queued read
    */
   public HeadReads(
       int atATime,
@@ -37,7 +37,7 @@ public final class HeadReads {
     this.deadline = deadline;
   }
 
-  /** A head read after this call. What is returned belongs to the caller, who may cancel it. */
+  /** Returns the result of a read that starts after this call. The caller may cancel the future. */
   public CompletableFuture<Head> read() {
     CompletableFuture<Head> shared;
     boolean first;
@@ -63,8 +63,8 @@ public final class HeadReads {
   }
 
   /**
-   * A head read now for somebody else, perhaps since before this call, or else after it. What is
-   * returned belongs to the caller, who may cancel it.
+   * Joins a read in flight, which may predate this call, or starts one. The caller may cancel the
+   * future.
    */
   public CompletableFuture<Head> join() {
     CompletableFuture<Head> running;
@@ -81,7 +81,7 @@ public final class HeadReads {
               if (failure == null) {
                 complete(own, head, null);
               } else {
-                // Its time may have been over; the caller's has just begun.
+                // The joined read may have timed out; retry with the caller's own deadline.
                 CompletableFuture<Head> unusedToo =
                     read().whenComplete((later, reason) -> complete(own, later, reason));
               }

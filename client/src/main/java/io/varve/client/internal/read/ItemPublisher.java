@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Publishes subscriptions by the rules of {@link Flow}: each subscriber gets one of its own. */
+/** A {@link Flow.Publisher} that starts a separate subscription for each subscriber. */
 final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
 
-  /** Items delivered before the thread is given up to others. */
+  /** Items delivered before yielding the thread. */
   private static final int BURST = 1024;
 
   private final Executor executor;
@@ -24,11 +24,11 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
   private final Consumer<AutoCloseable> whenOver;
 
   /**
-   * A publisher.
+   * Creates a publisher.
    *
-   * @param executor where subscribers are called
-   * @param starter makes and starts a subscription into the sink, and remembers that it is open
-   * @param whenOver told once it is over
+   * @param executor runs the subscriber callbacks
+   * @param starter starts a subscription into the sink and registers it as open
+   * @param whenOver called when a subscription ends
    */
   ItemPublisher(
       Executor executor,
@@ -55,7 +55,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
     private volatile @Nullable Throwable error;
     private volatile @Nullable SubscribeCall call;
 
-    // Whoever delivers.
+    // Accessed only by the delivery loop.
     private @Nullable Chunk current;
     private boolean terminated;
 
@@ -64,7 +64,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
     }
 
     void begin() {
-      // Counts as delivering, so that nothing comes before onSubscribe has returned.
+      // Block the delivery loop, so that nothing is signalled before onSubscribe returns.
       signals.incrementAndGet();
       subscriber.onSubscribe(this);
       if (!cancelled) {
@@ -86,7 +86,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
     @Override
     public void request(long n) {
       if (cancelled) {
-        return; // A delivery that has just passed its check would take it as demand.
+        return; // A delivery racing with cancel() would see the demand.
       }
       if (n <= 0) {
         stop();
@@ -135,7 +135,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
       ended();
     }
 
-    /** The client closes. */
+    /** Called when the client closes. */
     @Override
     public void close() {
       stop();
@@ -185,7 +185,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
       }
       Throwable failure = error;
       if (failure instanceof IllegalArgumentException) {
-        // The subscriber broke the rules: it is told at once.
+        // Report an invalid request() immediately, ahead of buffered items.
         terminated = true;
         subscriber.onError(failure);
         return false;

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls a listener from a thread of its own, so that it may block. */
+/** Calls a listener on a dedicated thread, so that the listener may block. */
 public final class ListenerSubscription implements Subscription {
 
   private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
@@ -38,7 +38,7 @@ public final class ListenerSubscription implements Subscription {
     return subscription;
   }
 
-  /** The options, asking also for what a listener has methods of its own for. */
+  /** Enables missing-event and erasure notices if the listener overrides their callbacks. */
   public static SubscribeOptions optionsFor(
       SubscribeOptions options, SubscriptionListener listener) {
     return new SubscribeOptions(

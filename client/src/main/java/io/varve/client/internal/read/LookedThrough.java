@@ -6,19 +6,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Up to where nothing matches the filters of scopes that were looked through, so that the next
- * append under the same guard need not be refused and looked through again. Holds for one history
- * of the log. Thread-safe.
+ * Caches, per filter, a position range known to have no match, so that later appends under the same
+ * concurrency scope avoid another rejection and scan. Valid for one log history. Thread-safe.
  */
 public final class LookedThrough {
 
-  /** How many filters are remembered, the ones used last. */
+  /** The capacity of the LRU cache. */
   private static final int MOST = 128;
 
-  /** Nothing matches at positions greater than the one, up to the other. */
+  /** No event matches in the position range (after, upTo]. */
   private record Stretch(long after, long upTo) {}
 
-  /** By when they were used. */
+  /** In access order. */
   private final Map<Filter, Stretch> stretches =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -29,10 +28,10 @@ public final class LookedThrough {
         }
       };
 
-  /** Most clients never look, and should not pay for it. */
+  /** Lets the many clients that never scan skip the lock. */
   private volatile boolean any;
 
-  /** The position to check a scope from, which is as good as its own. */
+  /** Returns the scope's position, advanced past any range known to have no match. */
   public long after(ConcurrencyScope scope) {
     if (!any) {
       return scope.after();
@@ -45,7 +44,7 @@ public final class LookedThrough {
     }
   }
 
-  /** Nothing matches the scope up to this position. */
+  /** Records that nothing matches the scope up to a position. */
   public synchronized void add(ConcurrencyScope scope, long upTo) {
     any = true;
     stretches.merge(
@@ -57,7 +56,7 @@ public final class LookedThrough {
                 : added);
   }
 
-  /** Forgets a filter, for positions that turned out to be of another history. */
+  /** Drops a filter whose cached positions belong to a different log history. */
   public synchronized void remove(Filter filter) {
     stretches.remove(filter);
   }

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * One read of what a filter matches that has too many items for one: a read for each part of it,
- * all up to the same head, merged by position.
+ * Reads a filter that has too many items for one request: splits it, reads each part up to the same
+ * head, and merges the results by position.
  */
 final class MergedEventStream implements EventStream {
 
@@ -36,7 +36,7 @@ final class MergedEventStream implements EventStream {
   private final List<EventStream> parts = new ArrayList<>();
   private boolean closed;
 
-  // The consumer only.
+  // Consumer thread only.
   private final PriorityQueue<Next> next;
   private final List<Part> toAdvance = new ArrayList<>();
   private boolean taken;
@@ -44,19 +44,18 @@ final class MergedEventStream implements EventStream {
   private boolean over;
   private long left;
 
-  /** One of the reads, and which. */
   private record Part(Iterator<Event> events, int index) {}
 
-  /** The next event of one of the reads. */
+  /** The next event of one part. */
   private record Next(Event event, Part from) {}
 
   /**
-   * A read that begins once it is consumed.
+   * Creates a read that starts when first consumed.
    *
-   * @param head the head to answer from, being asked for
-   * @param opener begins the read of one part up to a head
-   * @param requireMayWait throws where waiting is not allowed
-   * @param whenClosed told once it is over
+   * @param head the head that all parts read up to
+   * @param opener starts reading one part up to a head
+   * @param requireMayWait throws on threads that must not block
+   * @param whenClosed called when the read ends
    */
   MergedEventStream(
       ReadOptions options,
@@ -152,7 +151,7 @@ final class MergedEventStream implements EventStream {
       throw new NoSuchElementException();
     }
     Event event = next.element().event();
-    // Several parts may match it. They go on when the one behind it is asked for.
+    // Several parts may match this event. Advance them all when the next event is requested.
     while (!next.isEmpty() && next.element().event().position() == event.position()) {
       toAdvance.add(next.remove().from());
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A page of what a filter matches that has too many items for one read. */
+/** Reads a page for a filter that has too many items for one request. */
 public final class MergedPage {
 
   private MergedPage() {}
@@ -26,12 +26,7 @@ public final class MergedPage {
     CompletableFuture<EventsPage> read(ReadOptions options, long head);
   }
 
-  /**
-   * Reads a page of each part at once, all up to the same head, and merges them.
-   *
-   * @param head the head they answer from
-   * @param reader reads one part
-   */
+  /** Reads a page of each part in parallel, all up to the same head, and merges them. */
   public static CompletableFuture<EventsPage> read(
       ReadOptions options, CompletableFuture<Long> head, Reader reader) {
     return head.thenCompose(
@@ -52,7 +47,7 @@ public final class MergedPage {
         });
   }
 
-  /** The same read for each part of its filter. */
+  /** Returns a copy of the options for each part of the filter. */
   static List<ReadOptions> parts(ReadOptions options) {
     List<ReadOptions> parts = new ArrayList<>();
     for (Filter filter : WideFilters.parts(options.filter().orElseThrow())) {

@@ -18,19 +18,18 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A paged listing, consumed by waiting: the next page is fetched while one is consumed, so that at
- * most two are in memory.
+ * A blocking paged listing that prefetches one page, so at most two are in memory.
  *
- * @param <O> what a page is asked for with
- * @param <T> what is listed
+ * @param <O> the page request type
+ * @param <T> the entry type
  */
 public final class Pages<O, T> implements Paged<T> {
 
   /**
    * One page.
    *
-   * @param asOf the head it was answered at
-   * @param next what to ask for the next one; empty = this is the last
+   * @param asOf the head at which the page was read
+   * @param next the request for the next page; empty on the last
    */
   public record Page<O, T>(List<T> entries, long asOf, Optional<O> next) {}
 
@@ -42,14 +41,14 @@ public final class Pages<O, T> implements Paged<T> {
   private boolean taken;
   private volatile boolean closed;
 
-  /** The page being fetched, or that came and is not consumed yet. */
+  /** The next page, in flight or received. */
   private volatile CompletableFuture<Page<O, T>> coming;
 
   /**
-   * A listing; asks for its first page.
+   * Creates a listing and requests its first page.
    *
-   * @param fetch asks for a page; the future has a deadline of its own
-   * @param whenClosed told once it is over
+   * @param fetch requests a page, with its own deadline
+   * @param whenClosed called when the listing ends
    */
   Pages(
       O options,
@@ -126,7 +125,7 @@ public final class Pages<O, T> implements Paged<T> {
       return page.hasNext();
     }
 
-    /** Takes the page that came, and asks for the one after it. */
+    /** Waits for the next page and prefetches the one after it. */
     private void turn() {
       Page<O, T> came;
       try {

@@ -47,12 +47,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The calls with one answer, in the client's terms. What an answer tells of the log is learned.
+ * The unary read RPCs, converted to the client's types. Responses update {@link LogState}.
  * Thread-safe.
  */
 public final class PointCalls {
 
-  /** As many events as a node puts into one message. */
+  /** The maximum number of events that a node sends in one message. */
   private static final int SMALL_READ = 256;
 
   private final Unary unary;
@@ -60,7 +60,7 @@ public final class PointCalls {
   private final LogState log;
   private final Duration deadline;
 
-  /** Calls that have so long each, unless their options say otherwise. */
+  /** Uses {@code deadline} for calls whose options set none. */
   public PointCalls(Unary unary, ReadBatches batches, LogState log, Duration deadline) {
     this.batches = batches;
     this.unary = unary;
@@ -68,7 +68,7 @@ public final class PointCalls {
     this.deadline = deadline;
   }
 
-  /** What became of an append. */
+  /** Looks up the outcome of an append. */
   public CompletableFuture<AppendLookup> append(AppendId appendId) {
     Objects.requireNonNull(appendId, "appendId");
     return unary.call(
@@ -83,7 +83,7 @@ public final class PointCalls {
                         .setKnownPosition(appendId.knownPosition()))
                 .build(),
         response -> {
-          // A restored log tells of what it took over, whatever identity it had then.
+          // A restored log also reports appends made under its previous identity.
           if (!response.hasAppended() || !log.isAnother(response.getLogIdentity())) {
             log.learn(response.getLogIdentity(), response.getHead());
           }
@@ -97,7 +97,6 @@ public final class PointCalls {
         deadline);
   }
 
-  /** The head. */
   public CompletableFuture<Head> head(ReadConsistency consistency) {
     return unary.call(
         LogServiceGrpc.getGetHeadMethod(),
@@ -125,7 +124,7 @@ public final class PointCalls {
         response.getNewestExpired());
   }
 
-  /** How far a source is. */
+  /** Reads a source's version and last position. */
   public CompletableFuture<SourceState> source(String source, ReadConsistency consistency) {
     Objects.requireNonNull(source, "source");
     Objects.requireNonNull(consistency, "consistency");
@@ -162,9 +161,9 @@ public final class PointCalls {
   }
 
   /**
-   * A page of events, in one answer if it is small.
+   * Reads a page of events, in a batch if it is small and unfiltered.
    *
-   * @param streamed reads it by a stream of its own, within a time
+   * @param streamed the fallback, a streaming read with the given timeout
    */
   CompletableFuture<EventsPage> events(
       ReadOptions options, Function<Duration, CompletableFuture<EventsPage>> streamed) {
@@ -302,7 +301,7 @@ public final class PointCalls {
         deadline);
   }
 
-  /** How much of a buffer has landed. */
+  /** Reads a buffer's last landed sequence number. */
   public CompletableFuture<OriginProgress> origin(
       String clientId, String bufferId, ReadConsistency consistency) {
     Objects.requireNonNull(clientId, "clientId");
@@ -364,7 +363,7 @@ public final class PointCalls {
         deadline);
   }
 
-  /** How the node that answers is itself. */
+  /** Reads the responding node's own status. */
   public CompletableFuture<NodeReport> nodeReport() {
     return unary.call(
         ClusterServiceGrpc.getDescribeMethod(),

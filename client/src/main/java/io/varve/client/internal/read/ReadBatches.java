@@ -32,17 +32,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
- * Sends the small reads that have gathered in one call. Nothing waits for a timer or for an earlier
- * batch: reads gather only while this one's thread is busy.
+ * Batches small reads into one RPC. A read never waits for a timer or an earlier batch: reads
+ * accumulate only while the sending thread is busy.
  *
- * <p>A batch is one attempt. A read that it leaves unanswered, for whatever reason, is made alone,
- * with the retries and errors of any other. Thread-safe.
+ * <p>A batch is attempted once. Any read that it leaves unanswered is repeated individually, with
+ * the usual retries and errors. Thread-safe.
  */
 public final class ReadBatches {
-  /** Half of what a node takes, so that node and client work side by side on a few hundred. */
+  /** Half of a node's limit, so that node and client overlap their work on a few hundred reads. */
   private static final int MAX_READS = 128;
 
-  /** After so long, or a third of their time, the reads of a batch try another node. */
+  /** A batch fails over after this long, or after a third of a read's remaining time if less. */
   private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final Nodes nodes;
@@ -62,10 +62,10 @@ public final class ReadBatches {
   }
 
   /**
-   * Reads.
+   * Submits a read.
    *
-   * @param convert turns the answer into the result; what it throws is the caller's error
-   * @param alone makes the read by itself, within the time that is left
+   * @param convert maps the response to the result; an exception fails the future
+   * @param alone performs the read individually within the remaining time
    */
   <T> CompletableFuture<T> read(
       SmallRead request,
@@ -92,7 +92,7 @@ public final class ReadBatches {
     return read.result;
   }
 
-  /** Local reads do not wait with others for a read index. */
+  /** The batching key. Local reads are kept apart so that they do not wait for a read index. */
   private record Way(Address node, boolean local) {}
 
   private record Read<T>(
@@ -142,7 +142,7 @@ public final class ReadBatches {
     }
   }
 
-  /** Fails what is under way and what is still to come: no thread may be there to do it later. */
+  /** Fails current and future reads directly, because the thread may be gone. */
   public void close() {
     closed = true;
     for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
@@ -182,8 +182,7 @@ public final class ReadBatches {
 
     @Override
     public void answered(ReadBatchResponse response, Optional<Address> leader) {
-      // On the thread that sends, so that what callers ask in return gathers. Not once it is
-      // closed.
+      // Complete on the sending thread, so that follow-up reads batch up. Dropped after close.
       boolean unused =
           thread.execute(
               () -> {
@@ -201,7 +200,7 @@ public final class ReadBatches {
     @Override
     public void failed(Failure failure, Optional<Address> leader) {
       if (failure.exception() instanceof UnimplementedException) {
-        // It has gone back to an older release.
+        // The node was downgraded to an older release.
         nodes.learnFeatures(node, new Metadata());
       } else if (failure.blamesNode()) {
         nodes.failed(node);

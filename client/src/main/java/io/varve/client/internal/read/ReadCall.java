@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One read, whatever node answers it: ends at the head it was given, or that its first response
- * named.
+ * A finite read that resumes across nodes. Ends at the given head, or at the head in its first
+ * response.
  */
 final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
 
@@ -36,13 +36,13 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   private long lastVersion = NONE;
   private long received;
 
-  /** How often a node said that it looked at more, whether it found anything or not. */
+  /** Counts responses that report scan progress, with or without matches. */
   private long progress;
 
   /**
-   * A read that waits to be started.
+   * Creates a read without starting it.
    *
-   * @param head the head it is to answer from; {@link #NONE} = that of the node that answers first
+   * @param head the head to read up to, or {@link #NONE} to take it from the first response
    */
   ReadCall(
       Nodes nodes,
@@ -62,12 +62,12 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     }
   }
 
-  /** The head the read answers from, once it is known. */
+  /** The head that bounds the read, once known. */
   CompletableFuture<Long> head() {
     return headFuture;
   }
 
-  /** The request for all that the options say. */
+  /** Builds the request for the complete read. */
   static ReadRequest.Builder whole(LogState log, ReadOptions options) {
     ReadRequest.Builder request =
         ReadRequest.newBuilder()
@@ -93,7 +93,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     }
     ReadConsistency.Builder consistency = request.getConsistency().toBuilder();
     if (head != NONE) {
-      // A node that takes over must have applied as far as the read reaches.
+      // After a failover, the new node must have applied the log up to the read's head.
       consistency.setAtLeast(Math.max(consistency.getAtLeast(), head));
     }
     request.setConsistency(consistency);
@@ -121,14 +121,14 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     List<RecordedEvent> events = response.getEventsList();
     boolean pastHead = false;
     if (!options.backward()) {
-      // Only after a change of nodes: the second one's head may be newer than the read's.
+      // After a failover, the new node may send events beyond the read's head.
       int within = events.size();
       while (within > 0 && events.get(within - 1).getPosition() > head) {
         within--;
       }
       pastHead = within < events.size();
       if (pastHead && isMissing(events.get(within))) {
-        within++; // It may begin before the head.
+        within++; // The gap may begin before the head.
       }
       events = events.subList(0, within);
     }
@@ -151,7 +151,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     return buffered;
   }
 
-  /** What a node may never get wrong is checked rather than handed on. */
+  /** Verifies event order, so that a node's bug does not reach the application. */
   static void checkOrder(ReadOptions options, long lastPosition, List<RecordedEvent> events) {
     boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
     long before = lastPosition;
@@ -172,7 +172,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
     return event.getType().equals(OwnType.MISSING.type());
   }
 
-  /** Changes whenever a node says that it has looked at more. */
+  /** Increases whenever a node reports scan progress. */
   synchronized long progress() {
     return progress;
   }

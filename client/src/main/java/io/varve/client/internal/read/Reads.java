@@ -67,7 +67,7 @@ public final class Reads {
     return merged;
   }
 
-  /** Reads what the options say, up to a head that was asked for before. */
+  /** Starts a blocking read up to {@code head}, which may be {@link ReadCall#NONE}. */
   private EventStream read(ReadOptions options, long head) {
     BlockingItems items = new BlockingItems(transport);
     ReadCall call = readCall(options, head, items);
@@ -89,7 +89,7 @@ public final class Reads {
     return options.filter().isPresent() && WideFilters.isWide(options.filter().get());
   }
 
-  /** The one head that all parts of a wide read answer from. */
+  /** Fetches the common head for all parts of a split read. */
   private CompletableFuture<Long> headOfWide(ReadOptions options) {
     try {
       WideFilters.requireReadable(options.filter().orElseThrow());

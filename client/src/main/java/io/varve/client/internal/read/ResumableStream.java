@@ -22,18 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call answered by a stream of responses that goes on with another node when one is lost.
+ * A server-streaming call that resumes on another node after a failure.
  *
- * <p>Flow control is by hand: at most {@link #BUFFERED} responses are fetched ahead of the
- * consumer, who calls {@link #consumed} for each; the rest waits at the node. Subclasses keep the
- * place to resume from. Thread-safe: subclass methods are called under this object's lock, one at a
- * time, except those that say otherwise.
+ * <p>Flow control is manual: at most {@link #BUFFERED} responses are prefetched, and the consumer
+ * calls {@link #consumed} for each. Subclasses track the resume position. Thread-safe: subclass
+ * methods are called under this object's lock unless documented otherwise.
  */
 abstract class ResumableStream<Q, R> {
 
   private static final Logger LOG = LoggerFactory.getLogger(ResumableStream.class);
 
-  /** Responses fetched ahead of the consumer. Two keep the line busy while one is consumed. */
+  /** Prefetched responses. Two keep the connection busy while one is consumed. */
   static final int BUFFERED = 3;
 
   private static final int LOUD_FAILURES = 10;
@@ -64,44 +63,44 @@ abstract class ResumableStream<Q, R> {
     this.backoff = new Backoff(policy);
   }
 
-  // ---- for subclasses to say ----
+  // ---- implemented by subclasses ----
 
-  /** The request for what has not been received yet. */
+  /** Builds the request that starts or resumes the stream. */
   abstract Q request();
 
   /**
-   * Takes a response in and moves the place to resume from behind it.
+   * Processes a response and advances the resume position.
    *
-   * @return whether it was handed to the consumer, who will say {@link #consumed}
-   * @throws VarveException if the stream must end with it
+   * @return whether the response was queued for the consumer, which will call {@link #consumed}
+   * @throws VarveException to fail the stream
    */
   abstract boolean accept(R response);
 
-  /** The position the next request starts behind; 0 = none. */
+  /** The position after which the next request starts, or 0. */
   abstract long resumePosition();
 
   /** Whether there is nothing left to ask for. */
   abstract boolean complete();
 
-  /** Whether a node that ends the stream in good order is only going away. */
+  /** Whether the stream is unbounded, so that it resumes even if a node ends it with OK. */
   abstract boolean endless();
 
-  /** Everything has been received. */
+  /** Called when all responses have been received. */
   abstract void ended();
 
-  /** It cannot go on. */
+  /** Called when the stream fails permanently. */
   abstract void failed(Throwable error);
 
   // ---- for the consumer ----
 
-  /** Begins; must be called once. */
+  /** Starts the stream; the consumer must call this once. */
   final void start() {
     synchronized (this) {
       open();
     }
   }
 
-  /** A response that was handed over has been consumed: one more may come. */
+  /** Marks a queued response as consumed and requests one more. */
   final synchronized void consumed() {
     buffered--;
     if (attempt != null) {
@@ -109,7 +108,7 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  /** Ends it from this side; neither {@link #ended} nor {@link #failed} is called any more. */
+  /** Cancels the stream; neither {@link #ended} nor {@link #failed} is called afterwards. */
   final void cancel() {
     synchronized (this) {
       over = true;
@@ -117,7 +116,7 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  /** The node in use is silent: go on with another. */
+  /** Fails over from an unresponsive node. */
   final synchronized void restart(String why) {
     if (attempt != null && !over) {
       Address silent = attempt.address;
@@ -127,12 +126,12 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  /** Whether the node owes the next response: there is one, and the consumer waits for it. */
+  /** Whether a call is open and the consumer has no buffered response. */
   final synchronized boolean isWaitingForNode() {
     return !over && attempt != null && buffered == 0;
   }
 
-  /** Whether it is over, one way or the other. */
+  /** Whether the stream has completed, failed or been cancelled. */
   final synchronized boolean isOver() {
     return over;
   }
@@ -206,7 +205,7 @@ abstract class ResumableStream<Q, R> {
     }
   }
 
-  /** Everything wanted has been received, though the node may have more. */
+  /** Completes the stream, even if the node has more to send. */
   final synchronized void finish() {
     if (!over) {
       over = true;
@@ -239,7 +238,7 @@ abstract class ResumableStream<Q, R> {
       fail(failure.exception());
       return;
     }
-    // A node that has not yet applied what another one already showed us is not wrong, only late.
+    // A node that lags behind a position seen elsewhere is retried like any transient failure.
     if (!(failure.exception() instanceof OverloadedException)) {
       nodes.failed(from.address);
     }
@@ -247,7 +246,7 @@ abstract class ResumableStream<Q, R> {
     retry(failure);
   }
 
-  /** A subscription goes on for ever, so only the log tells that it has trouble. */
+  /** Logs a retry. Subscriptions keep retrying, so their trouble is visible only here. */
   private void tell(Address address, Failure failure) {
     String why = failure.exception().getMessage();
     if (endless() && backoff.failures() == 0) {

@@ -1,18 +1,18 @@
 package io.varve.client.internal.read;
 
-/** Where a stream's responses go. Called under the stream's lock: short, and without waiting. */
+/** Receives a stream's responses. Called under the stream's lock, so methods must not block. */
 interface Sink {
 
   /**
-   * Takes a chunk.
+   * Accepts a chunk.
    *
-   * @return whether it was put aside, so that {@link ResumableStream#consumed} will follow
+   * @return whether it was queued, in which case {@link ResumableStream#consumed} will follow
    */
   boolean take(Chunk chunk);
 
-  /** Nothing more comes. */
+  /** Called when the stream completes. */
   void ended();
 
-  /** Nothing more comes, because of this. */
+  /** Called when the stream fails. */
   void failed(Throwable error);
 }

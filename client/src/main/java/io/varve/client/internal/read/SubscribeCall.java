@@ -19,12 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** One subscription, whatever node serves it: without a gap or a duplicate. */
+/** A subscription that resumes across nodes without gaps or duplicates. */
 final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMessage> {
 
   private static final long NONE = -1;
 
-  /** A node tells within 1.5 s how far it is, also when a filter skips all that is new. */
+  /** A node reports its position within 1.5 s, even if the filter skips all new events. */
   private static final long LAST_WORDS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LogState log;
@@ -41,10 +41,10 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
   private long lastPosition = NONE;
 
   /**
-   * A subscription that waits to be started.
+   * Creates a subscription without starting it.
    *
-   * @param heads asks for the head, linearizable
-   * @param silence after how long without a word the head is asked for
+   * @param heads performs a linearizable head read
+   * @param silence the idle time after which the head is checked
    */
   SubscribeCall(
       Nodes nodes,
@@ -69,13 +69,13 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     }
   }
 
-  /** Begins where the options say. */
+  /** Starts at the position in the options. */
   void begin() {
     start();
     watchLater(silenceNanos);
   }
 
-  /** Begins behind this position: the head, when that is where the subscription is to start. */
+  /** Starts after a position; used for subscriptions that start at the head. */
   void beginAfter(long position) {
     synchronized (this) {
       afterPosition = position;
@@ -83,10 +83,10 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     begin();
   }
 
-  // ---- a node that is cut off from its peers sends nothing, like one with nothing to send ----
+  // ---- stall detection: a partitioned node is as silent as an idle one ----
 
   private void watchLater(long nanos) {
-    // Not once the client is closed.
+    // A closed client drops the task.
     thread.schedule(this::watch, nanos);
   }
 
@@ -120,7 +120,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     }
   }
 
-  /** The log has moved on: unless the node says something very soon, it is left. */
+  /** Called when the log has advanced: fails over unless the node reports progress soon. */
   private void suspect(long position) {
     thread.schedule(
         () -> {
@@ -182,7 +182,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         return sink.take(Chunk.of(new Checkpoint(position)));
       }
       case NOTICE_NOT_SET -> {
-        // A notice of a kind that a newer node knows and this client does not.
+        // Ignore unknown notices from a newer node.
         return false;
       }
     }
@@ -194,7 +194,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
     log.learnHead(position);
   }
 
-  /** What a node may never get wrong is checked rather than handed on. */
+  /** Verifies event order, so that a node's bug does not reach the application. */
   private void checkOrder(List<Event> events) {
     boolean gapless = options.source().isEmpty() && options.filter().isEmpty();
     long before = gapless ? afterPosition : lastPosition;

@@ -17,15 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A {@link SubscribeResponse} whose events are decoded straight into the application's class. A
- * subscriber that catches up would otherwise spend most of its time on messages that are only
- * copied.
+ * A {@link SubscribeResponse} whose events are decoded directly into {@link Event}. Otherwise a
+ * subscriber that is catching up spends most of its time on intermediate protobuf objects.
  *
- * @param envelope the response; its batch, if it has one, is empty
- * @param events those of its batch
+ * @param envelope the response, with any batch left empty
+ * @param events the batch's events
  */
 record SubscribeMessage(SubscribeResponse envelope, List<Event> events) {
-  /** {@code Subscribe}, with such responses. */
+  /** The {@code Subscribe} RPC with this response type. */
   static final MethodDescriptor<SubscribeRequest, SubscribeMessage> METHOD =
       LogServiceGrpc.getSubscribeMethod().toBuilder(
               LogServiceGrpc.getSubscribeMethod().getRequestMarshaller(), new Marshaller())

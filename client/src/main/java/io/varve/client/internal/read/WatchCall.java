@@ -26,12 +26,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One watch of logs. A stream that is resumed lists all again; only the difference is handed on.
- */
+/** Watches the logs with a prefix. A resumed stream relists them; only changes are reported. */
 public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogsResponse>
     implements LogWatch {
-  /** A node speaks every 5 s. */
+  /** Nodes send a heartbeat every 5 s. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final String prefix;
@@ -59,7 +57,7 @@ public final class WatchCall extends ResumableStream<WatchLogsRequest, WatchLogs
     this.open = open;
   }
 
-  /** Starts one, which ends with its client at the latest. */
+  /** Starts a watch, which also ends when the client closes. */
   public static LogWatch begin(
       Nodes nodes, TaskThread thread, RetryPolicy policy, OpenReads open, String prefix) {
     open.requireClientOpen();

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Filters with more items than the log takes in one, as several filters that it takes. */
+/** Splits filters that exceed the log's item limit into several smaller ones. */
 public final class WideFilters {
 
-  /** What a log takes in one filter, unless it is configured otherwise. */
+  /** A log's default limit on items per filter. */
   public static final int MAX_ITEMS = 16;
 
-  /** How many parts a read may have: as many as an append has conditions, so that both agree. */
+  /** The maximum parts per read, equal to the limit on an append's conditions for consistency. */
   static final int MAX_PARTS = 64;
 
   private static final String ITEMS = "filter.any_of";
@@ -26,13 +26,12 @@ public final class WideFilters {
 
   private WideFilters() {}
 
-  /** Whether a filter has more items than the log takes in one. */
   public static boolean isWide(Filter filter) {
     return filter.anyOf().size() > MAX_ITEMS;
   }
 
   /**
-   * Passes if a read may have a filter: each part of it is a read of its own.
+   * Checks that a filter splits into at most {@link #MAX_PARTS} reads.
    *
    * @throws InvalidArgumentException if it has too many items
    */
@@ -50,7 +49,7 @@ public final class WideFilters {
     }
   }
 
-  /** Why a part of a read was refused, told of the whole filter. */
+  /** Rewrites an error about one part to use the original filter's item index. */
   static VarveException refused(VarveException refused, int part) {
     Matcher item = ITEM.matcher(refused.field());
     return item.lookingAt()
@@ -61,7 +60,7 @@ public final class WideFilters {
         : refused;
   }
 
-  /** Filters that together match what this one does, in the order of its items. */
+  /** Splits a filter, in item order, into filters whose union matches the same events. */
   public static List<Filter> parts(Filter filter) {
     if (!isWide(filter)) {
       return List.of(filter);
@@ -79,10 +78,10 @@ public final class WideFilters {
   }
 
   /**
-   * What is wrong with a part, told of the whole: its fields have other paths there.
+   * Rewrites an error's field path from the split request to the caller's request.
    *
-   * @param partPath a path in the request that was sent, such as {@code filter.any_of[2]}
-   * @param path the same in the request that was asked for
+   * @param partPath the path as sent, such as {@code filter.any_of[2]}
+   * @param path the corresponding path in the caller's request
    */
   public static VarveException renamed(VarveException refused, String partPath, String path) {
     String field = refused.field();

@@ -1,4 +1,4 @@
-/** Reads and subscriptions, which resume at another node. Not for callers. */
+/** Reads and subscriptions that resume on another node after a failure. Not public API. */
 @NullMarked
 package io.varve.client.internal.read;
 

@@ -1,17 +1,17 @@
 package io.varve.client.internal.transport;
 
 /**
- * Where a node is reached.
+ * A node's network address.
  *
- * @param host a name or an address, an IPv6 one in brackets
+ * @param host a host name or IP address; IPv6 in brackets
  * @param port the port, 1 to 65,535
  */
 public record Address(String host, int port) {
 
   /**
-   * From {@code HOST:PORT}.
+   * Parses {@code HOST:PORT}.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Address parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -26,7 +26,7 @@ public record Address(String host, int port) {
         return new Address(host, port);
       }
     } catch (NumberFormatException notANumber) {
-      // Answered below.
+      // Reported below.
     }
     throw new IllegalArgumentException("a target's port is 1 to 65535: '" + text + "'");
   }

@@ -4,9 +4,7 @@ import io.grpc.Deadline;
 import io.varve.client.internal.transport.TaskThread.Timer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs a task at the earliest of the times it was set for, with one timer. Belongs to its thread.
- */
+/** A single timer that runs a task at the earliest requested time. Confined to its thread. */
 public final class Alarm {
 
   private final TaskThread thread;
@@ -21,7 +19,7 @@ public final class Alarm {
     this.task = task;
   }
 
-  /** Runs the task at this time of the clock, or earlier if it is already set to. */
+  /** Schedules the task for this clock time, unless it is already scheduled earlier. */
   public void ringBy(long nanos) {
     if (timer != null && nanos - timerNanos >= 0) {
       return;

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 
-/** What {@link io.varve.client.VarveClient.Builder} was told; each setting is documented there. */
+/** The settings from {@link io.varve.client.VarveClient.Builder}, which documents them. */
 public record ClientSettings(
     List<String> targets,
     String log,

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Completes callers' futures where they want it: on the calling thread, or on their executor. */
+/** Completes futures on the configured executor, or on the current thread if there is none. */
 public final class Completions {
 
   private final @Nullable Executor executor;
@@ -40,7 +40,7 @@ public final class Completions {
     try {
       to.execute(completion);
     } catch (RejectedExecutionException full) {
-      // An answer must not be lost because the caller's executor is shut or full.
+      // A result must not be lost because the executor is shut down or full.
       completion.run();
     }
   }

@@ -39,14 +39,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Between the public values and what goes over the wire. */
+/** Converts between public API types and protobuf messages. */
 public final class Convert {
 
   private Convert() {}
 
   // ---- to the wire ----
 
-  /** An event as it is sent. */
   public static io.varve.proto.v1.NewEvent event(NewEvent event) {
     io.varve.proto.v1.NewEvent.Builder to =
         io.varve.proto.v1.NewEvent.newBuilder()
@@ -345,7 +344,6 @@ public final class Convert {
     return Instant.ofEpochSecond(timestamp.getSeconds(), timestamp.getNanos());
   }
 
-  /** How an event breaks its schema. */
   public static SchemaViolation violation(io.varve.proto.v1.SchemaViolation message) {
     return new SchemaViolation(message.getPointer(), message.getRule(), message.getDetail());
   }

@@ -35,29 +35,27 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What went wrong with one attempt, and what follows from it.
+ * The classified failure of one attempt.
  *
- * @param exception as the caller would see it if this attempt were the last
- * @param retriable whether a further attempt may fare better
- * @param fromServer whether a node said so itself, rather than the connection breaking
- * @param retryAfter how long the node asks to wait; zero = not said
+ * @param exception the exception for the caller if there is no further attempt
+ * @param retriable whether a retry may succeed
+ * @param fromServer whether a node reported the error, as opposed to a connection failure
+ * @param retryAfter the delay that the node requested; zero if none
  */
 public record Failure(
     VarveException exception, boolean retriable, boolean fromServer, Duration retryAfter) {
 
-  /** A failure of this client's own making that a further attempt may cure. */
+  /** Creates a retriable failure detected by the client. */
   public static Failure local(String message) {
     return new Failure(new UnavailableException(message, null), true, false, Duration.ZERO);
   }
 
-  /**
-   * Whether the next attempt should go to another node. One that is merely busy keeps its callers.
-   */
+  /** Whether to fail over to another node. Overload alone does not cause a failover. */
   public boolean blamesNode() {
     return retriable && !(exception instanceof OverloadedException);
   }
 
-  /** From an error within a stream. */
+  /** Classifies an error sent by a node. */
   public static Failure of(Error error) {
     Duration retryAfter =
         error.hasRetryAfter()
@@ -87,7 +85,7 @@ public record Failure(
     };
   }
 
-  /** From the end of a call. */
+  /** Classifies a call's final status. */
   public static Failure of(Status status, @Nullable Metadata trailers) {
     Optional<Error> detail = detail(status, trailers);
     if (detail.isPresent()) {
@@ -111,8 +109,8 @@ public record Failure(
           refused(new InternalException(message, cause));
       case RESOURCE_EXHAUSTED ->
           new Failure(new OverloadedException(message, Duration.ZERO), true, false, Duration.ZERO);
-      // Without a detail of ours it is the transport that speaks: a cut connection shows as any of
-      // these, depending on where it was cut.
+      // Without a Varve error detail, the status comes from the transport. A broken connection can
+      // produce any of these codes.
       case UNAVAILABLE, INTERNAL, UNKNOWN, CANCELLED, ABORTED, DEADLINE_EXCEEDED, OK ->
           new Failure(new UnavailableException(message, cause), true, false, Duration.ZERO);
     };

@@ -19,28 +19,28 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One search for the leader: asks every known node at once, and every node they name, until one
- * says of itself that it leads. What followers say is only a hint: theirs may be old.
+ * One leader discovery: queries all known nodes in parallel, and any nodes they name, until one
+ * confirms that it is the leader. A follower's answer may be stale and is only a hint.
  *
- * <p>Where the leader cannot be reached from here but another node reaches it, the search finds
- * that other node, which forwards.
+ * <p>If the client cannot reach the leader but another node can, the search returns that node,
+ * which forwards appends.
  */
 public final class LeaderSearch {
 
   /** Called once, on a network thread. */
   public interface Callback {
     /**
-     * Send appends there.
+     * Reports the node to send appends to.
      *
-     * @param leads whether it is the leader itself
+     * @param leads whether that node is the leader
      */
     void found(Address address, boolean leads);
 
-    /** There is none now. */
+    /** Reports that no suitable node was found. */
     void none(Failure failure);
   }
 
-  /** Once a node has answered, how long the others may take before the search goes on without. */
+  /** How long to wait for the other nodes after the first response. */
   private static final long HURRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Nodes nodes;
@@ -71,14 +71,14 @@ public final class LeaderSearch {
   }
 
   /**
-   * Searches.
+   * Starts a search.
    *
-   * @param avoid a node that is not the answer whatever it says of itself
+   * @param avoid a node to exclude even if it claims to be the leader
    */
   public static void start(
       Nodes nodes, LogState log, Network network, @Nullable Address avoid, Callback callback) {
     LeaderSearch search = new LeaderSearch(nodes, log, network, avoid, callback);
-    // Held until every node has been asked, lest the first failures look like the last.
+    // Hold an extra count until all nodes are queried, or early failures would end the search.
     synchronized (search) {
       search.outstanding++;
     }
@@ -89,7 +89,7 @@ public final class LeaderSearch {
     search.settled();
   }
 
-  /** Asks one node who leads; calls back, on a network thread, if it names one. */
+  /** Asks one node for the leader; calls back on a network thread if it names one. */
   public static void askOne(
       Nodes nodes, LogState log, Network network, Address address, Consumer<Address> whenNamed) {
     UnaryCall.start(
@@ -111,7 +111,7 @@ public final class LeaderSearch {
         });
   }
 
-  /** Of whatever log is there: a restored one still knows the appends of the one before. */
+  /** Omits the log identity, because a restored log still knows its predecessor's appends. */
   private static GetHeadRequest request(LogState log) {
     return GetHeadRequest.newBuilder()
         .setLog(log.name())
@@ -136,7 +136,8 @@ public final class LeaderSearch {
           @Override
           public void answered(GetHeadResponse response, Optional<Address> leader) {
             try {
-              // Without a head to name appends by, there is nothing to ask of another log.
+              // Tolerate another identity only with a known head. Without one, no append id was
+              // generated that a restored log could resolve.
               if (log.knownHead() == LogState.UNKNOWN
                   || !log.isAnother(response.getLogIdentity())) {
                 log.learn(response.getLogIdentity(), response.getHead());
@@ -152,12 +153,12 @@ public final class LeaderSearch {
           @Override
           public void failed(Failure why, Optional<Address> leader) {
             if (why.retriable() || why.exception() instanceof InternalException) {
-              // A node's own fault need not be the next one's.
+              // One node's internal error need not affect the others.
               note(new Failure(why.exception(), true, why.fromServer(), why.retryAfter()));
             } else {
               refused(why);
             }
-            // Even a node that cannot serve may know who can.
+            // Even a failing node may know the leader.
             leader
                 .filter(named -> !named.equals(address))
                 .ifPresent(named -> named(address, named));
@@ -181,7 +182,7 @@ public final class LeaderSearch {
       named(address, leader.get());
       settled();
     } else if (nodes.namesLeaders()) {
-      // It would have said so if it knew one.
+      // The node would have named the leader if it knew one.
       settled();
     } else {
       describe(address);
@@ -203,8 +204,7 @@ public final class LeaderSearch {
   }
 
   /**
-   * A node that names no leader's address, or whose address must not be learned, still says whether
-   * it leads itself.
+   * Asks a node whether it leads, for when leader addresses are not sent or must not be learned.
    */
   private void describe(Address address) {
     UnaryCall.start(
@@ -253,7 +253,7 @@ public final class LeaderSearch {
     return Optional.empty();
   }
 
-  /** A node that hangs must not hold up the next search. */
+  /** Sets a timeout so that a hung node does not delay the next search. */
   private void hurry() {
     // If the client is closed, the calls fail as well.
     network.networkThread().schedule(this::conclude, HURRY_NANOS);
@@ -288,13 +288,13 @@ public final class LeaderSearch {
     if (through.isPresent()) {
       callback.found(through.get(), false);
     } else {
-      // For the next search: this one must not wait, lest it delay the next leader's discovery.
+      // Probe for the next search. Waiting here would delay the discovery of a new leader.
       lookForDetour(leader, by);
       none();
     }
   }
 
-  /** The leader a node names does not answer here: is it dead, or only out of our reach? */
+  /** Checks whether another node can reach a leader that this client cannot. */
   private void lookForDetour(Address leader, Address through) {
     UnaryCall.start(
         nodes,

@@ -7,19 +7,19 @@ import io.varve.proto.v1.LogServiceGrpc;
 import java.security.CodeSource;
 import java.util.function.Supplier;
 
-/** Libraries that an application may have in another version than the client brings. */
+/** Checks the versions of dependencies that an application may override. */
 public final class Libraries {
 
-  /** That of the generated code, which refuses an older one. */
+  /** The version of the generated code, which rejects an older runtime. */
   static final String PROTOBUF = "4.33.2";
 
-  /** The oldest that was tried. */
+  /** The oldest tested version. */
   static final String GRPC = "1.83.0";
 
   private Libraries() {}
 
   /**
-   * Says at the start, in words, what the first call would say as a missing method.
+   * Fails at start-up with a clear message instead of a linkage error on the first call.
    *
    * @throws IllegalStateException if a library is too old
    */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What this client has learned of its log from every answer so far. Thread-safe. */
+/** The log identity and head that this client has learned from responses. Thread-safe. */
 public final class LogState {
 
   /** No head is known. */
@@ -31,15 +31,15 @@ public final class LogState {
     return identity;
   }
 
-  /** The newest head any answer told of, or {@link #UNKNOWN}. */
+  /** The highest head seen in any response, or {@link #UNKNOWN}. */
   public long knownHead() {
     return knownHead.get();
   }
 
   /**
-   * Learns from an answer. The first identity is kept; another one is a mismatch.
+   * Records a response's identity and head. Throws if the identity differs from the first seen.
    *
-   * @param head a position that was committed when the answer was given
+   * @param head a position that was committed when the response was sent
    */
   public void learn(ByteString answeredIdentity, long head) {
     checkIdentity(answeredIdentity);
@@ -47,7 +47,7 @@ public final class LogState {
   }
 
   public void learnHead(long head) {
-    // A plain read first: most answers tell nothing new under contention.
+    // Read first to avoid a contended write: most responses do not advance the head.
     if (head > knownHead.get()) {
       knownHead.accumulateAndGet(head, Math::max);
     }

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A thread of Netty's, which also carries connections. */
+/** A {@link TaskThread} on a Netty event loop, which also does network I/O. */
 record NettyThread(EventLoop loop) implements TaskThread {
 
   private static final Logger LOG = LoggerFactory.getLogger(NettyThread.class);
@@ -39,7 +39,7 @@ record NettyThread(EventLoop loop) implements TaskThread {
     return loop.inEventLoop();
   }
 
-  /** A fault of ours must show: the thread itself would swallow it. */
+  /** Logs unexpected exceptions, which the event loop would swallow. */
   private static Runnable guarded(Runnable task) {
     return () -> {
       try {

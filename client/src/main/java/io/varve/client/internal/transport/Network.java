@@ -6,29 +6,29 @@ import java.time.Duration;
 import java.util.Random;
 
 /**
- * What the client's parts need of the outside: threads, connections, time and chance. {@link
- * Transport} is the real one; tests run the parts in virtual time. Thread-safe.
+ * The client's threads, connections, clock and randomness. {@link Transport} is the production
+ * implementation; tests use one with virtual time. Thread-safe.
  */
 public interface Network {
 
-  /** The thread that carries the append stream and nothing else. */
+  /** The thread dedicated to append streams. */
   TaskThread appendThread();
 
   /** A thread for everything else. */
   TaskThread networkThread();
 
-  /** A new connection for an append stream; what comes over it is heard on the append thread. */
+  /** Opens a connection for append streams; its callbacks run on the append thread. */
   ManagedChannel appendChannel(Address address);
 
   /** A new connection for anything else. */
   ManagedChannel networkChannel(Address address);
 
-  /** How long a node may take to accept a connection, or to say who leads. */
+  /** The timeout for connecting and for leader queries. */
   Duration connectTimeout();
 
-  /** What deadlines are measured by. */
+  /** The clock for deadlines. */
   Deadline.Ticker clock();
 
-  /** Chance; for the calling thread only. */
+  /** A random generator for use by the calling thread only. */
   Random random();
 }

@@ -25,30 +25,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The nodes this client knows of, which of them it takes for the leader, and its connections to
- * them. Thread-safe.
+ * Tracks the known nodes, the presumed leader and the connections to them. Thread-safe.
  *
- * <p>Every streaming call has a connection of its own: HTTP/2's flow control also bounds what lies
- * unread on one connection, so a reader that pauses would in time stop every other call on it.
- * Connections are pooled. One that broke is thrown away rather than left to its own back-off: when
- * to try again is decided here.
+ * <p>Each streaming call has its own connection, because HTTP/2 flow control also applies per
+ * connection and a paused reader would eventually block the other calls. Connections are pooled. A
+ * broken one is discarded, so that the client's retry policy applies instead of gRPC's reconnect
+ * backoff.
  */
 public final class Nodes {
 
   private static final Logger LOG = LoggerFactory.getLogger(Nodes.class);
 
-  /** Answers carry it when the answering node knows the leader: where clients reach it. */
+  /** Response header with the leader's client address, if the node knows it. */
   private static final Metadata.Key<String> LEADER =
       Metadata.Key.of("varve-leader", Metadata.ASCII_STRING_MARSHALLER);
 
-  /**
-   * Answers carry it: how often the members were changed, a blank, and where clients reach them,
-   * with commas between.
-   */
+  /** Response header: the membership version, a space, and comma-separated client addresses. */
   private static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);
 
-  /** Bounds what a confused cluster can make the client remember. */
+  /** Bounds memory use if the cluster reports bogus addresses. */
   private static final int MAX_ADDRESSES = 64;
 
   /** Reads and subscriptions open at a time. */
@@ -58,14 +54,14 @@ public final class Nodes {
   private static final int MAX_IDLE_PER_NODE = 4;
 
   /**
-   * For so long a node that failed is not asked first just because others name it the leader;
-   * doubled with each further failure, up to {@link #MAX_AVOID_NANOS}.
+   * How long a failed node is avoided even if others name it as leader. Doubles with each further
+   * failure, up to {@link #MAX_AVOID_NANOS}.
    */
   private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final long MAX_AVOID_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /** For so long it is believed that a node reaches a leader which this client cannot. */
+  /** How long a {@link Detour} stays valid. */
   private static final long DETOUR_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Failures of a node since it last answered. */
@@ -98,10 +94,10 @@ public final class Nodes {
   private volatile @Nullable Detour detour;
   private volatile boolean namesLeaders;
 
-  /** What answers have said of the members last. */
+  /** The last value of the members header. */
   private volatile String toldMembers = "";
 
-  /** Of the newest that was heeded. Guarded by this. */
+  /** The newest membership version applied. Guarded by this. */
   private long membersVersion = -1;
 
   public Nodes(List<Address> targets, Network network, boolean learnAddresses) {
@@ -109,13 +105,13 @@ public final class Nodes {
     this.learnAddresses = learnAddresses;
     this.targets = List.copyOf(targets);
     List<Address> shuffled = new ArrayList<>(targets);
-    // Many clients with the same targets should not all read from the first.
+    // Spread clients with the same targets across the nodes.
     Collections.shuffle(shuffled, network.random());
     addresses.addAll(shuffled);
     current = shuffled.get(0);
   }
 
-  // ---- which nodes ----
+  // ---- node selection ----
 
   /** All known addresses, the one in use first. */
   synchronized List<Address> all() {
@@ -134,12 +130,12 @@ public final class Nodes {
     return Deadline.after(nanos, TimeUnit.NANOSECONDS, network.clock());
   }
 
-  /** The node that serves what any node can. */
+  /** The current node for requests that any node can serve. */
   public synchronized Address any() {
     return current;
   }
 
-  /** The leader if it is known and could be reached of late, else any node. */
+  /** The leader if it is known and has not failed recently, otherwise any node. */
   public Address leaderOrAny() {
     Address known = leader;
     if (known == null) {
@@ -151,7 +147,7 @@ public final class Nodes {
     }
   }
 
-  /** A node answered. */
+  /** Clears a node's failure count. */
   public void answered(Address address) {
     synchronized (this) {
       if (!failures.isEmpty()) {
@@ -160,7 +156,7 @@ public final class Nodes {
     }
   }
 
-  /** The address of the leader as answers name it. */
+  /** The leader's address as last reported. */
   public Optional<Address> leader() {
     return Optional.ofNullable(leader);
   }
@@ -169,7 +165,7 @@ public final class Nodes {
     return learnAddresses;
   }
 
-  /** A call to this node failed for want of the node: turn to the next one. */
+  /** Records a node failure and fails over to the next node. */
   public void failed(Address address) {
     synchronized (this) {
       Failures before = failures.get(address);
@@ -188,7 +184,7 @@ public final class Nodes {
     }
   }
 
-  /** Learns addresses that the cluster itself names. */
+  /** Adds addresses advertised by the cluster. */
   synchronized void learn(List<String> named) {
     if (!learnAddresses) {
       return;
@@ -200,7 +196,7 @@ public final class Nodes {
     }
   }
 
-  /** Learns who the members are now: forgets addresses of nodes that have left. */
+  /** Updates the member list, dropping nodes that have left. */
   public synchronized void members(List<String> named) {
     if (!learnAddresses || named.isEmpty()) {
       return;
@@ -214,7 +210,7 @@ public final class Nodes {
     addresses.retainAll(members);
     learn(named);
     if (!addresses.contains(current)) {
-      // A target may be gone for good; whoever was named is a member now.
+      // Prefer a current member: a configured target may no longer exist.
       current =
           named.stream().flatMap(one -> parse(one).stream()).findFirst().orElse(targets.get(0));
     }
@@ -222,7 +218,7 @@ public final class Nodes {
     takingBatches.retainAll(members);
   }
 
-  /** Learns from an answer's headers or trailers; returns the leader they name. */
+  /** Applies a response's headers or trailers, and returns the leader they name. */
   public Optional<Address> learn(@Nullable Metadata headers) {
     if (headers == null || !learnAddresses) {
       return Optional.empty();
@@ -246,7 +242,7 @@ public final class Nodes {
     return parsed;
   }
 
-  /** Learns from an answer's headers what the node that gave it knows. */
+  /** Records the features that a node announces in its response headers. */
   public synchronized void learnFeatures(Address address, Metadata headers) {
     if (Feature.READ_BATCH.isAnnouncedIn(headers)) {
       takingBatches.add(address);
@@ -260,7 +256,7 @@ public final class Nodes {
     return takingBatches.contains(address);
   }
 
-  /** Heeds the newest membership only: a node that was cut off tells of an older one. */
+  /** Applies only newer membership versions: a partitioned node reports a stale one. */
   private synchronized void learnMembers(String told) {
     int blank = told.indexOf(' ');
     try {
@@ -294,7 +290,7 @@ public final class Nodes {
         : Optional.empty();
   }
 
-  /** Takes this node for the leader. */
+  /** Records the presumed leader. */
   public void leader(Address address) {
     if (!address.equals(leader)) {
       LOG.debug("leader: {}", address);
@@ -304,7 +300,7 @@ public final class Nodes {
     }
   }
 
-  /** Calls back, on whatever thread, when another leader is heard of. */
+  /** Registers a listener for leader changes; it may run on any thread. */
   public void onLeader(Runnable listener) {
     leaderListeners.add(listener);
   }
@@ -320,24 +316,24 @@ public final class Nodes {
 
   // ---- connections ----
 
-  /** The connection for short calls to a node. */
+  /** The shared connection for unary calls to a node. */
   synchronized ManagedChannel control(Address address) {
     requireOpen();
     return control.computeIfAbsent(address, network::networkChannel);
   }
 
-  /** A short call found the connection broken: the next one gets a fresh one. */
+  /** Discards a broken unary connection, so that the next call reconnects. */
   void discardControl(Address address, ManagedChannel broken) {
     synchronized (this) {
       if (!control.remove(address, broken)) {
         return;
       }
     }
-    // Not shutdownNow: calls beside the one that failed may still be answered.
+    // Not shutdownNow: other calls on this connection may still complete.
     broken.shutdown();
   }
 
-  /** A connection for one streaming call, to be handed back. */
+  /** Leases a connection for one streaming call. The caller must {@link #release} it. */
   public synchronized ManagedChannel lease(Address address) {
     requireOpen();
     if (streams >= MAX_STREAMS) {

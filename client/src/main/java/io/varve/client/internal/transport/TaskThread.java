@@ -2,15 +2,12 @@ package io.varve.client.internal.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * One of the client's threads. Runs tasks one at a time, in the order in which they were handed in.
- * Thread-safe.
- */
+/** A client thread that runs tasks one at a time, in submission order. Thread-safe. */
 public interface TaskThread {
 
-  /** Something that will run later. */
+  /** A scheduled task. */
   interface Timer {
-    /** Keeps it from running, unless it has. */
+    /** Cancels the task unless it has already run. */
     void cancel();
   }
 

@@ -11,22 +11,21 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Has the operating system ask whether the other end of an idle connection is there. gRPC asks
- * after ten seconds at the earliest; a subscription whose node has vanished would be silent for so
- * long.
+ * Enables TCP keepalive. gRPC's minimum ping interval is ten seconds, so a subscription to a
+ * vanished node would otherwise stall for that long.
  */
 final class TcpKeepAlive {
 
   /**
-   * Asked after 3 s without a word, then every second; three questions without an answer end it.
+   * Probes after 3 s idle, then every second; three missed probes close the connection.
    *
-   * <p>By name, as the constants are in the module jdk.net, which an application's own runtime
+   * <p>Looked up by name, because the constants are in the module jdk.net, which a custom runtime
    * image may lack.
    */
   private static final Map<String, Integer> TIMES =
       Map.of("TCP_KEEPIDLE", 3, "TCP_KEEPINTERVAL", 1, "TCP_KEEPCOUNT", 3);
 
-  /** Empty where a process cannot choose the times; the system's own are in the hours. */
+  /** Empty if the timings cannot be set per socket; system defaults are hours long. */
   private static final Map<SocketOption<Integer>, Integer> OPTIONS = options();
 
   private TcpKeepAlive() {}
@@ -37,7 +36,7 @@ final class TcpKeepAlive {
       for (SocketOption<?> option : channel.supportedOptions()) {
         Integer value = TIMES.get(option.name());
         if (value != null && option.type() == Integer.class) {
-          @SuppressWarnings("unchecked") // as its type says
+          @SuppressWarnings("unchecked") // checked by option.type()
           SocketOption<Integer> number = (SocketOption<Integer>) option;
           options.put(number, value);
         }
@@ -48,7 +47,7 @@ final class TcpKeepAlive {
     return options.size() == TIMES.size() ? Map.copyOf(options) : Map.of();
   }
 
-  /** Whether the system lets this process choose the times. */
+  /** Whether the keepalive timings can be set per socket. */
   static boolean isSupported() {
     return !OPTIONS.isEmpty();
   }

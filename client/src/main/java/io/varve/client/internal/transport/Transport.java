@@ -34,11 +34,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The client's threads and how it connects.
+ * The client's threads and gRPC channels.
  *
- * <p>One thread carries the append stream and nothing else, so that neither a bulk read nor a slow
- * subscriber is ever in the way of an append; a second pool of two carries everything else. All are
- * daemons.
+ * <p>One thread is dedicated to append streams, so that bulk reads and slow subscribers never delay
+ * an append. A pool of two handles everything else. All are daemon threads.
  */
 public final class Transport implements Network {
 
@@ -47,10 +46,10 @@ public final class Transport implements Network {
   /** Larger than any batch of events a node sends. */
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
-  /** What may lie unread on one connection. */
+  /** The HTTP/2 flow-control window per connection. */
   private static final int WINDOW_BYTES = 2 << 20;
 
-  /** A node that is gone without a word is noticed after this and {@link #KEEPALIVE_TIMEOUT}. */
+  /** A silently lost node is detected after this plus {@link #KEEPALIVE_TIMEOUT}. */
   private static final Duration KEEPALIVE = Duration.ofSeconds(10);
 
   private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(5);
@@ -108,7 +107,7 @@ public final class Transport implements Network {
     return new NettyThread(networkGroup.next());
   }
 
-  /** Runs what callers have given no executor of their own for. */
+  /** The default executor for callbacks. */
   public Executor networkExecutor() {
     return networkGroup.next();
   }
@@ -124,7 +123,7 @@ public final class Transport implements Network {
   }
 
   private ManagedChannel channel(Address address, EventLoopGroup group) {
-    // Those that have ended since are swept here, so the set stays as small as what is in use.
+    // Prune terminated channels so that the set does not grow.
     channels.removeIf(ManagedChannel::isTerminated);
     ManagedChannel channel = newChannel(address, group);
     channels.add(channel);
@@ -140,13 +139,12 @@ public final class Transport implements Network {
             .withOption(
                 ChannelOption.CONNECT_TIMEOUT_MILLIS,
                 (int) Math.min(connectTimeout.toMillis(), Integer.MAX_VALUE))
-            // Callbacks run on the network thread itself: a hop to another costs more than they do.
+            // Run callbacks on the network thread: a thread handoff costs more than they do.
             .directExecutor()
-            // Retrying is this client's business: it knows what may be repeated.
+            // The client does its own retries, because it knows which calls are safe to repeat.
             .disableRetry()
             .disableServiceConfigLookUp()
-            // Fixed: measuring the line instead costs a ping for every burst, and memory beyond
-            // bounds.
+            // Use a fixed window: auto-tuning costs a ping per burst and unbounded memory.
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
@@ -170,15 +168,15 @@ public final class Transport implements Network {
     return connectTimeout;
   }
 
-  /** Whether the calling thread is one of the client's own, which must never wait. */
+  /** Whether the caller runs on a client thread, which must never block. */
   boolean onOwnThread() {
     return isIn(appendGroup) || isIn(networkGroup);
   }
 
   /**
-   * Refuses to wait on one of the client's own threads.
+   * Checks that the calling thread may block.
    *
-   * @throws IllegalStateException if this is one
+   * @throws IllegalStateException on a client thread
    */
   public void requireMayWait() {
     if (onOwnThread()) {
@@ -196,12 +194,12 @@ public final class Transport implements Network {
     return false;
   }
 
-  /** Ends connections and threads, waiting a moment for them unless this is one of them. */
+  /** Shuts down connections and threads, waiting briefly unless called on a client thread. */
   public void close() {
     boolean wait = !onOwnThread();
     channels.forEach(ManagedChannel::shutdownNow);
     if (wait) {
-      // Their last words need the threads.
+      // Channels need the event loops to finish shutting down.
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
       try {
         for (ManagedChannel channel : channels) {

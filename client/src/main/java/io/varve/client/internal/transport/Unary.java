@@ -17,10 +17,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Calls with one answer that change nothing: repeated, on any node, within the deadline. */
+/** Makes unary calls that are safe to repeat, retrying across nodes until the deadline. */
 public final class Unary {
 
-  /** No single node may use up the deadline; but waiting for an election is worth this much. */
+  /** An attempt gets a third of the deadline, but at least this long to wait for an election. */
   private static final long MIN_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Nodes nodes;
@@ -38,11 +38,11 @@ public final class Unary {
   }
 
   /**
-   * Calls.
+   * Starts a call.
    *
-   * @param request made anew for each attempt
-   * @param convert turns the answer into the result; what it throws is the caller's error
-   * @param preferLeader whether the leader answers with fewer hops than others
+   * @param request builds the request for each attempt
+   * @param convert maps the response to the result; an exception fails the future
+   * @param preferLeader whether the leader can answer with fewer hops
    */
   public <Q, R, T> CompletableFuture<T> call(
       MethodDescriptor<Q, R> method,
@@ -62,7 +62,7 @@ public final class Unary {
     return attempts.future;
   }
 
-  /** Fails what is under way and what is still to come: no thread may be there to do it later. */
+  /** Fails current and future calls directly, because the threads may be gone. */
   public void close() {
     closed = true;
     underWay.forEach(Attempts::failClosed);

@@ -12,15 +12,15 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt at a call with one answer. */
+/** One attempt at a unary call. */
 public final class UnaryCall {
 
   /** Called once, on a network thread. */
   public interface Callback<R> {
-    /** It was answered by a node that named this leader, if any. */
+    /** Called on success, with the leader that the node named, if any. */
     void answered(R response, Optional<Address> leader);
 
-    /** It was not, though a node may have named a leader. */
+    /** Called on failure; the node may still have named a leader. */
     void failed(Failure failure, Optional<Address> leader);
   }
 
@@ -43,7 +43,7 @@ public final class UnaryCall {
     ClientCall<Q, R> call =
         channel.newCall(method, CallOptions.DEFAULT.withDeadline(nodes.in(timeoutNanos)));
     call.start(new Listener<>(nodes, address, channel, callback), new Metadata());
-    // Two, so that the end of the call is seen with the answer.
+    // Request two, so that the end of the call is delivered with the response.
     call.request(2);
     call.sendMessage(request);
     call.halfClose();
@@ -88,7 +88,7 @@ public final class UnaryCall {
         return;
       }
       Failure failure = Failure.of(status, trailers);
-      // Only a new connection shows a renewed certificate.
+      // A renewed certificate is presented only on a new connection.
       if (!failure.fromServer() || failure.exception() instanceof UnauthenticatedException) {
         nodes.discardControl(address, channel);
       }

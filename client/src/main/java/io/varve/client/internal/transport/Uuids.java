@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
 
-/** UUIDs as the wire has them: 16 bytes, most significant byte first. */
+/** The wire encoding of UUIDs: 16 bytes, big-endian. */
 public final class Uuids {
 
   public static final int LENGTH = 16;

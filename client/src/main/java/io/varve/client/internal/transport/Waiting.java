@@ -15,9 +15,9 @@ public final class Waiting {
   private Waiting() {}
 
   /**
-   * The future's result.
+   * Waits for the future's result.
    *
-   * @throws VarveException what the future failed with, or that it was too late
+   * @throws VarveException if the future fails or the timeout expires
    */
   public static <T> T await(CompletableFuture<T> future, long timeoutNanos) {
     try {
@@ -33,7 +33,7 @@ public final class Waiting {
     }
   }
 
-  /** Waits as long as it takes: the future has a deadline of its own. */
+  /** Waits without a timeout, for a future that has its own deadline. */
   public static <T> T await(CompletableFuture<T> future) throws InterruptedException {
     try {
       return future.get();
@@ -46,14 +46,14 @@ public final class Waiting {
 
   private static RuntimeException rethrown(Throwable failure) {
     if (failure instanceof VarveException varve) {
-      // Made on a network thread; where it reached the caller matters more.
+      // The exception was created on a network thread; add the caller's stack trace.
       varve.addSuppressed(new WaitingTrace());
       return varve;
     }
     return new IllegalStateException(failure);
   }
 
-  /** Where the caller was waiting. */
+  /** Carries the caller's stack trace. */
   private static final class WaitingTrace extends Exception {
     private static final long serialVersionUID = 1L;
 

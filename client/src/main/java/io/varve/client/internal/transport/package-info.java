@@ -1,4 +1,4 @@
-/** Connections, threads, the search for the leader, and what failures mean. Not for callers. */
+/** Connections, threads, leader discovery and error classification. Not public API. */
 @NullMarked
 package io.varve.client.internal.transport;
 
