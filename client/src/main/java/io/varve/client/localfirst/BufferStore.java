@@ -252,7 +252,7 @@ final class BufferStore implements AutoCloseable {
       return true;
     } catch (IOException | MVStoreException | LocalBufferException e) {
       LoggerFactory.getLogger(BufferStore.class)
-          .warn("{} cannot be written anew, and its free space may have what was erased", file, e);
+          .warn("could not rewrite {}; its free space may still contain erased data", file, e);
       return false;
     }
   }

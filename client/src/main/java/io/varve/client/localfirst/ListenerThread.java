@@ -37,7 +37,7 @@ final class ListenerThread implements AutoCloseable {
             }
           });
     } catch (RejectedExecutionException e) {
-      LOG.debug("nobody is told any more: the executor was shut down", e);
+      LOG.debug("listener notification dropped: the executor was shut down", e);
     }
   }
 

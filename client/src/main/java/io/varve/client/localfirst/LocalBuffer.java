@@ -470,7 +470,7 @@ public final class LocalBuffer implements AutoCloseable {
   }
 
   private void moved(BufferMove move) {
-    LOG.warn("{}: {} events go on under a new buffer id: {}", move.reason(), move.moved(), move);
+    LOG.warn("{}: {} events moved to a new buffer id: {}", move.reason(), move.moved(), move);
     moveListeners.tell(move);
   }
 

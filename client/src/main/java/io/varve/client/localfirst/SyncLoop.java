@@ -75,7 +75,7 @@ final class SyncLoop {
         } catch (ClientClosedException e) {
           return;
         } catch (RuntimeException e) {
-          LOG.error("a round of {} failed for a reason that nobody expected", thread.getName(), e);
+          LOG.error("unexpected error in {}", thread.getName(), e);
           state.link(Link.down(new LocalProblem("INTERNAL", String.valueOf(e))));
           pause(backoff.nextNanos(0));
         }

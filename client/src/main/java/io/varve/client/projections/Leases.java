@@ -91,7 +91,7 @@ final class Leases {
     Optional<CompletableFuture<?>> sign = sayLive();
     renew();
     if (sign.isPresent()) {
-      saidLive = value("a sign of life", sign.get()).isPresent();
+      saidLive = value("sending a heartbeat", sign.get()).isPresent();
     }
     int share = share();
     observe();
@@ -111,7 +111,7 @@ final class Leases {
     last.add(log.gone(runner));
     for (CompletableFuture<?> append : last) {
       // If the release fails, the lease expires.
-      Optional<?> unused = value("giving back a lease", append);
+      Optional<?> unused = value("releasing a lease", append);
     }
     held.clear();
   }
@@ -188,7 +188,7 @@ final class Leases {
 
   /** Returns this runner's fair number of partitions, given the live runners it knows of. */
   private int share() throws InterruptedException {
-    Optional<List<Event>> living = value("reading who runs", log.living());
+    Optional<List<Event>> living = value("reading heartbeats", log.living());
     long now = System.nanoTime();
     if (living.isPresent()) {
       Set<String> named = new HashSet<>();
@@ -212,7 +212,7 @@ final class Leases {
       } else if (silent > 10 * leaseNanos) {
         // Delete the dead runner's key. If the runner resumes, its next heartbeat restores it.
         lives.remove(life.getKey());
-        Optional<?> unused = value("removing a runner that is gone", log.gone(life.getKey()));
+        Optional<?> unused = value("removing a dead runner", log.gone(life.getKey()));
       }
     }
     return (partitions + others) / (others + 1);
@@ -261,7 +261,7 @@ final class Leases {
       Held lease = held.get(partition);
       if (lease.releasing && !holder.runs(partition)) {
         Optional<Optional<Long>> answer =
-            value("giving back a lease", log.append(partition, LeaseLog.RELEASED, lease.version));
+            value("releasing a lease", log.append(partition, LeaseLog.RELEASED, lease.version));
         if (answer.isPresent()) {
           lost(partition);
         }
@@ -314,7 +314,7 @@ final class Leases {
         throw cause;
       }
       if (failing.add(what)) {
-        LOG.warn("{} failed, and is tried again: {}", what, e.toString());
+        LOG.warn("{} failed and will be retried: {}", what, e.toString());
       }
       return Optional.empty();
     }

@@ -146,7 +146,7 @@ public final class LogsRunner<T> implements AutoCloseable {
       }
     } catch (InterruptedException | RuntimeException e) {
       if (turns.close()) {
-        LOG.error("the projections of several logs cannot go on", e);
+        LOG.error("watching the logs failed; stopping their projections", e);
         EndedProjections.failed(client, Thread.currentThread().getName(), e);
         done.completeExceptionally(e);
       }
@@ -178,11 +178,11 @@ public final class LogsRunner<T> implements AutoCloseable {
       turns.dropped(log);
     } catch (RuntimeException e) {
       if (isPassing(e)) {
-        LOG.warn("the projection of the log {} tries again: {}", log, e.toString());
+        LOG.warn("the projection of log {} failed and will be retried: {}", log, e.toString());
         turns.pause(AWAY);
         turns.wake(log);
       } else {
-        LOG.error("the projection of the log {} cannot go on", log, e);
+        LOG.error("the projection of log {} failed permanently", log, e);
         EndedProjections.failed(client, name, e);
         turns.failed(log, e);
       }

@@ -63,7 +63,7 @@ final class OverallProgress {
       try {
         checkpoints = projection.store().checkpoints(projection.name(), projection.generation());
       } catch (CheckpointStoreException e) {
-        LOG.debug("where other runners stand could not be read", e);
+        LOG.debug("could not read the checkpoints of other runners", e);
         checkpoints = List.of();
       }
       readNanos = now;

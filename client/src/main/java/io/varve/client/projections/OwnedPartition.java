@@ -169,7 +169,7 @@ final class OwnedPartition<T> {
       blocked = now;
       if (now) {
         LOG.error(
-            "{} is blocked: {} sources are parked, and no more may be; resume or skip some",
+            "{} is blocked by a parking limit: {} sources are parked; resume or skip some",
             partition,
             parked.size());
       }

@@ -101,7 +101,7 @@ final class ParkedActions<T> {
   private void release(ParkedSource source) throws Exception {
     partition.commit(new Release(source.source()));
     partition.release(source.source());
-    LOG.info("{} has taken up source '{}' again", partition, Printable.line(source.source()));
+    LOG.info("{} unparked source '{}'", partition, Printable.line(source.source()));
   }
 
   /** Replays one slice per round, so that other sources are not starved. */

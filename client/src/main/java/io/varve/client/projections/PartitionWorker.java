@@ -152,7 +152,7 @@ final class PartitionWorker<T> implements Runnable {
       }
     } catch (FencedException e) {
       counters.fenced.increment();
-      LOG.info("{} is given up: {}", partition, e.getMessage());
+      LOG.info("{} was fenced: {}", partition, e.getMessage());
       why = Optional.of(e);
     } catch (Throwable e) {
       if (!stop.isGiven()) {
@@ -188,8 +188,8 @@ final class PartitionWorker<T> implements Runnable {
           e);
     }
     long millis = Backoff.spacedMillis(RESTARTS, restarts++);
-    LOG.warn("{} starts again from its checkpoint in {} ms: {}", partition, millis, e.toString());
-    LOG.debug("why {} starts again", partition, e);
+    LOG.warn("{} restarts from its checkpoint in {} ms: {}", partition, millis, e.toString());
+    LOG.debug("cause of the restart of {}", partition, e);
     stop.pause(millis);
   }
 

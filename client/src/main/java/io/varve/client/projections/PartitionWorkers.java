@@ -139,7 +139,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
     long until = System.nanoTime() + patience.toNanos();
     for (PartitionWorker<T> worker : last) {
       if (!worker.hasEnded(Duration.ofNanos(until - System.nanoTime()))) {
-        LOG.warn("a handler of {} does not come back and is interrupted", projection);
+        LOG.warn("a handler of {} did not return in time; interrupting it", projection);
         worker.interrupt();
         boolean unused = worker.hasEnded(afterInterrupt);
       }

@@ -274,7 +274,7 @@ public final class Projection<T> {
     private void warn(ErasureNotice notice) {
       LoggerFactory.getLogger(Projection.class)
           .warn(
-              "projection {} has no onErased, and may keep what the notice at position {} says was erased",
+              "projection {} has no onErased, and may retain erased data (notice at position {})",
               name,
               notice.event().position());
     }

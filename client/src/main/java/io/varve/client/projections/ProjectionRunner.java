@@ -339,7 +339,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     if (why instanceof FencedException && isRetired()) {
       LOG.info("projection {} ends: a newer generation is live", projection);
     } else {
-      LOG.error("projection {} cannot go on", projection, why);
+      LOG.error("projection {} failed permanently", projection, why);
       EndedProjections.failed(client, projection.name(), told);
     }
     synchronized (this) {
@@ -451,7 +451,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
         leases.get().close();
       }
     } catch (InterruptedException | RuntimeException e) {
-      LOG.debug("leases could not be given back; they expire", e);
+      LOG.debug("could not release the leases; they will expire", e);
     }
     metrics.hide();
     Optional<RuntimeException> why;

@@ -225,7 +225,7 @@ public final class Appender implements AppendStream.Owner {
     if (taken && !thread.isCurrent()) {
       try {
         if (!closed.await(MAX_CLOSE_SECONDS, TimeUnit.SECONDS)) {
-          LOG.warn("the append thread is busy, perhaps in a caller's code; closing goes on");
+          LOG.warn("the append thread is busy, perhaps in a caller's code; closing anyway");
         }
       } catch (InterruptedException interrupted) {
         Thread.currentThread().interrupt();
@@ -355,7 +355,7 @@ public final class Appender implements AppendStream.Owner {
       settle(op, response);
     } catch (RuntimeException fault) {
       // The caller's future must complete whatever went wrong.
-      LOG.error("a node's answer makes no sense", fault);
+      LOG.error("could not process an append response", fault);
       results.fail(op, op.outcomeUnknown("the node's answer makes no sense: " + fault, fault));
     }
     if (draining) {

@@ -250,7 +250,7 @@ abstract class ResumableStream<Q, R> {
   private void tell(Address address, Failure failure) {
     String why = failure.exception().getMessage();
     if (endless() && backoff.failures() == 0) {
-      LOG.info("subscription lost {}, goes on with another node: {}", address, why);
+      LOG.info("subscription lost node {}, resuming on another: {}", address, why);
     } else if (endless() && backoff.failures() == LOUD_FAILURES) {
       LOG.warn("subscription found no node {} times in a row: {}", LOUD_FAILURES, why);
     } else {

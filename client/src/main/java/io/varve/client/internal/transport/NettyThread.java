@@ -45,7 +45,7 @@ record NettyThread(EventLoop loop) implements TaskThread {
       try {
         task.run();
       } catch (RuntimeException | AssertionError fault) {
-        LOG.error("a fault in the client", fault);
+        LOG.error("unexpected error on a client thread", fault);
         throw fault;
       }
     };

@@ -266,7 +266,7 @@ public final class Nodes {
         members(List.of(told.substring(blank + 1).split(",", -1)));
       }
     } catch (NumberFormatException e) {
-      LOG.debug("a node tells of members in a way unknown here: {}", told);
+      LOG.debug("ignoring a malformed members header: {}", told);
     }
   }
 
@@ -309,7 +309,7 @@ public final class Nodes {
     try {
       return Optional.of(Address.parse(address));
     } catch (IllegalArgumentException notAnAddress) {
-      LOG.debug("a node names an address that is none: {}", address);
+      LOG.debug("ignoring a malformed node address: {}", address);
       return Optional.empty();
     }
   }
