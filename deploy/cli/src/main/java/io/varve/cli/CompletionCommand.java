@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "completion",
     sortOptions = false,
-    description = "Print a script that lets a shell complete varve's commands and flags.",
+    description = "Print a shell completion script.",
     footer = {
       "",
       "Examples:",

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "--log NAME may also come before the commands that take it.",
-      "'varve prepare' makes every later start faster; run it once after unpacking.",
+      "Run 'varve prepare' once after unpacking to speed up every later start.",
       "",
       "Exit codes: 0 done, 1 refused or invalid, 2 usage, 3 conflict,",
       "4 unavailable or deadline, 5 outcome unknown."
@@ -50,7 +50,7 @@ public final class Varve implements Callable<Integer> {
 
   @Mixin private final GlobalOptions globals = new GlobalOptions();
 
-  @Option(names = "--version", versionHelp = true, description = "Print the version, and end.")
+  @Option(names = "--version", versionHelp = true, description = "Print the version and exit.")
   @SuppressWarnings("unused") // picocli itself acts on it.
   private boolean version;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "access",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Say which services may call the nodes, and what they may do.")
+    description = "Manage the access tokens that services use to call the nodes.")
 public final class AccessCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     sortOptions = false,
-    description = "Make an access token and print it. Only its hash is kept.",
+    description = "Create an access token and print it. Only its hash is stored.",
     footer = {
       "",
       "Examples:",
@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
       "  varve access create acme --rights read,append --log tenant-acme"
     })
 public final class AccessCreateCommand extends ClientCommand {
-  @Parameters(paramLabel = "NAME", description = "What lists, errors and metrics call it.")
+  @Parameters(paramLabel = "NAME", description = "Token name, shown in lists, errors and metrics.")
   private String name = "";
 
   @Option(
@@ -45,26 +45,31 @@ public final class AccessCreateCommand extends ClientCommand {
       split = ",",
       paramLabel = "RIGHT",
       description =
-          "Of read, append, gateway, backup, create-logs, drop-logs, erase, rules, consume, groups, schemas, administer.")
+          "Rights to grant: read, append, gateway, backup, create-logs, drop-logs, erase,"
+              + " rules, consume, groups, schemas, administer.")
   private List<String> rights = new ArrayList<>();
 
   @Option(
       names = "--prefix",
       paramLabel = "PREFIX",
-      description = "Only for sources that begin with this; repeatable. Default: all sources.")
+      description =
+          "Restrict the token to sources with this prefix. May be repeated. Default: all sources.")
   private List<String> prefixes = new ArrayList<>();
 
   @Option(
       names = "--log",
       paramLabel = "LOG",
       description =
-          "For this log; a name that ends in . - or _ is a prefix. Repeatable. Default: the log default.")
+          "Log that the token may use; a name that ends in . - or _ is a prefix. May be"
+              + " repeated. Default: the default log.")
   private List<String> logs = new ArrayList<>();
 
   @Option(
       names = "--expires",
       paramLabel = "WHEN",
-      description = "Its end: in 12h or 90d, or at 2027-06-30T00:00:00Z. Default: never.")
+      description =
+          "Expiry: a duration such as 12h or 90d, or a time such as 2027-06-30T00:00:00Z."
+              + " Default: never.")
   private @Nullable String expires;
 
   public AccessCreateCommand(GlobalOptions globals, Console console) {

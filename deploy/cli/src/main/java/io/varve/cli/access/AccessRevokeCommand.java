@@ -15,10 +15,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "revoke",
     sortOptions = false,
-    description = "End an access token on every node within a second, its open streams too.",
+    description = "Revoke an access token and close its streams, on every node within a second.",
     footer = {"", "Examples:", "  varve access revoke billing"})
 public final class AccessRevokeCommand extends ClientCommand {
-  @Parameters(paramLabel = "NAME", description = "As 'varve access list' names it.")
+  @Parameters(paramLabel = "NAME", description = "Token name, as shown by 'varve access list'.")
   private String name = "";
 
   public AccessRevokeCommand(GlobalOptions globals, Console console) {

@@ -56,14 +56,15 @@ import picocli.CommandLine.Option;
     name = "backup",
     sortOptions = false,
     description = {
-      "Back up the log with everything in it, while the cluster serves.",
-      "One node's store is copied; only what the target does not hold yet is written to it."
+      "Back up all data while the cluster keeps serving.",
+      "Copies one node's store. Backups are incremental: only what the target lacks is"
+          + " written."
     },
     footer = {
       "",
-      "Keys for S3 come from the environment: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,"
-          + " AWS_REGION;",
-      "AWS_ENDPOINT_URL is the address of a store that is not AWS's.",
+      "S3 credentials come from the environment: AWS_ACCESS_KEY_ID,"
+          + " AWS_SECRET_ACCESS_KEY, AWS_REGION.",
+      "Set AWS_ENDPOINT_URL for an S3-compatible store outside AWS.",
       "",
       "Examples:",
       "  varve backup /mnt/backups/varve --keep 7",
@@ -83,35 +84,34 @@ public final class BackupCommand extends ClientCommand {
       names = "--keep-days",
       paramLabel = "N",
       description =
-          "Delete older backups of this log, but keep those of the last N days. With --keep, a"
-              + " backup stays if either says so.")
+          "Delete older backups of this log, but keep those of the last N days. With"
+              + " --keep, a backup is kept if either option keeps it.")
   private @Nullable Integer keepDays;
 
   @Option(
       names = "--from",
       paramLabel = "HOST:PORT",
       description =
-          "Copy the store of this node. Default: of the node that the last backup is of, else of a"
-              + " follower, at its own address as the cluster names it.")
+          "Node to copy. Default: the node of the previous backup, else a follower, at its"
+              + " advertised address.")
   private @Nullable String from;
 
   @Option(
       names = "--local",
       description =
-          "Do without a majority if none answers: copy everything that the node has, its Raft log included.")
+          "If no majority responds, copy everything that the node has, including its Raft log.")
   private boolean local;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description =
-          "Copy everything from the data directory of a stopped node, its Raft log included. Connects to nothing.")
+      description = "Back up the data directory of a stopped node offline, including its Raft log.")
   private @Nullable Path data;
 
   @Option(
       names = "--scratch",
       paramLabel = "DIR",
-      description = "With --data: where to work meanwhile. Default: in the data directory.")
+      description = "With --data: directory for temporary files. Default: the data directory.")
   private @Nullable Path scratch;
 
   private final GlobalOptions globals;

@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Delete all backups of one log, or one backup, and the files that only they need.",
-      "Revocations stay, for restores of related logs. The last backups of a target are not deleted."
+      "Revocations are kept for restores of related logs. Refused if the target would"
+          + " have no backup left."
     },
     footer = {
       "",
@@ -39,13 +40,13 @@ public final class BackupDeleteCommand implements Callable<Integer> {
   @Option(
       names = "--log",
       paramLabel = "IDENTITY",
-      description = "The log, as 'varve backup list' names it.")
+      description = "Log identity, as shown by 'varve backup list'.")
   private @Nullable UUID log;
 
   @Option(
       names = "--backup",
       paramLabel = "NAME",
-      description = "One backup; its manifest may be damaged.")
+      description = "Backup to delete, even if its manifest is damaged.")
   private @Nullable String name;
 
   private final GlobalOptions globals;

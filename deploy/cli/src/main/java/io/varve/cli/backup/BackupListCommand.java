@@ -20,10 +20,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "list",
     sortOptions = false,
-    description = "Print the backups that a target holds, oldest first.",
+    description = "List the backups in a target, oldest first.",
     footer = {
       "",
-      "Ends with 1 if a backup's manifest is damaged.",
+      "Exits with 1 if a backup's manifest is damaged.",
       "",
       "Example:",
       "  varve backup list /mnt/backups/varve --json"

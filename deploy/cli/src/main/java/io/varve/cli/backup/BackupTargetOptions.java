@@ -26,21 +26,23 @@ final class BackupTargetOptions {
   @Parameters(
       paramLabel = "TARGET",
       arity = "0..1",
-      description = "Where backups lie: a directory, or s3://BUCKET/PREFIX.")
+      description = "Backup location: a directory, or s3://BUCKET/PREFIX.")
   private String name = "";
 
   @Option(
       names = "--s3-addressing",
       paramLabel = "path|host",
       description =
-          "Where the bucket's name stands in an address. Default: host with AWS, else path.")
+          "Path-style or virtual-hosted-style bucket addressing. Default: host for AWS,"
+              + " else path.")
   private @Nullable String addressing;
 
   @Option(
       names = "--s3-credentials",
       paramLabel = "KIND",
       description =
-          "Where keys come from: keys (the environment; default), web-identity, container or instance.")
+          "Source of S3 credentials: keys (from the environment; default), web-identity,"
+              + " container or instance.")
   private String credentials = "keys";
 
   /**

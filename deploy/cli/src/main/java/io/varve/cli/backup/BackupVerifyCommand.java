@@ -28,13 +28,13 @@ import picocli.CommandLine.Option;
     name = "verify",
     sortOptions = false,
     description = {
-      "Check a backup as a restore would use it: read all of it, open the store, and compare every"
-          + " event with the chain hash and every index with the events.",
-      "Needs as much room as the backup has, for as long as it runs."
+      "Check that a backup can be restored: fetch it, open the store, and check every"
+          + " event against the chain hash and every index against the events.",
+      "Needs temporary disk space for the whole backup."
     },
     footer = {
       "",
-      "Ends with 1 if something is wrong, and names it.",
+      "Prints the problems and exits with 1 if there are any.",
       "",
       "Examples:",
       "  varve backup verify /mnt/backups/varve",
@@ -50,7 +50,7 @@ public final class BackupVerifyCommand implements Callable<Integer> {
   @Option(
       names = "--scratch",
       paramLabel = "DIR",
-      description = "Where to put its files meanwhile. Default: the system's temporary directory.")
+      description = "Directory for the temporary copy. Default: the system's temporary directory.")
   private Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
 
   private final GlobalOptions globals;

@@ -18,7 +18,7 @@ final class ChosenBackup {
   @Option(
       names = "--backup",
       paramLabel = "NAME",
-      description = "Which one, as 'varve backup list' names it. Default: the newest.")
+      description = "Backup name, as shown by 'varve backup list'. Default: the newest.")
   private @Nullable String name;
 
   /**

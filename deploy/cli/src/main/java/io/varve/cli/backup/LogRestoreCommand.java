@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Copy one log out of a backup into a new log of the running cluster.",
-      "The whole backup is fetched to this machine for that. After a cut, the same command goes on."
+      "Fetches the whole backup to this machine. If interrupted, run it again to resume."
     },
     footer = {
       "",
@@ -59,28 +59,29 @@ public final class LogRestoreCommand extends ClientCommand {
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
   @Mixin private final ChosenBackup chosen = new ChosenBackup();
 
-  @Option(names = "--from", paramLabel = "NAME", description = "The log in the backup.")
+  @Option(names = "--from", paramLabel = "NAME", description = "Name of the log in the backup.")
   private String from = "";
 
-  @Option(names = "--as", paramLabel = "NAME", description = "The new log.")
+  @Option(names = "--as", paramLabel = "NAME", description = "Name of the new log.")
   private String as = "";
 
   @Option(
       names = "--until-position",
       paramLabel = "P",
-      description = "Leave out what has a higher position.")
+      description = "Omit events after this position.")
   private long until = Long.MAX_VALUE;
 
   @Option(
       names = "--work-directory",
       paramLabel = "DIR",
       description =
-          "Where there is room for the backup. Default: the system's temporary directory.")
+          "Directory with space for a copy of the backup. Default: the system's temporary"
+              + " directory.")
   private Path work = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(
       names = "--spare",
-      description = "Restore the log, though it was dropped after the backup.")
+      description = "Restore the log even if it was dropped after the backup.")
   private boolean spare;
 
   public LogRestoreCommand(GlobalOptions globals, Console console) {

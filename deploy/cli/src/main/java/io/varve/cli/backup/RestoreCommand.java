@@ -42,11 +42,10 @@ import picocli.CommandLine.Option;
     name = "restore",
     sortOptions = false,
     description = {
-      "Found a new cluster with everything that a backup has, on this machine, whose node must not"
-          + " run.",
-      "The node's data directory must be empty. Start the node afterwards, then the other members"
-          + " with empty data directories: they copy the log from it. Appends are refused until a"
-          + " majority of the members has it."
+      "Bootstrap a new cluster from a backup, on this machine's stopped node.",
+      "The node's data directory must be empty. Afterwards start this node, then the"
+          + " other members with empty data directories: they copy the log from it. Appends"
+          + " are refused until a majority of the members has the log."
     },
     footer = {
       "",
@@ -68,19 +67,19 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--until-position",
       paramLabel = "P",
-      description = "Leave out what has a higher position.")
+      description = "Omit events after this position.")
   private @Nullable Long position;
 
   @Option(
       names = "--until-time",
       paramLabel = "TIME",
-      description = "Leave out what was recorded later, as in 2026-12-22T03:00:00Z.")
+      description = "Omit events recorded after this time, such as 2026-12-22T03:00:00Z.")
   private @Nullable String time;
 
   @Option(
       names = "--spare",
       paramLabel = "LOG",
-      description = "Keep this log, though it was dropped after the backup. May be repeated.")
+      description = "Keep this log even if it was dropped after the backup. May be repeated.")
   private Set<String> spared = new HashSet<>();
 
   private final GlobalOptions globals;

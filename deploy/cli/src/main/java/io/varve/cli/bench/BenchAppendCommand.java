@@ -31,8 +31,10 @@ import picocli.CommandLine.Option;
     name = "append",
     sortOptions = false,
     description = {
-      "Append in a closed loop: N slots, each with one append under way, each owning its sources.",
-      "Latency is from issue to reply. Events carry a type, a source type and one tag."
+      "Benchmark appends in a closed loop: N slots, each with one append in flight and,"
+          + " by default, its own sources.",
+      "Latency is from request to response. Events have a type, a source type and, by"
+          + " default, one tag."
     })
 public final class BenchAppendCommand extends BenchLoadCommand {
 
@@ -46,20 +48,20 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "256",
-      description = "Appends under way. Default: ${DEFAULT-VALUE}.")
+      description = "Concurrent appends. Default: ${DEFAULT-VALUE}.")
   private int inFlight;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
       defaultValue = "128",
-      description = "Payload of an event, random bytes. Default: ${DEFAULT-VALUE}.")
+      description = "Size of each event's random payload. Default: ${DEFAULT-VALUE}.")
   private int size;
 
   @Option(
       names = "--payload",
       paramLabel = "FILE",
-      description = "Every event has this file as its payload, as JSON, instead of random bytes.")
+      description = "Use this JSON file as every event's payload, instead of random bytes.")
   private @Nullable Path payloadFile;
 
   private Optional<Bytes> payload = Optional.empty();
@@ -68,7 +70,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       names = "--events-per-append",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Events of an append. Default: ${DEFAULT-VALUE}.")
+      description = "Events per append. Default: ${DEFAULT-VALUE}.")
   private int eventsPerAppend;
 
   @Option(
@@ -82,7 +84,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
   @Option(
       names = "--sources",
       paramLabel = "K",
-      description = "Sources in all. Default: 32 for each append under way.")
+      description = "Total number of sources. Default: 32 per concurrent append.")
   private @Nullable Integer sources;
 
   @Option(
@@ -90,41 +92,43 @@ public final class BenchAppendCommand extends BenchLoadCommand {
       paramLabel = "owned|uniform|zipf|hot",
       defaultValue = "owned",
       description =
-          "Which sources are appended to. Shared ones conflict. Default: ${DEFAULT-VALUE}.")
+          "Distribution of appends over sources. Shared sources cause conflicts. Default:"
+              + " ${DEFAULT-VALUE}.")
   private String spread = "";
 
   @Option(
       names = "--conditional-share",
       paramLabel = "PERCENT",
       defaultValue = "100",
-      description = "How many of the appends are conditional. Default: ${DEFAULT-VALUE}.")
+      description = "Percentage of appends that are conditional. Default: ${DEFAULT-VALUE}.")
   private int conditionalPercent;
 
   @Option(
       names = "--max-size",
       paramLabel = "BYTES",
-      description = "Payloads have any size from --size up to this.")
+      description = "Vary payload sizes uniformly between --size and this size.")
   private @Nullable Integer maxSize;
 
   @Option(
       names = "--tags",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Tags of an event. Default: ${DEFAULT-VALUE}.")
+      description = "Tags per event. Default: ${DEFAULT-VALUE}.")
   private int tags;
 
   @Option(
       names = "--subscribers",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Subscriptions at a follower; delivery is timed from the acknowledgement.")
+      description =
+          "Subscriptions to open on a follower. Delivery latency is measured from the"
+              + " append's acknowledgement.")
   private int subscribers;
 
   @Option(
       names = "--logs",
       paramLabel = "N",
-      description =
-          "Spread the sources over the logs bench-1 to bench-N, which are made if need be.")
+      description = "Spread the sources over the logs bench-1 to bench-N, creating them if needed.")
   private @Nullable Integer logs;
 
   public BenchAppendCommand(GlobalOptions globals, Console console) {

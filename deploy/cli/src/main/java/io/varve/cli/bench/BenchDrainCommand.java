@@ -23,20 +23,19 @@ import picocli.CommandLine.Option;
 @Command(
     name = "drain",
     sortOptions = false,
-    description =
-        "Drain a log by a consumer group of its own, with handlers that do nothing, and delete the group.")
+    description = "Benchmark how fast a temporary consumer group with no-op handlers drains a log.")
 public final class BenchDrainCommand extends EventsCommand {
   @Option(
       names = "--consumers",
       paramLabel = "N",
-      description = "Consumers of the group, 1 to 200. Default: 8.")
+      description = "Number of consumers, 1 to 200. Default: 8.")
   private int consumers = 8;
 
   @Option(
       names = "--failing",
       paramLabel = "S",
       description =
-          "A source whose handler always fails. It is tried every 10 ms, and never parked.")
+          "A source whose handler always fails. It is retried every 10 ms and never parked.")
   private String failing = "";
 
   public BenchDrainCommand(GlobalOptions globals, Console console) {

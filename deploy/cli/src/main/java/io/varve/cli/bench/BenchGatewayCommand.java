@@ -24,14 +24,16 @@ import picocli.CommandLine.Option;
     name = "gateway",
     sortOptions = false,
     description = {
-      "Push to a gateway over HTTP in a closed loop: N clients, each with a key and a buffer of its",
-      "own and one run under way, while followers receive every event over streams. Latency is from",
-      "issue to answer; delivery is from an event's recorded time until a follower has it."
+      "Benchmark HTTP pushes to a gateway in a closed loop.",
+      "Each client has its own key and buffer and one push in flight, while followers"
+          + " stream every event.",
+      "Latency is from request to response. Delivery latency is from an event's"
+          + " recorded time until a follower receives it."
     },
     footer = {
       "",
       "Examples:",
-      "  varve bench gateway                                  # the demo's",
+      "  varve bench gateway                                  # the demo's gateway",
       "  varve bench gateway --in-flight 4 --events-per-append 50 --followers 20 --json",
       "  varve bench gateway --http https://varve.example.com --seconds 60"
     })
@@ -52,21 +54,21 @@ public final class BenchGatewayCommand implements Callable<Integer> {
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "64",
-      description = "Clients, each with one push under way. Default: ${DEFAULT-VALUE}.")
+      description = "Number of clients, each with one push in flight. Default: ${DEFAULT-VALUE}.")
   private int inFlight;
 
   @Option(
       names = "--size",
       paramLabel = "BYTES",
       defaultValue = "128",
-      description = "Payload of an event, random bytes. Default: ${DEFAULT-VALUE}.")
+      description = "Size of each event's random payload. Default: ${DEFAULT-VALUE}.")
   private int size;
 
   @Option(
       names = "--events-per-append",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Events of a push. Default: ${DEFAULT-VALUE}.")
+      description = "Events per push. Default: ${DEFAULT-VALUE}.")
   private int eventsPerAppend;
 
   @Option(

@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
     name = "read",
     sortOptions = false,
     description = {
-      "Read in a closed loop: N slots, each with one read under way, of one event at a random",
-      "position of the log, which must not be empty."
+      "Benchmark reads in a closed loop: N slots, each with one read in flight.",
+      "Each read fetches one event at a random position. The log must not be empty."
     })
 public final class BenchReadCommand extends BenchLoadCommand {
   private static final int MOST_SOURCES = 10_000;
@@ -32,12 +32,13 @@ public final class BenchReadCommand extends BenchLoadCommand {
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "256",
-      description = "Reads under way. Default: ${DEFAULT-VALUE}.")
+      description = "Concurrent reads. Default: ${DEFAULT-VALUE}.")
   private int inFlight;
 
   @Option(
       names = "--local",
-      description = "Let nodes answer from what they have applied; without it, linearizable.")
+      description =
+          "Read each node's local state, which may be stale. Default: linearizable reads.")
   private boolean local;
 
   @Option(

@@ -18,8 +18,9 @@ import picocli.CommandLine.Option;
     name = "subscribe",
     sortOptions = false,
     description = {
-      "Catch up by subscription: N slots, each following the log from its first event until",
-      "it has caught up, again and again. An operation is a whole catch-up."
+      "Benchmark catch-up subscriptions.",
+      "Each of N slots repeatedly subscribes from the first event until it has caught"
+          + " up. One operation is a whole catch-up."
     })
 public final class BenchSubscribeCommand extends BenchLoadCommand {
 
@@ -27,7 +28,7 @@ public final class BenchSubscribeCommand extends BenchLoadCommand {
       names = "--in-flight",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Subscriptions at a time. Default: ${DEFAULT-VALUE}.")
+      description = "Concurrent subscriptions. Default: ${DEFAULT-VALUE}.")
   private int inFlight;
 
   @Mixin private final EventSelection events = new EventSelection();

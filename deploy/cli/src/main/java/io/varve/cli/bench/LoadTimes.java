@@ -30,21 +30,23 @@ final class LoadTimes {
       paramLabel = "S|auto",
       defaultValue = "5",
       description =
-          "How long to run before; auto: until it no longer gets faster. Default: ${DEFAULT-VALUE}.")
+          "Warm-up in seconds; auto: until performance stops improving. Default:"
+              + " ${DEFAULT-VALUE}.")
   private String warmup = "";
 
   @Option(
       names = "--rate",
       paramLabel = "N",
       description =
-          "Operations a second, each timed from when it was due. Default: as many as are answered.")
+          "Target operations per second; latency is measured from each one's scheduled"
+              + " start. Default: as fast as responses arrive.")
   private double rate;
 
   @Option(
       names = "--runs",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Measurements, each with a result of its own. Default: ${DEFAULT-VALUE}.")
+      description = "Number of measurements, each reported separately. Default: ${DEFAULT-VALUE}.")
   private int runs;
 
   /**

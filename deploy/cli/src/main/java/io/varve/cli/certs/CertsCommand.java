@@ -22,8 +22,8 @@ import picocli.CommandLine.Option;
     name = "certs",
     sortOptions = false,
     description = {
-      "Make an authority, certificates and first tokens for trying a secured cluster.",
-      "Run again, it renews the certificates and keeps all else."
+      "Create a CA, certificates and initial tokens for trying out a secured cluster.",
+      "Running it again renews the certificates and keeps everything else."
     },
     footer = {
       "",
@@ -37,27 +37,27 @@ public final class CertsCommand implements Callable<Integer> {
       names = "--out",
       required = true,
       paramLabel = "DIR",
-      description = "The directory to write, which only its owner can enter.")
+      description = "Output directory; made accessible to its owner only.")
   private Path out = Path.of("");
 
   @Option(
       names = "--host",
       split = ",",
       paramLabel = "NAME",
-      description = "Names and addresses of the nodes, beside localhost.")
+      description = "Host names and IP addresses of the nodes, in addition to localhost.")
   private List<String> nodeHosts = new ArrayList<>();
 
   @Option(
       names = "--gateway-host",
       split = ",",
       paramLabel = "NAME",
-      description = "Names and addresses of the gateways, beside localhost.")
+      description = "Host names and IP addresses of the gateways, in addition to localhost.")
   private List<String> gatewayHosts = new ArrayList<>();
 
   @Option(
       names = "--days",
       paramLabel = "N",
-      description = "How long they are valid. Default: 365.")
+      description = "Certificate validity in days. Default: 365.")
   private int days = 365;
 
   private final GlobalOptions globals;

@@ -13,10 +13,10 @@ import picocli.CommandLine.Command;
     name = "activate",
     sortOptions = false,
     description = {
-      "Finish an upgrade: let the log hold what the new release brings.",
+      "Finish an upgrade by activating the new release's format level.",
       "",
-      "Refused until every member runs the new release. There is no way back: older",
-      "releases refuse the log from then on."
+      "Refused until every member runs the new release.",
+      "This cannot be undone: older releases refuse the log afterwards."
     },
     footer = {"", ClusterChangeCommand.REPEATABLE, "", "Example:", "  varve cluster activate"})
 public final class ClusterActivateCommand extends ClientCommand {

@@ -16,13 +16,13 @@ import picocli.CommandLine.Parameters;
     name = "add",
     sortOptions = false,
     description = {
-      "Make a node a member, or a member again.",
-      "It takes part as soon as it runs and has caught up."
+      "Add a node to the cluster, or readmit a removed one.",
+      "The node takes part once it is running and has caught up."
     },
     footer = {
       "",
-      "A node that is started with 'join' in its configuration becomes a member by itself.",
-      "This command is for one that is to listen only, or that was removed.",
+      "A node started with 'join' in its configuration becomes a member automatically.",
+      "Use this command for a listener, or for a node that was removed.",
       ClusterChangeCommand.REPEATABLE,
       "",
       "Example:",
@@ -35,7 +35,10 @@ public final class ClusterAddCommand extends ClusterChangeCommand {
 
   @Mixin private MemberAddresses addresses = new MemberAddresses();
 
-  @Option(names = "--listener", description = "It follows without a vote, until it is promoted.")
+  @Option(
+      names = "--listener",
+      description =
+          "Add it as a listener (learner), which replicates but does not vote until promoted.")
   private boolean listener;
 
   public ClusterAddCommand(GlobalOptions globals, Console console) {

@@ -14,13 +14,13 @@ import picocli.CommandLine.Option;
 abstract class ClusterChangeCommand extends ClientCommand {
 
   /** What stands below the help of every such command. */
-  static final String REPEATABLE = "It may be repeated: what is so already counts as done.";
+  static final String REPEATABLE = "Safe to retry: succeeds if the change is already in effect.";
 
   @Option(
       names = "--expect",
       paramLabel = "ID[,…]",
       split = ",",
-      description = "Change nothing unless these are the members now. Default: whoever they are.")
+      description = "Change nothing unless these are the current members. Default: no check.")
   private List<String> expected = new ArrayList<>();
 
   ClusterChangeCommand(GlobalOptions globals, Console console) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cluster",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Look at the cluster, and change who belongs to it.")
+    description = "Show the cluster's state and manage its members.")
 public final class ClusterCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "describe",
     sortOptions = false,
-    description = "Print the members, the leader, and how far each has come.",
+    description = "Print the members, the leader, and each member's replication progress.",
     footer = {"", "Example:", "  varve cluster describe --target localhost:4701 --json"})
 public final class ClusterDescribeCommand extends ClientCommand {
 

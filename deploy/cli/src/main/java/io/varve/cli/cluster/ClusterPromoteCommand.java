@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "promote",
     sortOptions = false,
-    description = "Let a listener vote, as soon as it has caught up.",
+    description = "Promote a listener to a voter once it has caught up.",
     footer = {
       "",
       ClusterChangeCommand.REPEATABLE,

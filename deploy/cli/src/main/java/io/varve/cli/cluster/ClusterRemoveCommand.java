@@ -19,8 +19,9 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     sortOptions = false,
     description = {
-      "Take members out for good, one after the other, whether they run or not.",
-      "If one leads, another one leads first. They are not let in again until they are added."
+      "Remove members permanently, one at a time, whether they are running or not.",
+      "A leader first transfers leadership. A removed node cannot rejoin until it is"
+          + " added again."
     },
     footer = {
       "",
@@ -37,8 +38,8 @@ public final class ClusterRemoveCommand extends ClusterChangeCommand {
   @Option(
       names = "--even-without-majority",
       description =
-          "Do it even if too few of the other voters answer. Nothing can be appended then until"
-              + " more of them do.")
+          "Remove even if too few of the other voters respond. Appends then fail until a"
+              + " majority responds.")
   private boolean evenWithoutMajority;
 
   public ClusterRemoveCommand(GlobalOptions globals, Console console) {

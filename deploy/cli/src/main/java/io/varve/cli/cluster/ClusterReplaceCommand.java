@@ -21,8 +21,8 @@ import picocli.CommandLine.Parameters;
     name = "replace",
     sortOptions = false,
     description = {
-      "Replace a member, dead or alive, by a new node.",
-      "The new node becomes a member, and the old one is removed once the new one votes."
+      "Replace a member, running or not, with a new node.",
+      "Adds the new node, waits until it votes, then removes the old one."
     },
     footer = {
       "",
@@ -34,10 +34,10 @@ import picocli.CommandLine.Parameters;
     })
 public final class ClusterReplaceCommand extends ClusterChangeCommand {
 
-  @Parameters(index = "0", paramLabel = "OLD", description = "The id of the member that goes.")
+  @Parameters(index = "0", paramLabel = "OLD", description = "Id of the member to remove.")
   private String old = "";
 
-  @Parameters(index = "1", paramLabel = "NEW", description = "The id of the node that comes.")
+  @Parameters(index = "1", paramLabel = "NEW", description = "Id of the node to add.")
   private String next = "";
 
   @Mixin private MemberAddresses addresses = new MemberAddresses();

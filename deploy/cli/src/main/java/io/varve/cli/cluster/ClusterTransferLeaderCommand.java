@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "transfer-leader",
     sortOptions = false,
-    description = "Hand leadership to another member that votes.",
+    description = "Transfer leadership to another voter.",
     footer = {
       "",
       "Examples:",
@@ -25,7 +25,7 @@ public final class ClusterTransferLeaderCommand extends ClientCommand {
   @Parameters(
       paramLabel = "ID",
       arity = "0..1",
-      description = "Who shall lead. Default: the voter that has come furthest.")
+      description = "The new leader. Default: the most up-to-date voter.")
   private String id = "";
 
   public ClusterTransferLeaderCommand(GlobalOptions globals, Console console) {

@@ -9,15 +9,16 @@ final class MemberAddresses {
       names = "--peer-address",
       paramLabel = "HOST:PORT",
       description =
-          "Where the other nodes will reach its Raft server; cannot be changed later. May be left"
-              + " out for a node that is or was a member.")
+          "Address of the node's Raft server; cannot be changed later. Optional for a"
+              + " current or former member.")
   private String peer = "";
 
   @Option(
       names = "--client-address",
       paramLabel = "HOST:PORT",
       description =
-          "Where clients and the other nodes will reach its gRPC API. May be left out likewise.")
+          "Address of the node's gRPC API, for clients and other nodes. Optional for a"
+              + " current or former member.")
   private String client = "";
 
   String peer() {

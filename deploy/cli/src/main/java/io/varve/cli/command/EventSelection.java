@@ -21,7 +21,7 @@ public final class EventSelection {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "Only events of sources that begin with this.")
+      description = "Only events of sources with this prefix.")
   private @Nullable String prefix;
 
   @Option(
@@ -35,7 +35,7 @@ public final class EventSelection {
   @Option(
       names = "--except-type",
       paramLabel = "T",
-      description = "No events of this type. May be repeated.")
+      description = "Exclude events of this type. May be repeated.")
   private List<String> exceptTypes = new ArrayList<>();
 
   /**

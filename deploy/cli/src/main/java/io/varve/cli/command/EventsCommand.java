@@ -12,7 +12,7 @@ public abstract class EventsCommand extends ClientCommand {
       names = "--log",
       paramLabel = "NAME",
       order = Integer.MAX_VALUE,
-      description = "Which log. Default: the environment's VARVE_LOG, else default.")
+      description = "Log to use. Default: VARVE_LOG, else the default log.")
   private @Nullable String log;
 
   protected EventsCommand(GlobalOptions globals, Console console) {

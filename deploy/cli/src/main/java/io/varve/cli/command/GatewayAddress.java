@@ -9,7 +9,10 @@ import picocli.CommandLine.Option;
 /** The flag that names a gateway. */
 public final class GatewayAddress {
 
-  @Option(names = "--http", paramLabel = "URL", description = "The gateway. Default: the demo's.")
+  @Option(
+      names = "--http",
+      paramLabel = "URL",
+      description = "Gateway URL. Default: the demo's gateway.")
   private @Nullable String http;
 
   /**

@@ -25,21 +25,20 @@ public final class GlobalOptions {
       names = "--target",
       paramLabel = "HOST:PORT[,…]",
       scope = ScopeType.INHERIT,
-      description =
-          "Nodes to speak to. Default: the environment's VARVE_TARGET, else the demo's nodes.")
+      description = "Nodes to connect to. Default: VARVE_TARGET, else the demo's nodes.")
   private @Nullable String target;
 
   @Option(
       names = "--json",
       scope = ScopeType.INHERIT,
-      description = "Print one JSON object per result line.")
+      description = "Print results as JSON, one object per line.")
   private boolean json;
 
   @Option(
       names = "--deadline",
       paramLabel = "SECONDS",
       scope = ScopeType.INHERIT,
-      description = "How long one call may take, retries included. Default: 10.")
+      description = "Timeout for each call, including retries. Default: 10.")
   private @Nullable Double deadlineSeconds;
 
   @Option(
@@ -47,22 +46,23 @@ public final class GlobalOptions {
       paramLabel = "TOKEN",
       scope = ScopeType.INHERIT,
       description =
-          "Who you are: sent with every call. Default: the environment's VARVE_TOKEN, which others"
-              + " on this machine cannot read.")
+          "Access token, sent with every call. Default: VARVE_TOKEN, which unlike this flag"
+              + " is hidden from other users of this machine.")
   private @Nullable String token;
 
   @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Encrypt, and trust the authorities in this PEM file. Default: VARVE_TLS_CA.")
+      description =
+          "Use TLS and trust the CA certificates in this PEM file. Default: VARVE_TLS_CA.")
   private @Nullable Path tlsAuthorities;
 
   @Option(
       names = "--tls-cert",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "Encrypt, and present this PEM certificate chain. Default: VARVE_TLS_CERT.")
+      description = "Use TLS and present this PEM certificate chain. Default: VARVE_TLS_CERT.")
   private @Nullable Path tlsCertificate;
 
   @Option(
@@ -76,7 +76,7 @@ public final class GlobalOptions {
       names = {"-h", "--help"},
       usageHelp = true,
       scope = ScopeType.INHERIT,
-      description = "Say how a command is used.")
+      description = "Show this help and exit.")
   @SuppressWarnings("unused") // picocli itself acts on it.
   private boolean help;
 

@@ -38,13 +38,14 @@ import picocli.CommandLine.Option;
     name = "doctor",
     sortOptions = false,
     description = {
-      "Look for what is wrong with a cluster, a node or a machine, and say what to do.",
-      "With --config it looks at that node's settings, disk, ports and names, whether the node runs"
-          + " or not, and asks the members. Without, it asks the nodes of --target."
+      "Diagnose a cluster, node or machine, and suggest fixes.",
+      "With --config, checks that node's settings, disk, ports and host names, whether"
+          + " it is running or not, and queries the members. Otherwise queries the nodes in"
+          + " --target."
     },
     footer = {
       "",
-      "Ends with 1 if something is a problem.",
+      "Exits with 1 if any finding has the severity 'problem'.",
       "",
       "Examples:",
       "  varve doctor --target node-1.example:4520",
@@ -59,23 +60,23 @@ public final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "A node's configuration, on the machine where it runs or shall run.")
+      description = "Configuration file of a node that runs, or will run, on this machine.")
   private @Nullable Path file;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "Override a key of the configuration, as the node is told, such as --set nodeId=node-2;"
-              + " may be repeated.")
+          "Apply a configuration override that the node is started with, such as --set"
+              + " nodeId=node-2. May be repeated.")
   private List<String> settings = new ArrayList<>();
 
   @Option(
       names = "--bundle",
       paramLabel = "FILE.zip",
       description =
-          "Also write what was found, and what the nodes say of themselves, into a new file for"
-              + " those who are asked for help. It holds no events and no secrets.")
+          "Also write the findings and the nodes' reports to a new support bundle. It"
+              + " contains no events and no secrets.")
   private @Nullable Path bundle;
 
   private final GlobalOptions globals;

@@ -45,7 +45,8 @@ import picocli.CommandLine.Option;
     description = "Append one event, if its conditions hold.",
     footer = {
       "",
-      "A scope is a filter with a position: nothing that matches may have come after it.",
+      "A scope is a filter and a position: the append fails if a later event matches"
+          + " the filter.",
       "  --scope '{\"anyOf\":[{\"types\":[\"SeatTaken\"],\"tags\":[\"seat:12A\"]}],\"after\":41}'",
       "",
       "Examples:",
@@ -97,21 +98,21 @@ public final class AppendCommand extends EventsCommand {
   @Option(
       names = "--key",
       paramLabel = "KEY",
-      description = "What within the source the event overwrites.")
+      description = "Key of the entity within the source; its newest event is its current state.")
   private String key = "";
 
   @Option(
       names = "--append-id",
       paramLabel = "UUID",
-      description = "Names this append: repeating it is answered with the first answer.")
+      description = "Idempotency key: a retry with the same id returns the original result.")
   private @Nullable UUID appendId;
 
   @Option(
       names = "--known-position",
       paramLabel = "P",
       description =
-          "With --append-id: a head known before the append was first sent, the same on every"
-              + " repetition. Default 0, which is refused once the log has grown past its"
+          "With --append-id: a head position seen before the first attempt, the same on"
+              + " every retry. Default: 0, which is refused once the log has grown past its"
               + " deduplication window.")
   private @Nullable Long knownPosition;
 
@@ -119,23 +120,24 @@ public final class AppendCommand extends EventsCommand {
       names = "--data",
       paramLabel = "JSON|@FILE|-",
       description =
-          "The payload: JSON, a file's content, or standard input. A file that seems to be JSON and"
-              + " is not is refused, unless --content-type says what it is.")
+          "The payload: JSON, a file, or standard input. A file that looks like JSON but is"
+              + " malformed is refused, unless --content-type gives another type.")
   private @Nullable String data;
 
   @Option(
       names = "--content-type",
       paramLabel = "TYPE",
       description =
-          "The payload's media type. What is not JSON by its type is appended as it stands. Default:"
-              + " JSON if it is JSON, else application/octet-stream.")
+          "The payload's media type. Payloads of non-JSON types are appended unchanged."
+              + " Default: JSON if the payload is valid JSON, else application/octet-stream.")
   private String contentType = "";
 
   @Option(
       names = "--reaction",
       paramLabel = "R",
       description =
-          "Land once for a delivered event: the VARVE_REACTION that 'group consume' sets.")
+          "Append at most once per delivered event: pass the VARVE_REACTION that 'group"
+              + " consume' sets.")
   private @Nullable String reaction;
 
   private final Console console;

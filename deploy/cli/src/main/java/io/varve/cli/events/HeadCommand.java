@@ -27,7 +27,7 @@ public final class HeadCommand extends EventsCommand {
 
   @Option(
       names = "--local",
-      description = "Accept what the answering node has applied, without asking the leader.")
+      description = "Read the node's local state without consulting the leader; it may be stale.")
   private boolean local;
 
   public HeadCommand(GlobalOptions globals, Console console) {

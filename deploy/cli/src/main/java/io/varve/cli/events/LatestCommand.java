@@ -18,12 +18,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "latest",
     sortOptions = false,
-    description = "Print the newest event of each of a source's keys: its state, last write wins.",
+    description = "Print a source's current state: the newest event of each key (last write wins).",
     footer = {
       "",
-      "Keys come in the order of their bytes; a key whose newest event is a tombstone is left out.",
-      "Nothing is older than the position that is told last: following the source from behind it",
-      "misses nothing.",
+      "Keys are sorted bytewise. A key whose newest event is a tombstone is omitted.",
+      "The result is current at least up to the position on its last line.",
+      "Tail the source from the next position to miss no event.",
       "",
       "Examples:",
       "  varve latest canvas-3",
@@ -41,12 +41,12 @@ public final class LatestCommand extends EventsCommand {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "Only keys that begin with this. Default: all.")
+      description = "Only keys with this prefix. Default: all.")
   private String prefix = "";
 
   @Option(
       names = "--local",
-      description = "Accept what the answering node has applied, without asking the leader.")
+      description = "Read the node's local state without consulting the leader; it may be stale.")
   private boolean local;
 
   public LatestCommand(GlobalOptions globals, Console console) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "read",
     sortOptions = false,
-    description = "Print events that exist now: all, one source's, or a filter's.",
+    description = "Print stored events: all, those of one source, or those that match a filter.",
     footer = {
       "",
       "Examples:",
@@ -39,7 +39,8 @@ public final class ReadCommand extends EventsCommand {
   @Option(
       names = "--from",
       paramLabel = "P",
-      description = "Start with this position. Default: the first event, or backward the last.")
+      description =
+          "Start at this position. Default: the first event, or the last with --backward.")
   private @Nullable Long from;
 
   @Option(names = "--limit", paramLabel = "N", description = "At most this many events.")
@@ -50,7 +51,7 @@ public final class ReadCommand extends EventsCommand {
 
   @Option(
       names = "--local",
-      description = "Accept what the answering node has applied, without asking the leader.")
+      description = "Read the node's local state without consulting the leader; it may be stale.")
   private boolean local;
 
   public ReadCommand(GlobalOptions globals, Console console) {

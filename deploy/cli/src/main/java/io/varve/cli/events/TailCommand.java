@@ -24,10 +24,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tail",
     sortOptions = false,
-    description = "Print events that exist, then those to come, until interrupted.",
+    description = "Print stored events, then follow new ones until interrupted.",
     footer = {
       "",
-      "Goes on by itself with another node when one is lost.",
+      "Reconnects to another node automatically if one fails.",
       "",
       "Examples:",
       "  varve tail --from head --except-type Heartbeat",
@@ -49,11 +49,10 @@ public final class TailCommand extends EventsCommand {
   @Option(
       names = "--from",
       paramLabel = "P|head",
-      description =
-          "Start with this position; 'head' = only events to come. Default: the first event.")
+      description = "Start at this position; 'head' = only new events. Default: the first event.")
   private @Nullable String from;
 
-  @Option(names = "--limit", paramLabel = "N", description = "End after this many events.")
+  @Option(names = "--limit", paramLabel = "N", description = "Exit after this many events.")
   private @Nullable Long limit;
 
   public TailCommand(GlobalOptions globals, Console console) {

@@ -10,7 +10,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "group",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Share the events of a log among workers, each source in order.")
+    description =
+        "Manage consumer groups, which share a log's events among workers, in order per source.")
 public final class GroupCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

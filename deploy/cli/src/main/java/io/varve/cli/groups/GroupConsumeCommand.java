@@ -23,11 +23,13 @@ import picocli.CommandLine.Parameters;
     sortOptions = false,
     description = {
       "Run a program for each event of a group, with the event as JSON on its standard input.",
-      "Exit code 0 acknowledges. Any other refuses, with the end of its standard error as the reason."
+      "Exit code 0 acknowledges the event. Any other code refuses it, with the end of"
+          + " the program's standard error as the reason."
     },
     footer = {
       "",
-      "The program finds VARVE_GROUP, VARVE_LOG, VARVE_DELIVERY, VARVE_ATTEMPT and VARVE_REACTION in its environment.",
+      "The program's environment contains VARVE_GROUP, VARVE_LOG, VARVE_DELIVERY,"
+          + " VARVE_ATTEMPT and VARVE_REACTION.",
       "",
       "Examples:",
       "  varve group consume mailer -- ./send-mail",
@@ -43,7 +45,7 @@ public final class GroupConsumeCommand extends OneGroupCommand {
 
   @Option(
       names = "--until-idle",
-      description = "End once all events are acknowledged or parked. Default: wait for more.")
+      description = "Exit once all events are acknowledged or parked. Default: wait for more.")
   private boolean untilIdle;
 
   @Option(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "create",
     sortOptions = false,
-    description = "Make a consumer group. Nothing changes if it exists with the same settings.",
+    description = "Create a consumer group. Does nothing if it exists with the same settings.",
     footer = {
       "",
       "Examples:",
@@ -37,43 +37,47 @@ public final class GroupCreateCommand extends OneGroupCommand {
   @Option(
       names = "--from",
       paramLabel = Starts.LABEL,
-      description = "Where it begins. Default: first.")
+      description = "Where the group starts. Default: first.")
   private String from = "first";
 
   @Option(
       names = "--attempts",
       paramLabel = "N",
-      description = "After so many failures of an event its source is parked. Default: 10.")
+      description =
+          "Park (dead-letter) a source after this many failures of one event. Default: 10.")
   private int attempts = GroupSettings.defaults().attempts();
 
   @Option(
       names = "--time-to-answer",
       paramLabel = "TIME",
-      description = "How long a consumer may take, as in 500ms or 2m. Default: 30s.")
+      description = "Acknowledgement timeout, such as 500ms or 2m. Default: 30s.")
   private @Nullable String timeToAnswer;
 
   @Option(
       names = "--backoff",
       paramLabel = "TIME",
-      description = "The pause after a first failure; it doubles with each. Default: 1s.")
+      description = "Delay before the first retry; doubles with each failure. Default: 1s.")
   private @Nullable String backoff;
 
   @Option(
       names = "--max-backoff",
       paramLabel = "TIME",
-      description = "The longest such pause. Default: 1m.")
+      description = "Maximum delay between retries. Default: 1m.")
   private @Nullable String maxBackoff;
 
   @Option(
       names = "--max-behind",
       paramLabel = "N",
-      description = "Sources of a log that may be delivered, pausing or parked. Default: 4096.")
+      description =
+          "Maximum number of sources per log that are in delivery, backing off or parked."
+              + " Default: 4096.")
   private int maxBehind = GroupSettings.defaults().maxBehind();
 
   @Option(
       names = "--update",
       description =
-          "If it exists, it takes these settings and defaults. Its filter must be the same.")
+          "If the group exists, replace its settings; omitted ones revert to their"
+              + " defaults. The filter must be unchanged.")
   private boolean update;
 
   public GroupCreateCommand(GlobalOptions globals, Console console) {

@@ -16,12 +16,13 @@ import picocli.CommandLine.Option;
     name = "delete",
     sortOptions = false,
     description = {
-      "Remove a group with its progress. A new one of its name reacts to all events again.",
-      "Without --yes, only says what would be removed."
+      "Delete a group and its progress. A new group with the same name reacts to all"
+          + " events again.",
+      "Without --yes, only shows what would be deleted."
     },
     footer = {"", "Examples:", "  varve group delete mailer --yes"})
 public final class GroupDeleteCommand extends OneGroupCommand {
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public GroupDeleteCommand(GlobalOptions globals, Console console) {

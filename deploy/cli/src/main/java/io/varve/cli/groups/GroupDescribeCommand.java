@@ -16,14 +16,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "describe",
     sortOptions = false,
-    description =
-        "Print how many events wait and since when, who consumes, and why sources are parked.",
+    description = "Print a group's backlog and its age, its consumers, and why sources are parked.",
     footer = {"", "Examples:", "  varve group describe mailer"})
 public final class GroupDescribeCommand extends OneGroupCommand {
   @Option(
       names = "--parked-offset",
       paramLabel = "N",
-      description = "Leave so many parked sources out; 1,000 are listed at a time.")
+      description = "Skip this many parked sources; 1,000 are listed at a time.")
   private int parkedOffset;
 
   public GroupDescribeCommand(GlobalOptions globals, Console console) {

@@ -19,7 +19,7 @@ import picocli.CommandLine.Command;
     name = "list",
     sortOptions = false,
     description =
-        "Print the groups of all logs that you may use; with --log, those that deliver its events.",
+        "List the groups of all logs that you may use; with --log, those that consume that log.",
     footer = {"", "Examples:", "  varve group list --log tenant-acme"})
 public final class GroupListCommand extends EventsCommand {
   public GroupListCommand(GlobalOptions globals, Console console) {

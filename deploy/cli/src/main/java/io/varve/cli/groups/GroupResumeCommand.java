@@ -14,10 +14,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "resume",
     sortOptions = false,
-    description = "Deliver parked sources again, from the events that failed.",
+    description = "Redeliver parked sources, starting with the events that failed.",
     footer = {"", "Examples:", "  varve group resume mailer --source order-7"})
 public final class GroupResumeCommand extends OneGroupCommand {
-  @Option(names = "--source", paramLabel = "S", description = "Only this one. Default: all.")
+  @Option(
+      names = "--source",
+      paramLabel = "S",
+      description = "Resume only this source. Default: all.")
   private @Nullable String source;
 
   public GroupResumeCommand(GlobalOptions globals, Console console) {

@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
     name = "rewind",
     sortOptions = false,
     description = {
-      "Let a group go on from another place, earlier or later. Nothing stays parked.",
-      "Reactions that have landed do not land again. Without --yes, only says what would be done."
+      "Move a group to an earlier or later position, and unpark all its sources.",
+      "Reactions that have landed do not land again. Without --yes, only shows what"
+          + " would be done."
     },
     footer = {"", "Examples:", "  varve group rewind mailer --to 2026-03-01T12:00:00Z --yes"})
 public final class GroupRewindCommand extends OneGroupCommand {
@@ -27,7 +28,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
       description = "The next event to deliver. Default: first.")
   private String to = "first";
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public GroupRewindCommand(GlobalOptions globals, Console console) {

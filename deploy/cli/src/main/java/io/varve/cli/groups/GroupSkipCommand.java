@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
     name = "skip",
     sortOptions = false,
     description = {
-      "Give up the event at which a source is parked, and deliver its later ones.",
-      "Without --yes, only says which event that is."
+      "Skip the event at which a source is parked, and deliver its later events.",
+      "Without --yes, only shows which event would be skipped."
     },
     footer = {"", "Examples:", "  varve group skip mailer --source order-7 --yes"})
 public final class GroupSkipCommand extends OneGroupCommand {
@@ -31,10 +31,10 @@ public final class GroupSkipCommand extends OneGroupCommand {
   @Option(
       names = "--up-to-version",
       paramLabel = "V",
-      description = "Also its later events up to this one.")
+      description = "Also skip the source's later events up to this version.")
   private @Nullable Long upToVersion;
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public GroupSkipCommand(GlobalOptions globals, Console console) {

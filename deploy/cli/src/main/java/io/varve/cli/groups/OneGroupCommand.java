@@ -23,7 +23,7 @@ abstract class OneGroupCommand extends EventsCommand {
       paramLabel = "P",
       order = Integer.MAX_VALUE - 1,
       description =
-          "The group is one of all logs that begin with this. --log then picks one of them.")
+          "Select a group that spans all logs with this prefix. --log then picks one of them.")
   private @Nullable String logPrefix;
 
   OneGroupCommand(GlobalOptions globals, Console console) {

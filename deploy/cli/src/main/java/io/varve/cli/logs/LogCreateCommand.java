@@ -17,13 +17,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     sortOptions = false,
-    description = "Make logs. Those that exist stay as they are.",
+    description = "Create logs. Existing logs are left unchanged.",
     footer = {"", "Examples:", "  varve log create tenant-acme tenant-birch"})
 public final class LogCreateCommand extends ClientCommand {
   @Parameters(
       paramLabel = "NAME",
       arity = "1..*",
-      description = "1 to 128 of A-Za-z0-9._- and no _ at the start.")
+      description = "Log name: 1 to 128 characters of A-Za-z0-9._-, not starting with _.")
   private List<String> names = new ArrayList<>();
 
   public LogCreateCommand(GlobalOptions globals, Console console) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "describe",
     sortOptions = false,
-    description = "Say how far a log has come, and how large it is.",
+    description = "Print a log's head position and size.",
     footer = {"", "Examples:", "  varve log describe tenant-acme"})
 public final class LogDescribeCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The log.")

@@ -16,15 +16,16 @@ import picocli.CommandLine.Parameters;
     name = "drop",
     sortOptions = false,
     description = {
-      "End a log for good. Its events are gone, and its name is never used again.",
-      "'varve erase status' says when they have left the disks. Without --yes, only says what would be dropped."
+      "Delete a log and its events permanently. Its name cannot be reused.",
+      "'varve erase status' shows when the events have been purged from disk. Without"
+          + " --yes, only shows what would be dropped."
     },
     footer = {"", "Examples:", "  varve log drop tenant-acme --yes"})
 public final class LogDropCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The log.")
   private String name = "";
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public LogDropCommand(GlobalOptions globals, Console console) {

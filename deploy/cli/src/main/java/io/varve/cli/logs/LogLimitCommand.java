@@ -28,8 +28,9 @@ import picocli.CommandLine.Parameters;
     name = "limit",
     sortOptions = false,
     description = {
-      "Give a log a quota of its own, in place of the nodes' overload.logAppendsPerSecond and overload.logBytes.",
-      "It holds within a second. Without a flag, shows it."
+      "Set a log's quota, overriding the nodes' overload.logAppendsPerSecond and"
+          + " overload.logBytes.",
+      "Takes effect within a second. Without options, prints the current quota."
     },
     footer = {
       "",
@@ -40,13 +41,19 @@ public final class LogLimitCommand extends ClientCommand {
   @Parameters(paramLabel = "NAME", description = "The log.")
   private String name = "";
 
-  @Option(names = "--appends-per-second", paramLabel = "N", description = "0 = any number.")
+  @Option(
+      names = "--appends-per-second",
+      paramLabel = "N",
+      description = "Rate limit; 0 = unlimited.")
   private @Nullable Long appends;
 
-  @Option(names = "--bytes", paramLabel = "SIZE", description = "As in 512MiB; 0 = any size.")
+  @Option(
+      names = "--bytes",
+      paramLabel = "SIZE",
+      description = "Size limit, such as 512MiB; 0 = unlimited.")
   private @Nullable String bytes;
 
-  @Option(names = "--reset", description = "Go back to the nodes' settings.")
+  @Option(names = "--reset", description = "Revert to the nodes' settings.")
   private boolean reset;
 
   public LogLimitCommand(GlobalOptions globals, Console console) {

@@ -19,7 +19,7 @@ public final class LogListCommand extends ClientCommand {
   @Parameters(
       paramLabel = "PREFIX",
       arity = "0..1",
-      description = "Only logs whose names begin with this.")
+      description = "Only logs with this name prefix.")
   private String prefix = "";
 
   public LogListCommand(GlobalOptions globals, Console console) {

@@ -25,8 +25,10 @@ import picocli.CommandLine.Option;
     name = "erase",
     sortOptions = false,
     description = {
-      "Destroy what events said, for good. Their positions, versions, times and sources stay.",
-      "With the newest event of a key go its older ones. Without --yes, only says what would be erased."
+      "Erase the content of events permanently. Positions, versions, times and sources"
+          + " remain.",
+      "Erasing a key's newest event also erases its older ones. Without --yes, only"
+          + " shows what would be erased."
     },
     footer = {
       "",
@@ -49,10 +51,11 @@ public final class EraseCommand extends EventsCommand {
   @Option(
       names = "--reason",
       paramLabel = "TEXT",
-      description = "Why. It stays in the log, so it must not be personal.")
+      description =
+          "Reason for the erasure. It stays in the log, so it must not contain personal data.")
   private String reason = "";
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public EraseCommand(GlobalOptions globals, Console console) {

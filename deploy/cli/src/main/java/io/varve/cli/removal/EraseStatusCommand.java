@@ -25,12 +25,13 @@ import picocli.CommandLine.Option;
     name = "status",
     sortOptions = false,
     description = {
-      "Say whether all that was erased or dropped, in any log, has left the members' files.",
-      "That happens by itself within a day."
+      "Show whether all erased or dropped data, in any log, has been purged from the"
+          + " members' files.",
+      "Members purge automatically within a day."
     },
     footer = {
       "",
-      "Ends with 0 if it has, and with 4 if not.",
+      "Exits with 0 if the purge is complete, and with 4 if not.",
       "",
       "Examples:",
       "  varve erase status --wait"
@@ -39,15 +40,13 @@ public final class EraseStatusCommand extends ClientCommand {
 
   private static final long LOOK_MILLIS = 500;
 
-  @Option(
-      names = "--wait",
-      description = "Have the members rewrite their files now, and wait for them.")
+  @Option(names = "--wait", description = "Start the purge now and wait for it to finish.")
   private boolean waits;
 
   @Option(
       names = "--patience",
       paramLabel = "TIME",
-      description = "How long to wait, as in 90s or 2h. Default: 1h.")
+      description = "Timeout for --wait, such as 90s or 2h. Default: 1h.")
   private String patience = "1h";
 
   @Option(

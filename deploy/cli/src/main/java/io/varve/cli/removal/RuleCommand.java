@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "rule",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Set, list and remove the rules by which events expire.")
+    description = "Set, list and remove retention rules.")
 public final class RuleCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

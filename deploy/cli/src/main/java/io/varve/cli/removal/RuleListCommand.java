@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "list",
     sortOptions = false,
-    description = "Print the rules of a log.",
+    description = "List a log's retention rules.",
     footer = {"", "Examples:", "  varve rule list --log tenant-acme"})
 public final class RuleListCommand extends EventsCommand {
 

@@ -16,8 +16,9 @@ import picocli.CommandLine.Option;
     name = "remove",
     sortOptions = false,
     description = {
-      "Remove a rule. One with a shorter prefix then has its sources.",
-      "Without --yes, only counts what that one would let expire."
+      "Remove a retention rule. A rule with a shorter prefix, if any, then covers its"
+          + " sources.",
+      "Without --yes, only counts the events that would expire as a result."
     },
     footer = {"", "Examples:", "  varve rule remove --prefix presence/ --yes"})
 public final class RuleRemoveCommand extends EventsCommand {
@@ -25,7 +26,7 @@ public final class RuleRemoveCommand extends EventsCommand {
   @Option(names = "--prefix", required = true, paramLabel = "P", description = "The rule's prefix.")
   private String prefix = "";
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public RuleRemoveCommand(GlobalOptions globals, Console console) {

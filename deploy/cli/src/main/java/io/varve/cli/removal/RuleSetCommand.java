@@ -20,8 +20,10 @@ import picocli.CommandLine.Option;
     name = "set",
     sortOptions = false,
     description = {
-      "Let the events of some sources expire as soon as one limit says so, but never in their first minute.",
-      "Of several rules, the one with the longest prefix counts. Without --yes, only counts."
+      "Set a retention rule. Events expire once any limit is exceeded, but never in"
+          + " their first minute.",
+      "If several rules match, the longest prefix wins. Without --yes, only counts the"
+          + " events that would expire."
     },
     footer = {
       "",
@@ -35,30 +37,32 @@ public final class RuleSetCommand extends EventsCommand {
       names = "--prefix",
       required = true,
       paramLabel = "P",
-      description = "The sources that begin with this; '' = all.")
+      description = "Apply to sources with this prefix; '' = all.")
   private String prefix = "";
 
   @Option(
       names = "--max-age",
       paramLabel = "TIME",
-      description = "What was recorded longer ago, as in 12h or 90d.")
+      description = "Expire events recorded longer ago than this, such as 12h or 90d.")
   private @Nullable String maxAge;
 
   @Option(
       names = "--max-count",
       paramLabel = "N",
-      description = "All but so many newest events of each source.")
+      description = "Keep only the newest N events of each source.")
   private @Nullable Long maxCount;
 
-  @Option(names = "--newest-per-key", description = "What has a newer event of the same key.")
+  @Option(
+      names = "--newest-per-key",
+      description = "Expire events superseded by a newer event with the same key.")
   private boolean newestPerKey;
 
   @Option(
       names = "--keep",
-      description = "Nothing: an exception from a rule with a shorter prefix.")
+      description = "Keep all events, overriding a rule with a shorter prefix.")
   private boolean keep;
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public RuleSetCommand(GlobalOptions globals, Console console) {

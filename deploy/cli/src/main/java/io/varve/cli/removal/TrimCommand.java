@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "trim",
     sortOptions = false,
     description = {
-      "Remove a source's events up to a version, for good. Its version stays.",
-      "Without --yes, only counts."
+      "Permanently remove a source's events up to a version. The source keeps its version.",
+      "Without --yes, only counts the events."
     },
     footer = {"", "Examples:", "  varve trim sensor-7 --up-to-version 100000 --yes"})
 public final class TrimCommand extends EventsCommand {
@@ -34,7 +34,7 @@ public final class TrimCommand extends EventsCommand {
       description = "The last version to remove.")
   private long version;
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Apply the change instead of previewing it.")
   private boolean yes;
 
   public TrimCommand(GlobalOptions globals, Console console) {

@@ -16,7 +16,8 @@ import picocli.CommandLine.Mixin;
     name = "add",
     sortOptions = false,
     description =
-        "Register the schema of an event type and generation. It can never be changed: try it first, with check.",
+        "Register the schema of an event type and generation. Schemas are immutable: test"
+            + " one first with 'varve schema check'.",
     footer = {
       "",
       "Examples:",

@@ -25,7 +25,8 @@ import picocli.CommandLine.Mixin;
     name = "check",
     sortOptions = false,
     description = {
-      "Try a schema on the stored events of its type and generation; without a FILE, all that are registered.",
+      "Validate stored events against a schema for their type and generation; without"
+          + " FILE, against all registered schemas.",
       "Changes nothing. Exits with 1 if an event is invalid."
     },
     footer = {

@@ -18,7 +18,8 @@ import picocli.CommandLine.Command;
     name = "list",
     sortOptions = false,
     description =
-        "Print the mode and the schemas that hold, those of prefixes too. --json has their definitions.",
+        "Print the mode and the schemas in effect, including those of log prefixes."
+            + " --json includes their definitions.",
     footer = {"", "Examples:", "  varve schema list --log tenant-acme"})
 public final class SchemaListCommand extends ScopedCommand {
 

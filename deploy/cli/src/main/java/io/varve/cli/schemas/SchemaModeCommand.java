@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mode",
     sortOptions = false,
-    description = "Set or print what becomes of events that break their schemas.",
+    description = "Set or print how events that violate their schemas are handled.",
     footer = {
       "",
       "Examples:",
@@ -33,8 +33,9 @@ public final class SchemaModeCommand extends ScopedCommand {
       arity = "0..1",
       paramLabel = "MODE",
       description = {
-        "off; warn: they land and are counted; enforce: they are refused; closed: types without a schema too;",
-        "inherit: as the longest prefix that has a mode, or else enforce."
+        "off: no validation; warn: accept and count invalid events; enforce: refuse them;"
+            + " closed: also refuse types without a schema;",
+        "inherit: use the mode of the longest prefix that has one, else enforce."
       })
   private @Nullable String word;
 

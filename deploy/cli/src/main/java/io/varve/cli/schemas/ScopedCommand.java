@@ -17,7 +17,9 @@ abstract class ScopedCommand extends EventsCommand {
       names = "--log-prefix",
       paramLabel = "P",
       order = Integer.MAX_VALUE - 1,
-      description = "All logs that begin with this, later ones too. It ends in '.', '-' or '_'.")
+      description =
+          "Apply to all current and future logs with this prefix, which must end in '.',"
+              + " '-' or '_'.")
   private @Nullable String logPrefix;
 
   ScopedCommand(GlobalOptions globals, Console console) {

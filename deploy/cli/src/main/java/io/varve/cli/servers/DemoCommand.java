@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Run three nodes and a gateway in one process on loopback, until Ctrl-C.",
-      "Prints a line starting with 'ready' once they are. Started again, they find their data."
+      "Prints a line starting with 'ready' once they are serving. Data is kept across"
+          + " restarts."
     })
 public final class DemoCommand implements Callable<Integer> {
 
@@ -36,25 +37,24 @@ public final class DemoCommand implements Callable<Integer> {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Where the data is. Default: .varve/demo in the source tree, else where you stand; with"
-              + " --play a new temporary directory.")
+          "Data directory. Default: .varve/demo in the source tree, else in the working"
+              + " directory; with --play, a new temporary directory.")
   private @Nullable Path data;
 
   @Option(
       names = "--port-base",
       paramLabel = "N",
       description =
-          "The first of ten ports: three for clients, three among the nodes, three for operators, and"
-              + " the gateway's."
-              + " Default: 4700; with --play any that are free.")
+          "First of ten consecutive ports: three client, three peer and three admin ports,"
+              + " then the gateway's. Default: 4700; with --play, any free ports.")
   private @Nullable Integer portBase;
 
-  @Option(names = "--fresh", description = "Delete what an earlier demo left in the directory.")
+  @Option(names = "--fresh", description = "Delete the data of an earlier demo first.")
   private boolean fresh;
 
   @Option(
       names = "--play",
-      description = "Show what Varve does, check that all of it held, and end.")
+      description = "Run a scripted tour of Varve, verify each step, and exit.")
   private boolean play;
 
   private final GlobalOptions globals;

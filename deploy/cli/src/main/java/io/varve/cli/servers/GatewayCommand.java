@@ -23,9 +23,9 @@ import picocli.CommandLine.Option;
     name = "gateway",
     sortOptions = false,
     description = {
-      "Run one gateway until SIGTERM or Ctrl-C: HTTP and Server-Sent Events before a cluster.",
-      "Prints a line starting with 'ready' once it listens. Any number may stand before one"
-          + " cluster; clients move between them."
+      "Run a gateway (HTTP and Server-Sent Events for a cluster) until SIGTERM or Ctrl-C.",
+      "Prints a line starting with 'ready' once it is listening. A cluster may have any"
+          + " number of gateways, and clients can switch between them."
     })
 public final class GatewayCommand implements Callable<Integer> {
 
@@ -33,16 +33,16 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The gateway's configuration, YAML.")
+      description = "The gateway's YAML configuration file.")
   private Path config = Path.of("");
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "Override a key of the configuration, as in --set streams.heartbeat=10s; may be repeated."
-              + " Flags win over environment variables (VARVE_STREAMS_HEARTBEAT), these over the"
-              + " file.")
+          "Override a configuration key, as in --set streams.heartbeat=10s. May be"
+              + " repeated. Flags override environment variables (VARVE_STREAMS_HEARTBEAT), which"
+              + " override the file.")
   private List<String> settings = new ArrayList<>();
 
   private final Console console;

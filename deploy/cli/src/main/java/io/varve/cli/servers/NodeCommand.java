@@ -23,8 +23,7 @@ import picocli.CommandLine.Mixin;
     sortOptions = false,
     description = {
       "Run one node until SIGTERM or Ctrl-C.",
-      "Prints a line starting with 'ready' once it is of use: it has found its cluster and caught"
-          + " up."
+      "Prints a line starting with 'ready' once it has joined its cluster and caught up."
     })
 public final class NodeCommand implements Callable<Integer> {
 

@@ -19,28 +19,28 @@ public final class NodeConfigOptions {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The node's configuration, YAML.")
+      description = "The node's YAML configuration file.")
   private Path config = Path.of("");
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
-          "Override a key of the configuration, as in --set tuning.readWorkers=4; may be repeated."
-              + " Flags win over environment variables (VARVE_TUNING_READ_WORKERS), these over the"
-              + " file.")
+          "Override a configuration key, as in --set tuning.readWorkers=4. May be repeated."
+              + " Flags override environment variables (VARVE_TUNING_READ_WORKERS), which override"
+              + " the file.")
   private List<String> settings = new ArrayList<>();
 
   @Option(
       names = "--node-id",
       paramLabel = "ID",
-      description = "The same as --set nodeId=ID: which of the members this is.")
+      description = "This node's member id. Short for --set nodeId=ID.")
   private @Nullable String nodeId;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "The same as --set dataDirectory=DIR.")
+      description = "Data directory. Short for --set dataDirectory=DIR.")
   private @Nullable String data;
 
   /**

@@ -16,7 +16,8 @@ import java.util.Optional;
 /** Reads and changes what the log says about the clients of gateways. */
 final class ClientRecords {
   static final String LOG_FLAG =
-      "In this log; a name that ends in . - or _ is a prefix, '*' all. May be repeated. Default: the log default.";
+      "Log that the grants apply to; a name that ends in . - or _ is a prefix, '*' = all. May be"
+          + " repeated. Default: the default log.";
 
   private final VarveClient client;
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "token",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Say who may come in through gateways, and what they may do.")
+    description = "Manage the keys, grants and tokens of gateway clients.")
 public final class TokenCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Print a token for a gateway, to be sent as 'Authorization: Bearer TOKEN'.",
-      "The client is whoever holds the key in the file; at first use the file is made."
+      "The key file identifies the client, and is created on first use."
     },
     footer = {
       "",
@@ -49,8 +49,8 @@ public final class TokenGetCommand implements Callable<Integer> {
       names = "--key",
       paramLabel = "FILE",
       description =
-          "The client's private key, made when there is none and readable by its owner only."
-              + " Default: one for each gateway, in .varve/client-keys of your home directory.")
+          "The client's private key file; created if missing, readable by its owner only."
+              + " Default: one file per gateway in ~/.varve/client-keys.")
   private @Nullable Path key;
 
   private final GlobalOptions globals;

@@ -22,11 +22,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "grant",
     sortOptions = false,
-    description = "Say what a registered client may do, from now on and on every gateway.",
+    description = "Set a registered client's grants on every gateway.",
     footer = {
       "",
-      "What is named takes the place of all that the client was granted before: with --read alone",
-      "it appends to nothing any more. With --name alone its grants stay.",
+      "The new grants replace all previous ones: with --read alone, the client can no"
+          + " longer append.",
+      "With --name alone, the grants are unchanged.",
       "",
       "Examples:",
       "  varve token grant --client NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs --read canvas/",
@@ -35,34 +36,35 @@ import picocli.CommandLine.Option;
     })
 public final class TokenGrantCommand extends ClientCommand {
 
-  @Option(names = "--client", required = true, paramLabel = "ID", description = "The client.")
+  @Option(names = "--client", required = true, paramLabel = "ID", description = "The client's id.")
   private String clientId = "";
 
   @Option(
       names = "--read",
       paramLabel = "PREFIX",
       description =
-          "Sources whose names begin with this may be read; '*' = all, {client} = the client's id."
+          "Allow reading sources with this prefix; '*' = all, {client} = the client's id."
               + " May be repeated.")
   private List<String> read = new ArrayList<>();
 
   @Option(
       names = "--append",
       paramLabel = "PREFIX",
-      description = "Sources whose names begin with this may be appended to. May be repeated.")
+      description = "Allow appending to sources with this prefix. May be repeated.")
   private List<String> append = new ArrayList<>();
 
   @Option(
       names = "--append-type",
       paramLabel = "TYPE",
       description =
-          "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
+          "Allow appending only this event type; 'web.*' matches by prefix. May be"
+              + " repeated. Default: any type.")
   private List<String> types = new ArrayList<>();
 
   @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
   private List<String> logs = new ArrayList<>();
 
-  @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
+  @Option(names = "--name", paramLabel = "NAME", description = "The client's display name.")
   private @Nullable String name;
 
   private Optional<Grants> grants = Optional.empty();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "keygen",
     sortOptions = false,
-    description = "Make a file with a key that gateways sign tokens with, or add a key to one.",
+    description = "Create the key file that gateways sign tokens with, or add a key to it.",
     footer = {
       "",
       "Every gateway of a cluster needs the same file. Its first key signs, all of them verify.",
@@ -31,12 +31,13 @@ public final class TokenKeygenCommand implements Callable<Integer> {
       names = "--out",
       required = true,
       paramLabel = "FILE",
-      description = "The file to write, readable by its owner only. One that exists is left alone.")
+      description = "Output file, readable by its owner only. An existing file is not overwritten.")
   private Path out = Path.of("");
 
   @Option(
       names = "--add",
-      description = "Add a key at the end of a file that exists: it verifies and does not sign.")
+      description =
+          "Append a key to an existing file. The new key verifies tokens but does not sign.")
   private boolean add;
 
   private final GlobalOptions globals;

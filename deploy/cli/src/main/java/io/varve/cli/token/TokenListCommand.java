@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     sortOptions = false,
-    description = "Print the clients that gateways know, and what each may do.",
+    description = "List gateway clients and their grants.",
     footer = {"", "Example:", "  varve token list --json"})
 public final class TokenListCommand extends ClientCommand {
 

@@ -32,11 +32,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "register",
     sortOptions = false,
-    description = "Make a client's key known, or let a client that was revoked in again.",
+    description = "Register a client's public key, or readmit a revoked client.",
     footer = {
       "",
-      "A client's id is its public key's thumbprint. Tokens from before a client was revoked stay",
-      "refused. What is not named (--read and --append together, --name) stays as it was.",
+      "A client's id is its public key's thumbprint. Tokens issued before a revocation"
+          + " stay invalid.",
+      "Omitted settings are unchanged: --name, and the grants (--read and --append, as"
+          + " a unit).",
       "",
       "Examples:",
       "  varve token register --public-key device-7.jwk --name device-7",
@@ -57,34 +59,36 @@ public final class TokenRegisterCommand extends ClientCommand {
       names = "--user",
       paramLabel = "ID",
       description =
-          "Instead of a key: let a revoked user in again, with the devices that were revoked with the user.")
+          "Instead of a key: readmit a revoked user, and the devices that were revoked with"
+              + " that user.")
   private @Nullable String user;
 
   @Option(
       names = "--read",
       paramLabel = "PREFIX",
       description =
-          "Sources whose names begin with this may be read; '*' = all, {client} = the client's id."
-              + " May be repeated. Default: what the gateways' configuration says.")
+          "Allow reading sources with this prefix; '*' = all, {client} = the client's id."
+              + " May be repeated. Default: the gateways' configured grants.")
   private List<String> read = new ArrayList<>();
 
   @Option(
       names = "--append",
       paramLabel = "PREFIX",
-      description = "Sources whose names begin with this may be appended to. May be repeated.")
+      description = "Allow appending to sources with this prefix. May be repeated.")
   private List<String> append = new ArrayList<>();
 
   @Option(
       names = "--append-type",
       paramLabel = "TYPE",
       description =
-          "Only events of this type may be appended; 'web.*' = all that begin so. May be repeated. Default: any.")
+          "Allow appending only this event type; 'web.*' matches by prefix. May be"
+              + " repeated. Default: any type.")
   private List<String> types = new ArrayList<>();
 
   @Option(names = "--log", paramLabel = "LOG", description = ClientRecords.LOG_FLAG)
   private List<String> logs = new ArrayList<>();
 
-  @Option(names = "--name", paramLabel = "NAME", description = "What people call the client.")
+  @Option(names = "--name", paramLabel = "NAME", description = "The client's display name.")
   private @Nullable String name;
 
   private Optional<Grants> grants = Optional.empty();

@@ -28,11 +28,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "revoke",
     sortOptions = false,
-    description = "Keep a client, a user, or one token out of every gateway from now on.",
+    description = "Revoke a client, a user or a single token on every gateway.",
     footer = {
       "",
-      "A client that was never registered can be revoked too: its key cannot register itself then.",
-      "The ids of tokens stand in the source _varve/tokens.",
+      "Revoking an unregistered client prevents its key from self-registering.",
+      "Token ids are recorded in the source _varve/tokens.",
       "",
       "Examples:",
       "  varve token revoke --client NzbLsXh8uDCcd-6MNwXF4W_7noWXFZAfHkxZsRGC9Xs",
@@ -40,13 +40,15 @@ import picocli.CommandLine.Option;
     })
 public final class TokenRevokeCommand extends ClientCommand {
 
-  @Option(names = "--client", paramLabel = "ID", description = "The client.")
+  @Option(names = "--client", paramLabel = "ID", description = "The client's id.")
   private @Nullable String clientId;
 
   @Option(
       names = "--user",
       paramLabel = "ID",
-      description = "The user, on all devices: the login's sub, behind the issuer's userPrefix.")
+      description =
+          "User to revoke on all devices: the issuer's userPrefix followed by the login's"
+              + " sub claim.")
   private @Nullable String user;
 
   @Option(names = "--jti", paramLabel = "ID", description = "The token's id.")

@@ -18,34 +18,34 @@ final class ColumnFlags {
       names = "--source",
       paramLabel = "COLUMN|TEXT",
       description =
-          "The column or field that is the event source, or text with columns in braces, such"
-              + " as 'order/{id}'. Default: the column 'source'.")
+          "Column or field with the event source, or a template with columns in braces,"
+              + " such as 'order/{id}'. Default: the column 'source'.")
   private @Nullable String source;
 
   @Option(
       names = "--type",
       paramLabel = "COLUMN|TEXT",
-      description = "The same for the event type. Default: the column 'type'.")
+      description = "Column or template for the event type. Default: the column 'type'.")
   private @Nullable String type;
 
   @Option(
       names = "--time",
       paramLabel = "COLUMN",
       description =
-          "The column that says when it occurred. Default: the column 'occurred', 'time' or"
-              + " 'timestamp'; '' = none.")
+          "Column with the time the event occurred; '' = none. Default: the column"
+              + " 'occurred', 'time' or 'timestamp'.")
   private @Nullable String time;
 
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "The zone of times that name none, such as UTC or Europe/Oslo.")
+      description = "Time zone for times without an offset, such as UTC or Europe/Oslo.")
   private @Nullable String zone;
 
   @Option(
       names = "--key",
       paramLabel = "COLUMN|TEXT",
-      description = "What within the source the event overwrites. Default: the column 'key'.")
+      description = "Column or template for the event's key. Default: the column 'key'.")
   private @Nullable String key;
 
   @Option(
@@ -59,51 +59,54 @@ final class ColumnFlags {
       paramLabel = "COLUMN",
       split = ",",
       description =
-          "The columns that make the payload, a JSON object. Default: the column 'data', which is"
-              + " JSON itself, or all columns that are nothing else.")
+          "Columns that form the payload, a JSON object. Default: the JSON in the column"
+              + " 'data', else all columns not otherwise used.")
   private List<String> data = new ArrayList<>();
 
   @Option(
       names = "--numbers",
       paramLabel = "COLUMN",
       split = ",",
-      description = "The columns of the payload that are numbers. All others are text.")
+      description = "Payload columns that hold numbers. Columns are text by default.")
   private List<String> numbers = new ArrayList<>();
 
   @Option(
       names = "--json-columns",
       paramLabel = "COLUMN",
       split = ",",
-      description = "The columns of the payload that hold JSON.")
+      description = "Payload columns that hold JSON.")
   private List<String> json = new ArrayList<>();
 
   @Option(
       names = "--text-columns",
       paramLabel = "COLUMN",
       split = ",",
-      description = "The columns of the payload that are text, even where they look like JSON.")
+      description = "Payload columns to treat as text, even if they look like JSON.")
   private List<String> texts = new ArrayList<>();
 
   @Option(
       names = "--metadata",
       paramLabel = "COLUMN",
-      description = "The column that is the event's metadata, as JSON.")
+      description = "Column with the event's metadata, as JSON.")
   private @Nullable String metadata;
 
-  @Option(names = "--id", paramLabel = "COLUMN|TEXT", description = "Your own id of the event.")
+  @Option(
+      names = "--id",
+      paramLabel = "COLUMN|TEXT",
+      description = "Column or template for your own event id.")
   private @Nullable String id;
 
   @Option(
       names = "--columns",
       paramLabel = "NAME",
       split = ",",
-      description = "The names of the columns of a table that has no header.")
+      description = "Column names for a table without a header row.")
   private List<String> names = new ArrayList<>();
 
   @Option(
       names = "--null",
       paramLabel = "TEXT",
-      description = "The cell that stands for no value, such as NULL; '' = none does.")
+      description = "Cell text that means null, such as NULL; '' = no such text.")
   private @Nullable String nullText;
 
   Layout layout() {

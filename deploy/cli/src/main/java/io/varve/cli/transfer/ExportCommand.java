@@ -31,15 +31,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     sortOptions = false,
-    description = "Write the log's events as JSON Lines, one event a line, up to its head.",
+    description = "Export the log up to its head as JSON Lines, one event per line.",
     footer = {
       "",
-      "Payloads and metadata come out byte for byte: as 'data' where JSON of one line says them",
-      "exactly, else as 'dataBase64'. 'varve import' takes the file.",
+      "Payloads and metadata are preserved byte for byte: as 'data' if single-line JSON"
+          + " represents them exactly, else as 'dataBase64'. 'varve import' reads this format.",
       "",
       "Examples:",
       "  varve export log.jsonl",
-      "  varve export log.jsonl --append          # what has come since, or after a cut",
+      "  varve export log.jsonl --append          # add new events, or resume",
       "  varve export acme.jsonl --prefix tenant/acme/",
       "  varve export --from 1001 | gzip >new.jsonl.gz",
       "  varve export --target old:4520 | varve import --target new:4520 --as old-log"
@@ -52,20 +52,22 @@ public final class ExportCommand extends EventsCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE|-",
-      description = "The file, which must not exist yet; - or none = standard output.")
+      description =
+          "Output file, which must not exist unless --append is given; - or none = standard"
+              + " output.")
   private String file = "-";
 
   @Option(
       names = "--from",
       paramLabel = "P",
-      description = "Start with this position. Default: the first event.")
+      description = "Start at this position. Default: the first event.")
   private @Nullable Long from;
 
   @Option(
       names = "--append",
       description =
-          "Go on with a file that an earlier export wrote, behind its last whole event. Makes it"
-              + " if there is none.")
+          "Resume an earlier export after the file's last complete event. Creates the file"
+              + " if it is missing.")
   private boolean append;
 
   @Mixin private EventSelection selection = new EventSelection();

@@ -42,24 +42,24 @@ import picocli.CommandLine.Parameters;
     name = "import",
     sortOptions = false,
     description = {
-      "Append the events of a file, each exactly once, in their order: JSON Lines, other JSON, CSV"
-          + " or TSV, packed with gzip or not."
+      "Import a file's events in order, each exactly once: JSON Lines, JSON, CSV or"
+          + " TSV, optionally gzipped."
     },
     footer = {
       "",
-      "In JSON, an event is as 'varve export' and 'varve read --json' print it; position, version"
-          + " and",
-      "recorded are read over. A table has a header, and each row is an event.",
+      "JSON events have the format of 'varve export' and 'varve read --json'; position,"
+          + " version and recorded are ignored. A table has a header row and one event per"
+          + " row.",
       "CloudEvents, KurrentDB's events and the output of kcat -J are recognised.",
-      "The log remembers what of a file has landed: importing again lands nothing twice, and an",
-      "import that was cut goes on where it stopped.",
+      "The log tracks each import's progress: repeating an import creates no"
+          + " duplicates, and an interrupted import resumes where it stopped.",
       "",
       "Examples:",
       "  varve import events.jsonl",
       "  varve import orders.csv --source 'order/{id}' --type OrderPlaced --numbers amount"
           + " --dry-run",
       "  psql -c '…' --csv | varve import --as 2026-11-orders",
-      "  varve import events.jsonl --as 2026-11-again      # another name: it lands another time"
+      "  varve import events.jsonl --as 2026-11-again      # a new name imports it again"
     })
 public final class ImportCommand extends EventsCommand {
 
@@ -73,15 +73,15 @@ public final class ImportCommand extends EventsCommand {
       names = "--as",
       paramLabel = "NAME",
       description =
-          "Names what is imported: under one name, each line, value or row lands once. Default: the"
-              + " SHA-256 of the content; standard input needs a name.")
+          "Import name for deduplication: under one name, each line, value or row lands"
+              + " once. Default: the SHA-256 of the content. Required for standard input.")
   private @Nullable String name;
 
   @Option(
       names = "--void-invalid",
       description =
-          "Pass over what can never be accepted (no event, over a limit): its number is taken"
-              + " without an event. Otherwise it ends the import.")
+          "Skip entries that can never be accepted (malformed, or over a limit) instead of"
+              + " stopping. A skipped entry still uses up its sequence number.")
   private boolean voidInvalid;
 
   @Option(
@@ -93,15 +93,15 @@ public final class ImportCommand extends EventsCommand {
       names = "--limits-of",
       paramLabel = "FILE",
       description =
-          "With --dry-run: a node's configuration, whose limits are checked in place of the default ones.")
+          "With --dry-run: check against the limits in this node configuration instead of"
+              + " the defaults.")
   private @Nullable Path limitsOf;
 
   @Option(
       names = "--format",
       paramLabel = "jsonl|json|csv|tsv|text",
       description =
-          "How the file holds its events; text is what PostgreSQL's COPY and MySQL write."
-              + " Default: what it seems to be.")
+          "File format; text is what PostgreSQL's COPY and MySQL write. Default: auto-detect.")
   private @Nullable String format;
 
   @Option(
@@ -115,15 +115,13 @@ public final class ImportCommand extends EventsCommand {
 
   @Option(
       names = "--recorded-as-occurred",
-      description =
-          "Keep the recorded times of an export as the times the events occurred, where these are"
-              + " not set.")
+      description = "Use an export's recorded time as the occurred time of events that have none.")
   private boolean recordedAsOccurred;
 
   @Option(
       names = "--keep-recorded",
       description =
-          "Keep the recorded times of an export. The log then must have nothing that is newer: copy"
+          "Keep an export's recorded times. The log must contain no newer event, so import"
               + " whole exports into an empty cluster.")
   private boolean keepRecorded;
 

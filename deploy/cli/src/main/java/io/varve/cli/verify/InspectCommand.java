@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inspect",
     sortOptions = false,
-    description = "Check the store of a stopped node: every event, and every index against them.",
+    description = "Check a stopped node's store: all events, and all indexes against the events.",
     footer = {
       "",
-      "Reads everything and changes nothing. Ends with 1 if something is wrong.",
+      "Reads everything and changes nothing. Exits with 1 if it finds a problem.",
       "",
       "Examples:",
       "  varve inspect /var/lib/varve",
@@ -39,7 +39,7 @@ public final class InspectCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "DIR",
-      description = "The node's data directory, as dataDirectory in its configuration names it.")
+      description = "The node's data directory (dataDirectory in its configuration).")
   private Path directory = Path.of("");
 
   @Option(

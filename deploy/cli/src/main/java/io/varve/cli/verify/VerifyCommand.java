@@ -37,15 +37,15 @@ import picocli.CommandLine.Option;
     name = "verify",
     sortOptions = false,
     description = {
-      "Compare the history that the nodes hold, by its chain hash.",
-      "Every node is asked for the hash at the newest position that all of them have. Where they"
-          + " differ, the first position that does is found. A node that is behind the others gets"
-          + " a few seconds to catch up, and is then said to be behind."
+      "Check that all nodes hold the same history, by comparing chain hashes.",
+      "Compares the hashes at the newest position that all nodes have, and finds the"
+          + " first differing position if they disagree. A lagging node gets a few seconds to"
+          + " catch up before it is reported as behind."
     },
     footer = {
       "",
-      "Ends with 0 if all are equal, 1 if any differs, 4 if a node could not be asked or is"
-          + " behind.",
+      "Exits with 0 if all are equal, 1 if any differs, 4 if a node could not be"
+          + " queried or is behind.",
       "",
       "Examples:",
       "  varve verify",
@@ -63,14 +63,14 @@ public final class VerifyCommand extends EventsCommand {
       paramLabel = "HOST:PORT[,…]",
       split = ",",
       description =
-          "Compare these, each one node. Default: every member, at its own address as the cluster"
-              + " names it.")
+          "Nodes to compare, one address each. Default: every member, at its advertised address.")
   private @Nullable List<String> nodes;
 
   @Option(
       names = "--all-logs",
       description =
-          "Compare every log that you may read, with one result each. Default: only that of --log.")
+          "Compare every log that you may read, with one result each. Default: only the log"
+              + " selected by --log.")
   private boolean allLogs;
 
   public VerifyCommand(GlobalOptions globals, Console console) {
