@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code varve completion}: what a shell needs to complete commands and flags. */
+/** {@code varve completion}: prints a shell completion script. */
 @Command(
     name = "completion",
     sortOptions = false,
@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
     })
 final class CompletionCommand implements Callable<Integer> {
 
-  /** The shells it knows; picocli's one script serves both. */
+  /** Supported shells; picocli generates one script for both. */
   enum Shell {
     /** GNU Bash. */
     bash,

@@ -82,11 +82,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The commands of {@code varve}. Only those that the arguments name are built: reading the flags of
- * all takes longer than most of them run, and loads classes of the servers.
+ * Registers the subcommands. Only those named in the arguments are built: building all takes longer
+ * than most commands run, and loads server classes.
  */
 final class Subcommands {
-  /** In the order of the help. */
+  /** In the order that the help lists them. */
   private static final List<Class<?>> ALL =
       List.of(
           DemoCommand.class,
@@ -120,9 +120,7 @@ final class Subcommands {
 
   private Subcommands() {}
 
-  /**
-   * Adds the command that stands first, or else all; of those not named, only what the help says.
-   */
+  /** Adds the command in the first argument, or else all, with help-only stubs for unnamed ones. */
   static void addTo(
       CommandLine line, List<String> arguments, GlobalOptions globals, Console console) {
     if (!arguments.isEmpty() && !arguments.contains("completion")) {

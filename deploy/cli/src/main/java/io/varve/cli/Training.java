@@ -19,8 +19,8 @@ import java.util.Optional;
 import picocli.CommandLine;
 
 /**
- * What the JVM watches when {@code varve prepare} makes its caches: a cluster on loopback, used as
- * it usually is.
+ * The training run from which {@code varve prepare} builds the JVM's caches: a typical workload on
+ * a loopback cluster.
  */
 public final class Training {
   private static final List<String> COMMANDS =
@@ -48,11 +48,11 @@ public final class Training {
   }
 
   /**
-   * Ends the process, with 0 if all went well.
+   * Runs the training and exits, with 0 on success.
    *
    * @param args {@code commands TARGET} runs the usual commands. {@code servers DIRECTORY SECONDS
-   *     JAVA…} runs the servers, each load for so long, and then the commands in a JVM that is
-   *     started by the remaining arguments.
+   *     JAVA…} starts the servers, runs each benchmark for SECONDS, then runs the commands in a JVM
+   *     started with the remaining arguments.
    */
   @SuppressWarnings("CatchAndPrintStackTrace") // the launcher shows it
   public static void main(String[] args) {
@@ -95,7 +95,7 @@ public final class Training {
     }
   }
 
-  /** As {@code varve node} does; the nodes above are configured in code. */
+  /** Exercises configuration parsing, which the demo's nodes skip. */
   private static void readConfiguration(Path directory) throws IOException {
     Path file = directory.resolve("node.yaml");
     Files.writeString(

@@ -67,9 +67,9 @@ public final class Varve implements Callable<Integer> {
   }
 
   static void setUpProcess(String... args) {
-    // No flag is of these types, which picocli would load for every command.
+    // No option uses these types, and picocli would load them for every command.
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
-    // The JDK's logging opens every jar when it starts, and help needs neither it nor names.
+    // JDK logging opens every jar at start-up; help needs neither logging nor DNS.
     if (Stream.of(args).takeWhile(argument -> !argument.equals("--")).noneMatch("--help"::equals)) {
       NameCache.shorten();
       SLF4JBridgeHandler.removeHandlersForRootLogger();
@@ -80,7 +80,7 @@ public final class Varve implements Callable<Integer> {
   /** Runs a command and returns its exit code. */
   static int run(Console console, String... args) {
     try {
-      // First of all: the first line that is logged settles it.
+      // Must come first: the first log line fixes the format.
       LogFormat.parse(console.environment().getOrDefault(LogFormat.VARIABLE, "")).choose();
     } catch (IllegalArgumentException e) {
       console.err().println("varve: " + e.getMessage());
@@ -96,7 +96,7 @@ public final class Varve implements Callable<Integer> {
     }
     Optional<String> unwritten = console.out().failure();
     if (unwritten.isPresent() && code == ExitCode.DONE.code() && !console.out().readerHasLeft()) {
-      // Not "refused": what the command was to do may be done.
+      // Not REFUSED: the command may have taken effect.
       console
           .err()
           .println(
@@ -134,7 +134,7 @@ public final class Varve implements Callable<Integer> {
     return line;
   }
 
-  /** The JVM puts a mark in the place of bytes that are no text: stored, it would be damage. */
+  /** Rejects U+FFFD, the JVM's substitute for undecodable bytes, to avoid storing corrupt text. */
   private static void requireText(ParseResult parsed) {
     for (String argument : parsed.originalArgs()) {
       if (argument.indexOf('\uFFFD') >= 0) {
@@ -174,16 +174,16 @@ public final class Varve implements Callable<Integer> {
     if (cause instanceof UsageException || cause instanceof JsonSyntaxException) {
       return usage(console, new ParameterException(command, cause.getMessage()));
     }
-    // A fault of our own: whoever reports it needs to say where it was.
+    // A bug: print the stack trace for the report.
     cause.printStackTrace(console.err());
     return report(console, ExitCode.REFUSED, "INTERNAL", cause.toString(), "");
   }
 
-  /** Errors stand on standard error; for programs also, as JSON, among the results. */
+  /** Prints an error to standard error, and in JSON mode also to standard output. */
   private int report(Console console, ExitCode exit, String code, String message, String field) {
     boolean named = field.isEmpty() || message.contains(field);
     String text = Printable.lines(message + (named ? "" : " [" + field + "]"));
-    // Only a usage error has lines of its own at the margin.
+    // Continuation lines are indented, except in usage errors.
     console.err().println("varve: " + (exit == ExitCode.USAGE ? text : text.replace("\n", "\n  ")));
     if (globals.json()) {
       console.out().println(Printable.line(ResultJson.error(code, message, field)));

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** One connection to each member of an etcd cluster. */
 final class EtcdMembers {
-  /** Attempts are counted and not timed, because the process may be suspended among them. */
+  /** Limits attempts instead of time, because the process may be suspended between them. */
   private static final int ATTEMPTS = 100;
 
   private final List<Channel> members;

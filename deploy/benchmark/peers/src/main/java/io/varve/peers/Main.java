@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Prints the result of a warm-up, and then that of one run after another until it is killed. */
+/** Prints the result of a warm-up, then of repeated runs until the process is killed. */
 public final class Main {
   private static final String USAGE =
       "arguments: etcd-write|etcd-read|kafka ADDRESS,... WARMUP_SECONDS SECONDS IN_FLIGHT...";
@@ -15,7 +15,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) throws Exception {
-    // The threads of the peers' clients would keep a failed process alive.
+    // The client libraries' threads would keep a failed process alive.
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> {
           failure.printStackTrace();

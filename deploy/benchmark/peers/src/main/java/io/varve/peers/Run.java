@@ -74,7 +74,7 @@ final class Run {
     }
   }
 
-  /** Ends the slot: one error spoils the run, and a failure that comes at once would recurse. */
+  /** Stops the slot: one error invalidates the run, and a synchronous failure would recurse. */
   private void failed(Throwable failure) {
     if (errors.getAndIncrement() == 0) {
       System.err.println("an operation failed: " + failure);

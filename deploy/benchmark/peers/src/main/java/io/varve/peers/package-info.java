@@ -1,6 +1,6 @@
 /**
- * A load client for etcd and Kafka, the peers that {@code deploy/benchmark/compare} measures Varve
- * beside. {@code deploy/benchmark/peers.py} builds it, starts the servers and runs it.
+ * A load generator for etcd and Kafka, which {@code deploy/benchmark/compare} compares with Varve.
+ * {@code deploy/benchmark/peers.py} builds it, starts the servers and runs it.
  */
 @NullMarked
 package io.varve.peers;

@@ -16,10 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/**
- * The access tokens of a log as they are at one moment, and changes that hold only if they still
- * are.
- */
+/** A snapshot of the access tokens. Writes fail if the tokens have changed since it was read. */
 final class AccessRecords {
   private final VarveClient client;
   private final long version;

@@ -11,7 +11,7 @@ import io.varve.node.security.AccessToken;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve access revoke}: ends a service's token. */
+/** {@code varve access revoke}: revokes a service's token. */
 @Command(
     name = "revoke",
     sortOptions = false,
@@ -28,7 +28,7 @@ public final class AccessRevokeCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     AccessRecords records = new AccessRecords(client);
-    // Not quoted: somebody may have given the token for its name.
+    // Do not echo the name: the user may have passed the secret by mistake.
     AccessToken token =
         records
             .named(name)

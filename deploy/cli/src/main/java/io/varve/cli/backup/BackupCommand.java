@@ -51,7 +51,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve backup}: everything that the cluster has, in a place of its own. */
+/** {@code varve backup}: copies a node's store to a backup target. */
 @Command(
     name = "backup",
     sortOptions = false,
@@ -144,7 +144,7 @@ public final class BackupCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
     try (BackupTarget target = at.open(console)) {
-      // First, so that a target that is of no use costs the cluster nothing.
+      // List first, so that an unusable target fails before it puts load on the cluster.
       Catalog before =
           new Backups(target).list(broken -> output.remark("varve: " + broken.getMessage()));
       Instant taken = Instant.now();
@@ -171,7 +171,7 @@ public final class BackupCommand extends ClientCommand {
       try {
         return NodeStore.begin(NodeCalls.channel(client, address), local);
       } catch (VarveException e) {
-        // Another may be free, or of a release that has backups.
+        // Another node may be free, or run a release that supports backups.
         failure = e;
       } catch (IllegalArgumentException e) {
         throw new UsageException("--from: " + e.getMessage());
@@ -180,7 +180,7 @@ public final class BackupCommand extends ClientCommand {
     throw failure;
   }
 
-  /** Where to ask for a store, best first. Behind a tunnel only the target can be reached. */
+  /** Returns the nodes to try, best first. Behind a tunnel only {@code --target} is reachable. */
   private List<String> addresses(ClusterDescription cluster, String last) {
     return MemberNames.unknown(cluster).isPresent()
         ? Stream.of(globals.target(console.environment()).split(",")).map(String::strip).toList()
@@ -216,7 +216,7 @@ public final class BackupCommand extends ClientCommand {
     return whole ? ExitCode.DONE : ExitCode.REFUSED;
   }
 
-  /** A node that came up on an empty disk founds a new log, and nobody may have noticed. */
+  /** Warns of unrelated logs: a node on an empty disk may have founded a new log unnoticed. */
   private static void nameOtherLogs(Catalog before, Lineage lineage, Backup made, Output output) {
     List<Backup> unrelated =
         before.newestOfEachHistory().stream()
@@ -232,7 +232,7 @@ public final class BackupCommand extends ClientCommand {
     }
   }
 
-  /** The backup is good without, but nobody would know. */
+  /** Records the backup in the cluster. The backup is valid even if this fails. */
   private void note(NodeStore source, Backup backup, Output output) throws InterruptedException {
     StoreCopy copy = source.description();
     Instant taken = backup.taken();

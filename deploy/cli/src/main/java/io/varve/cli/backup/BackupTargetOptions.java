@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Where backups lie. */
+/** Options that select the backup target. */
 final class BackupTargetOptions {
 
   @Parameters(
@@ -46,9 +46,9 @@ final class BackupTargetOptions {
   private String credentials = "keys";
 
   /**
-   * Opens it.
+   * Opens the target.
    *
-   * @throws UsageException if it is missing or no target, or a key is missing
+   * @throws UsageException if the target is missing or invalid, or credentials are missing
    */
   BackupTarget open(Console console) {
     if (name.isEmpty()) {
@@ -79,7 +79,7 @@ final class BackupTargetOptions {
     return choices[words.indexOf(word)];
   }
 
-  /** What a failure to read or write there means. */
+  /** Converts an I/O failure on the target to a command error. */
   CommandException failed(IOException e) {
     if (e instanceof BrokenBackupException) {
       return CommandException.refused(String.valueOf(e.getMessage()));

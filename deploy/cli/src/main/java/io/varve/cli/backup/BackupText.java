@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How commands tell what a backup is. */
+/** Formats backups as text and JSON. */
 final class BackupText {
 
   private BackupText() {}
 
-  /** The fields that all commands give. */
+  /** Writes the JSON fields common to all backup commands. */
   static void write(Backup backup, JsonGenerator out) throws IOException {
     out.writeStringField("backup", backup.name());
     out.writeStringField("taken", Json.time(backup.taken()));
@@ -39,14 +39,13 @@ final class BackupText {
     }
   }
 
-  /** A line on the events that may not have been acknowledged, after a line break; or nothing. */
+  /** Returns a line, preceded by a newline, for each log with possibly unacknowledged events. */
   static String unconfirmed(Backup backup) {
     return Stream.concat(Stream.of(LogNames.DEFAULT), backup.unconfirmedLogs().keySet().stream())
         .map(log -> unconfirmed(backup, log))
         .collect(Collectors.joining());
   }
 
-  /** The same for one log. */
   static String unconfirmed(Backup backup, String log) {
     long from = backup.unconfirmedFromIn(log);
     return from == 0

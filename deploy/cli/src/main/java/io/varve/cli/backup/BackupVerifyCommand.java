@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve backup verify}: whether a backup is whole. */
+/** {@code varve backup verify}: checks a backup's integrity. */
 @Command(
     name = "verify",
     sortOptions = false,

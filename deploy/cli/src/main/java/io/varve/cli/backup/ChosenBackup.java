@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which backup of a target a command is about. */
+/** The option that selects one backup of a target. */
 final class ChosenBackup {
 
   @Option(
@@ -22,11 +22,11 @@ final class ChosenBackup {
   private @Nullable String name;
 
   /**
-   * Finds it.
+   * Returns the named backup, or else the newest.
    *
-   * @param onBroken told of each manifest that cannot be read, and might be the newest
-   * @param onUnrelated told of the newest backup of each history if there are several; the one that
-   *     was written to last is taken unless this throws
+   * @param onBroken called for each unreadable manifest, which might be the newest
+   * @param onUnrelated called with the newest backup of each history if there are several; unless
+   *     it throws, the most recently written history is used
    */
   Backup find(
       Backups backups, Consumer<BrokenBackupException> onBroken, Consumer<List<Backup>> onUnrelated)
@@ -48,7 +48,7 @@ final class ChosenBackup {
     }
   }
 
-  /** The same for a restore, which must not choose between unrelated logs. */
+  /** Like {@link #find}, but refuses to choose between unrelated logs. Used by restores. */
   Backup findSole(Backups backups, Output output) throws IOException {
     return find(
         backups,

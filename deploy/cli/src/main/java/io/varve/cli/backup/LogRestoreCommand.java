@@ -141,10 +141,10 @@ public final class LogRestoreCommand extends ClientCommand {
   }
 
   /**
-   * Repeats the later erasures that the target knows of, and those of the cluster if it shares the
-   * backup's history.
+   * Replays later erasures recorded in the target, and in the cluster if it shares the backup's
+   * history.
    *
-   * @return those that the operator must repeat in the new log
+   * @return the erasures that the operator must repeat in the new log
    */
   private List<ErasureReplay.ToRepeat> replayErasures(
       StoreCore store, UUID backedUp, BackupTarget target, VarveClient client) throws IOException {

@@ -37,7 +37,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve restore}: a backup becomes a new cluster's log. */
+/** {@code varve restore}: bootstraps a new cluster from a backup. */
 @Command(
     name = "restore",
     sortOptions = false,
@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
     })
 public final class RestoreCommand implements Callable<Integer> {
 
-  /** Clocks that are this far apart are not merely unsynchronized. */
+  /** A larger difference means a wrong clock, not ordinary skew. */
   private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(2);
 
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
@@ -130,7 +130,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** What came after a backup was taken is missing in it, not left out. */
+  /** Rejects a restore time after the backup, which lacks the events up to that time. */
   private static void requireTime(Backup backup, RestorePoint until) {
     if (until.recordedMicros() == Long.MAX_VALUE) {
       return;
@@ -189,7 +189,7 @@ public final class RestoreCommand implements Callable<Integer> {
             try {
               backups.resume(backup, directory, progress.ofBytes(backup.bytes()));
             } catch (BrokenBackupException e) {
-              // No second run would get further, so nothing is kept for one.
+              // A retry would fail too, so keep nothing to resume from.
               throw CommandException.refused(String.valueOf(e.getMessage()));
             }
             if (time != null) {

@@ -81,7 +81,7 @@ final class RestoreReport {
     return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
   }
 
-  /** What the restored state lacks, though the backup had it. */
+  /** Describes what the backup contained but the restored state lacks. */
   private static String repeated(Restoration.Result result) {
     StringBuilder text = new StringBuilder();
     if (result.revokedAgain() > 0) {

@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ScratchDirectory implements AutoCloseable {
   private static final String PREFIX = "varve-scratch-";
 
-  /** Those of this process: probing their locks would release them. */
+  /** Directories open in this process. Probing their locks would release them. */
   private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
   static {

@@ -257,7 +257,7 @@ public final class BenchAppendCommand extends BenchLoadCommand {
     }
   }
 
-  /** A client of one follower; of the leader if there is none. */
+  /** Connects to a follower, or to the leader if there is none. */
   private VarveClient atAFollower(VarveClient client) {
     ClusterDescription cluster = MemberNames.require(client.describe(), "");
     ClusterDescription.Member node =

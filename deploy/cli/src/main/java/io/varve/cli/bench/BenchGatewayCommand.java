@@ -39,13 +39,13 @@ import picocli.CommandLine.Option;
     })
 public final class BenchGatewayCommand implements Callable<Integer> {
 
-  /** Each is a connection, here and at the gateway. */
+  /** Each client needs its own connection. */
   private static final int MAX_CLIENTS = 4_096;
 
   private static final int MAX_EVENTS = 4_096;
   private static final int MAX_PAYLOAD_BYTES = 1 << 20;
 
-  /** What a gateway takes as one body, less its labels: base64 is a third longer. */
+  /** The gateway's body limit, less labels and the one-third overhead of base64. */
   private static final long MAX_RUN_BYTES = 4L << 20;
 
   @Mixin private final GatewayAddress gateway = new GatewayAddress();

@@ -11,7 +11,7 @@ import io.varve.cli.load.Timing;
 import io.varve.client.VarveClient;
 import picocli.CommandLine.Mixin;
 
-/** What every {@code varve bench} scenario takes, and how it tells what it measured. */
+/** Base class with the options and reporting common to {@code varve bench} scenarios. */
 abstract class BenchLoadCommand extends EventsCommand {
 
   private static final int MAX_IN_FLIGHT = 65_536;
@@ -22,18 +22,16 @@ abstract class BenchLoadCommand extends EventsCommand {
     super(globals, console);
   }
 
-  /** The scenario's name. */
   abstract String scenario();
 
-  /** How many operations are under way. */
   abstract int inFlight();
 
-  /** Bytes of a payload; 0 where the log decides. */
+  /** Payload size in bytes; 0 for scenarios that read existing events. */
   abstract int size();
 
   abstract LoadResult measure(VarveClient client, Timing timing) throws InterruptedException;
 
-  /** The first line for people. */
+  /** Returns the first line of the text report. */
   abstract String text(LoadResult measured);
 
   @Override

@@ -9,12 +9,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How every {@code varve bench} scenario tells what it measured. */
+/** Formats benchmark results as text and JSON. */
 final class LoadReport {
 
   private LoadReport() {}
 
-  /** The fields that all scenarios have, then those of deliveries and of a detected warm-up. */
+  /** Writes the common fields, then any for deliveries and automatic warm-up. */
   static void write(JsonGenerator out, String scenario, int inFlight, int size, LoadResult result)
       throws IOException {
     Measurement measured = result.operations();
@@ -57,7 +57,7 @@ final class LoadReport {
             Arrays.toString(rates(seconds)));
   }
 
-  /** A line on the events that arrived at {@code whom}; empty if nobody followed. */
+  /** Returns a line of delivery statistics; empty if none were measured. */
   static String deliveries(LoadResult result, String whom) {
     return result
         .deliveries()
@@ -74,9 +74,9 @@ final class LoadReport {
   }
 
   /**
-   * The same for people.
+   * Returns the text report.
    *
-   * @param first the first line: what was done
+   * @param first the line that summarizes the scenario
    */
   static String text(String first, LoadResult result) {
     Measurement measured = result.operations();

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** How long and how fast a load runs. */
+/** Options for a benchmark's duration and rate. */
 final class LoadTimes {
 
   private static final int MAX_RUNS = 1_000;
@@ -50,9 +50,9 @@ final class LoadTimes {
   private int runs;
 
   /**
-   * What the flags say, for each run.
+   * Returns the timing of each run.
    *
-   * @throws UsageException if one is negative, or nothing would be measured
+   * @throws UsageException if an option is negative, or nothing would be measured
    */
   List<Timing> runs() {
     BenchLoadCommand.range("--runs", runs, 1, MAX_RUNS);

@@ -17,8 +17,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * A certificate authority in a file. The JDK has no API that makes certificates, so its {@code
- * keytool} does; a library would add a tenth to the distribution.
+ * A file-based certificate authority. Runs {@code keytool}, because the JDK has no API for issuing
+ * certificates and a library would grow the distribution by a tenth.
  */
 public final class Authority {
   /** The file is protected by its directory; the format merely demands a password. */
@@ -33,10 +33,10 @@ public final class Authority {
     this.file = file;
   }
 
-  /** The authority in a PKCS #12 file, which is made if it does not exist. */
+  /** Opens the authority in a PKCS #12 file, creating it if missing. */
   public static Authority open(Path file) throws IOException, InterruptedException {
     if (!Files.exists(file)) {
-      // Each has its own name, so that a message about the wrong one tells them apart.
+      // A unique name lets error messages distinguish authorities.
       String name = "Varve trial authority " + UUID.randomUUID().toString().substring(0, 8);
       generate(
           file, ALIAS, name, DAYS, "-startdate", "-1H", "-ext", "bc:c", "-ext", "ku:c=keyCertSign");
@@ -45,11 +45,11 @@ public final class Authority {
   }
 
   /**
-   * Writes {@code tls.crt}, {@code tls.key} and {@code ca.crt}, for use by a server and a client.
+   * Writes {@code tls.crt}, {@code tls.key} and {@code ca.crt}, for server and client use.
    *
-   * @param hosts the DNS names and IP addresses that it is for
-   * @param age how long ago it begins, in whole hours
-   * @param days for how long it is valid from then
+   * @param hosts the DNS names and IP addresses to certify
+   * @param age how far to backdate the certificate, in whole hours
+   * @param days validity from that start
    */
   public void issue(Path directory, String name, List<String> hosts, Duration age, int days)
       throws IOException, InterruptedException {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve certs}: all that a secured cluster needs, for trials. */
+/** {@code varve certs}: creates trial certificates and tokens. */
 @Command(
     name = "certs",
     sortOptions = false,

@@ -13,22 +13,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * A directory with all that nodes, gateways and an administrator need; docs/security.md lists it.
- */
+/** Writes the secrets for nodes, gateways and an administrator; see docs/security.md. */
 public final class TrialSecrets {
   private static final String AUTHORITY = "authority.p12";
 
-  /** Other machines' clocks may be behind. */
+  /** Certificates are backdated because other clocks may be behind. */
   private static final Duration AGE = Duration.ofHours(1);
 
   private TrialSecrets() {}
 
   /**
-   * Makes the directory. In one that was made before, it renews the certificates and keeps the
-   * authority, the tokens and the signing keys.
+   * Creates the secrets. If they exist, renews the certificates and keeps the authority, tokens and
+   * signing keys.
    *
-   * @return whether it was there before
+   * @return whether this was a renewal
    */
   public static boolean write(
       Path directory, List<String> nodeHosts, List<String> gatewayHosts, int days)
@@ -60,7 +58,8 @@ public final class TrialSecrets {
     if (!Files.exists(directory.resolve("administrator.sh"))) {
       writeTokens(directory);
     }
-    // The top directory keeps others out. Its parts are mounted into containers of other users.
+    // The top directory restricts access. Subdirectories are mounted into containers that run as
+    // other users.
     for (String part : List.of("node", "gateway", "client")) {
       setMode(directory.resolve(part), "rwxr-xr-x");
       for (Path file : FileTrees.children(directory.resolve(part))) {

@@ -8,7 +8,7 @@ import io.varve.cli.command.Output;
 import io.varve.client.VarveClient;
 import picocli.CommandLine.Command;
 
-/** {@code varve cluster activate}: lets the log hold what a new release brings. */
+/** {@code varve cluster activate}: activates a new format level. */
 @Command(
     name = "activate",
     sortOptions = false,

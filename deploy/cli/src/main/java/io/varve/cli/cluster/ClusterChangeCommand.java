@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** A command that changes who belongs to the cluster. */
+/** Base class for membership changes. */
 abstract class ClusterChangeCommand extends ClientCommand {
 
-  /** What stands below the help of every such command. */
+  /** Help footer for idempotent commands. */
   static final String REPEATABLE = "Safe to retry: succeeds if the change is already in effect.";
 
   @Option(
@@ -27,17 +27,16 @@ abstract class ClusterChangeCommand extends ClientCommand {
     super(globals, console);
   }
 
-  /** Ids of the members that the caller expects; none = it does not matter. */
+  /** Expected member ids; empty = no check. */
   final List<String> expected() {
     return expected;
   }
 
-  /** What makes the change, if the members are as expected. */
+  /** Returns an admin client whose changes are conditional on {@code --expect}. */
   final ClusterAdmin admin(VarveClient client) {
     return client.admin().expecting(expected);
   }
 
-  /** Prints what a member is now. */
   static void print(Output output, String outcome, String id) {
     output.result(
         out -> {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code varve cluster}: looks at the cluster, and changes it. */
+/** {@code varve cluster}: cluster status and membership. */
 @Command(
     name = "cluster",
     synopsisSubcommandLabel = "COMMAND",

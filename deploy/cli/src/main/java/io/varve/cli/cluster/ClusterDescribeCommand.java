@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** {@code varve cluster describe}: members, leader, and how far each has come. */
+/** {@code varve cluster describe}: members, leader and replication progress. */
 @Command(
     name = "describe",
     sortOptions = false,

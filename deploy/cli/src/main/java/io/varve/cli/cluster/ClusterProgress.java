@@ -10,17 +10,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** What commands that change the cluster wait for. */
+/** Waits for elections and membership changes. */
 final class ClusterProgress {
 
   private static final long LOOK_MILLIS = 250;
 
-  /** Several elections of a busy cluster. */
+  /** Long enough for several elections in a busy cluster. */
   private static final Duration ELECTION = Duration.ofSeconds(5);
 
   private ClusterProgress() {}
 
-  /** The id of the node that leads; waits for the end of an election. */
+  /** Returns the leader's id, waiting for an election if necessary. */
   static String leader(VarveClient client) throws InterruptedException {
     long deadline = System.nanoTime() + ELECTION.toNanos();
     Optional<String> leader = client.describe().leaderId();
@@ -35,11 +35,7 @@ final class ClusterProgress {
     return leader.get();
   }
 
-  /**
-   * Waits until a member votes.
-   *
-   * @return whether it does
-   */
+  /** Waits until a member votes; returns false on timeout. */
   static boolean votes(VarveClient client, String id, Duration patience)
       throws InterruptedException {
     long deadline = System.nanoTime() + patience.toNanos();

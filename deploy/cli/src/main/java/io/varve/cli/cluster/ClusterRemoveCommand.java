@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve cluster remove}: takes members out. */
+/** {@code varve cluster remove}: removes members. */
 @Command(
     name = "remove",
     sortOptions = false,

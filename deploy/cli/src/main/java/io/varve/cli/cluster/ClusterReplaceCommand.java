@@ -95,7 +95,7 @@ public final class ClusterReplaceCommand extends ClusterChangeCommand {
     return ExitCode.DONE;
   }
 
-  /** Before anything is changed: a misspelt id would leave one member too many. */
+  /** Runs before any change: a misspelt id would leave one member too many. */
   private void requireKnown(ClusterDescription cluster) {
     boolean known =
         cluster.removedMembers().contains(old)

@@ -9,7 +9,7 @@ import io.varve.client.VarveClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve cluster transfer-leader}: another member leads. */
+/** {@code varve cluster transfer-leader}: transfers leadership. */
 @Command(
     name = "transfer-leader",
     sortOptions = false,

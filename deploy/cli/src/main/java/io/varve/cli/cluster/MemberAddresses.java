@@ -2,7 +2,7 @@ package io.varve.cli.cluster;
 
 import picocli.CommandLine.Option;
 
-/** Where a new member is reached. */
+/** Options for a new member's addresses. */
 final class MemberAddresses {
 
   @Option(

@@ -3,12 +3,12 @@ package io.varve.cli.command;
 import io.varve.statemachine.audit.StoreAudit;
 import java.nio.file.Path;
 
-/** Audits a store, and shows how far that is. */
+/** Audits a store and shows progress. */
 public final class AuditProgress {
-  /** A look at the clock for each event would be felt. */
+  /** Reading the clock for every event would be too slow. */
   private static final int EVENTS_A_LOOK = 1_024;
 
-  /** After events that took so long, the indexes take long enough to be announced. */
+  /** If the events took longer than this, the index check is slow enough to announce. */
   private static final int LONG_SECONDS = 10;
 
   private AuditProgress() {}
@@ -34,7 +34,7 @@ public final class AuditProgress {
     }
   }
 
-  /** A line that says which log a report's figures are of, if the store has several. */
+  /** Returns a line naming the reported log, if the store has several. */
   public static String otherLogs(StoreAudit.Report report, String log) {
     return report.logs() == 1
         ? ""

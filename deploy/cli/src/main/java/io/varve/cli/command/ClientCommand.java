@@ -4,7 +4,7 @@ import io.varve.client.VarveClient;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 
-/** A command that speaks to a cluster. */
+/** Base class for commands that connect to a cluster. */
 public abstract class ClientCommand implements Callable<Integer> {
   private final GlobalOptions globals;
   private final Console console;
@@ -24,7 +24,7 @@ public abstract class ClientCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new UsageException("--target: " + e.getMessage());
     } catch (UncheckedIOException e) {
-      // The files of --tls-*.
+      // A --tls-* file is unusable.
       throw CommandException.invalid(String.valueOf(e.getCause().getMessage()), "");
     }
     try (client) {
@@ -34,17 +34,17 @@ public abstract class ClientCommand implements Callable<Integer> {
     }
   }
 
-  /** Starts building a client like this command's, but of other nodes. */
+  /** Returns a client builder with this command's options and another target. */
   protected final VarveClient.Builder client(String target) {
     return globals.client(console.environment(), target).log(log());
   }
 
-  /** The log that the command is about; empty = the default one. */
+  /** The log to use; empty = the default log. */
   String log() {
     return "";
   }
 
-  /** Refuses options that contradict each other, before anything is connected. */
+  /** Validates the options before connecting. */
   protected void check() {}
 
   /** Adjusts the client to the command. */
@@ -52,6 +52,5 @@ public abstract class ClientCommand implements Callable<Integer> {
     return builder;
   }
 
-  /** Does it. */
   protected abstract ExitCode run(VarveClient client, Output output) throws InterruptedException;
 }

@@ -9,10 +9,11 @@ public final class CommandException extends RuntimeException {
   private final String field;
 
   /**
-   * @param exit how the command ends
-   * @param code the kind of error, as JSON says it, e.g. {@code INVALID_ARGUMENT}
-   * @param message for people: what is wrong and what to do
-   * @param field the request's field or the option at fault; empty when none is
+   * Creates a command failure.
+   *
+   * @param code the error code in JSON output, e.g. {@code INVALID_ARGUMENT}
+   * @param message what is wrong and how to fix it
+   * @param field the offending request field or option; empty if none
    */
   public CommandException(ExitCode exit, String code, String message, String field) {
     super(message);
@@ -21,12 +22,12 @@ public final class CommandException extends RuntimeException {
     this.field = field;
   }
 
-  /** Something the caller handed in is not as it must be. */
+  /** Reports invalid input. */
   public static CommandException invalid(String message, String field) {
     return new CommandException(ExitCode.REFUSED, "INVALID_ARGUMENT", message, field);
   }
 
-  /** This command cannot start here and now: a port, a file, a lock. */
+  /** Reports a failed precondition, such as an unavailable port, file or lock. */
   public static CommandException refused(String message) {
     return new CommandException(ExitCode.REFUSED, "FAILED_PRECONDITION", message, "");
   }

@@ -10,14 +10,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * What a command reads from and writes to.
+ * A command's standard streams and environment.
  *
  * @param in standard input
- * @param out standard output: results only; not flushed line by line
- * @param err standard error: what went wrong, and progress
+ * @param out standard output, for results only; not flushed per line
+ * @param err standard error, for errors and progress
  * @param environment the environment variables
- * @param terminal whether a person watches: progress is shown only then
- * @param lifetime how a command that has no end of its own is stopped
+ * @param terminal whether standard error is a terminal, which enables progress bars
+ * @param lifetime stops long-running commands
  */
 public record Console(
     InputStream in,
@@ -27,10 +27,10 @@ public record Console(
     boolean terminal,
     Lifetime lifetime) {
 
-  /** Results leave in pieces of this many bytes; whoever must be seen at once flushes. */
+  /** Output that must appear immediately needs an explicit flush. */
   private static final int OUTPUT_BUFFER_BYTES = 64 * 1024;
 
-  /** The process's own. The launcher says whether standard error is a terminal. */
+  /** Returns the process's console. The launcher detects whether standard error is a terminal. */
   public static Console system(Lifetime lifetime) {
     return of(
         System.in,
@@ -41,7 +41,7 @@ public record Console(
         lifetime);
   }
 
-  /** Of any streams, in UTF-8 whatever the locale. */
+  /** Wraps the given streams, using UTF-8 regardless of locale. */
   public static Console of(
       InputStream in,
       OutputStream out,

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say which events: one source's, a prefix's, a filter's, or all. */
+/** Options that select events by source, prefix or filter. */
 public final class EventSelection {
 
   @Option(names = "--source", paramLabel = "S", description = "Only events of this source.")
@@ -39,9 +39,9 @@ public final class EventSelection {
   private List<String> exceptTypes = new ArrayList<>();
 
   /**
-   * Refuses what contradicts itself.
+   * Validates the options.
    *
-   * @throws UsageException if it does
+   * @throws UsageException if they conflict or are malformed
    */
   public void check() {
     if (source != null && filter != null) {
@@ -56,12 +56,12 @@ public final class EventSelection {
     filter();
   }
 
-  /** The source, unless the filter names it. */
+  /** Returns the source, unless {@link #filter} includes it. */
   public Optional<String> source() {
     return exceptTypes.isEmpty() ? Optional.ofNullable(source) : Optional.empty();
   }
 
-  /** The filter, unless a source alone says it all. */
+  /** Returns the filter; empty if at most a source is selected. */
   public Optional<Filter> filter() {
     if (exceptTypes.isEmpty() && prefix == null) {
       return given();
@@ -78,7 +78,7 @@ public final class EventSelection {
     }
   }
 
-  /** A read of these events, which is told of those that have expired. */
+  /** Returns options that read the selected events and report expired ones. */
   public ReadOptions.Builder read() {
     ReadOptions.Builder options = ReadOptions.builder().tellMissing();
     source().ifPresent(options::source);

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command about the events of one log. */
+/** Base class for commands that operate on one log. */
 public abstract class EventsCommand extends ClientCommand {
   private final Console console;
 
@@ -28,7 +28,7 @@ public abstract class EventsCommand extends ClientCommand {
     return log != null ? log : console.environment().getOrDefault("VARVE_LOG", "");
   }
 
-  /** The log that the flag names, whatever the environment says. */
+  /** Returns the value of {@code --log}, ignoring the environment. */
   protected final Optional<String> logFlag() {
     return Optional.ofNullable(log);
   }

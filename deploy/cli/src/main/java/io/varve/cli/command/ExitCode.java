@@ -2,9 +2,9 @@ package io.varve.cli.command;
 
 import io.varve.client.VarveException;
 
-/** How a command ended, as its exit code says it. */
+/** Process exit codes. */
 public enum ExitCode {
-  /** What was asked for is done. */
+  /** The command succeeded. */
   DONE(0),
   /** The request is invalid or was refused; nothing was appended. */
   REFUSED(1),
@@ -23,7 +23,7 @@ public enum ExitCode {
     this.code = code;
   }
 
-  /** How a command ends that fails with this error. */
+  /** Maps a client error to its exit code. */
   public static ExitCode of(VarveException error) {
     return switch (error.code()) {
       case CONFLICT -> CONFLICT;

@@ -8,14 +8,14 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
 /**
- * Says what is wrong with a file that a command was given.
+ * Creates errors about an input file.
  *
- * @param file its name, for people
- * @param field the option that named it; empty when none did
+ * @param file the name to use in messages
+ * @param field the option that named the file; empty if none
  */
 public record FileProblems(String file, String field) {
 
-  /** It cannot be read, or not on. */
+  /** Reports a failure to open or read the file. */
   public CommandException unreadable(IOException e) {
     if (e instanceof FileFormatException) {
       return invalid(file + ": " + e.getMessage());
@@ -23,7 +23,7 @@ public record FileProblems(String file, String field) {
     return invalid("cannot read " + file + ": " + reason(e));
   }
 
-  /** Something in it is not as it must be. What it says must not steer the reader's terminal. */
+  /** Reports invalid content, with terminal control characters escaped. */
   public CommandException invalid(String message) {
     return CommandException.invalid(Printable.line(message), field);
   }
@@ -35,7 +35,7 @@ public record FileProblems(String file, String field) {
     if (e instanceof NoSuchFileException) {
       return "there is no such file";
     }
-    // Their messages are the file's name.
+    // Without a reason, the exception's message is only the file name.
     return e instanceof FileSystemException denied && denied.getReason() == null
         ? "this user may not"
         : String.valueOf(e.getMessage());

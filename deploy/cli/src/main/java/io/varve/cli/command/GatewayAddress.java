@@ -16,9 +16,9 @@ public final class GatewayAddress {
   private @Nullable String http;
 
   /**
-   * Where the gateway is: an http or https address that ends with a slash.
+   * Returns the gateway's http or https URL, with a trailing slash.
    *
-   * @throws UsageException if it is anything else, or has a path
+   * @throws UsageException if the URL is invalid or has a path
    */
   public URI uri() {
     String address = http == null ? "http://" + DemoPorts.defaults().httpAddress() : http;
@@ -32,13 +32,13 @@ public final class GatewayAddress {
         return URI.create(root + "/");
       }
     } catch (IllegalArgumentException e) {
-      // Said below.
+      // Reported below.
     }
     throw new UsageException(
         "--http must be like http://127.0.0.1:4709, without a path, not '" + address + "'");
   }
 
-  /** How a command ends that the gateway did not answer, or said no to. */
+  /** Converts a gateway failure to a command error. */
   public static CommandException failure(GatewayException failure) {
     return failure.answered()
         ? CommandException.refused(failure.getMessage())

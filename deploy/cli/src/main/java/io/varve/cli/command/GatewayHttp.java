@@ -9,26 +9,24 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/** Makes what speaks HTTP to gateways. */
+/** Creates HTTP clients for gateways. */
 public final class GatewayHttp {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private GatewayHttp() {}
 
   /**
-   * An HTTP client.
+   * Creates an HTTP client.
    *
-   * @param tls whom it trusts and who it is, where the gateway's address is https; empty = whom the
-   *     JVM trusts
-   * @throws UsageException if the files are no certificates and key
+   * @param tls trusted CAs and client certificate for https; empty = the JVM's trust store
+   * @throws UsageException if a certificate or key file is invalid
    */
   public static HttpClient client(Optional<TlsOptions> tls) {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
 
-            // Nothing here waits, and a hand-over for each piece of an answer would bound a
-            // benchmark.
+            // No callback blocks, and a thread hand-off per response chunk would limit benchmarks.
             .executor(Runnable::run)
             .connectTimeout(CONNECT_TIMEOUT);
     tls.map(GatewayHttp::context).ifPresent(builder::sslContext);

@@ -84,12 +84,12 @@ public final class GlobalOptions {
     return json;
   }
 
-  /** Whether somebody said which nodes to speak to. */
+  /** Whether a flag or the environment sets the target. */
   public boolean namesTarget(Map<String, String> environment) {
     return target != null || !environment.getOrDefault("VARVE_TARGET", "").isBlank();
   }
 
-  /** The nodes to speak to, HOST:PORT separated by commas. */
+  /** Returns the nodes to connect to, as comma-separated HOST:PORT. */
   public String target(Map<String, String> environment) {
     if (target != null) {
       return target;
@@ -99,19 +99,15 @@ public final class GlobalOptions {
   }
 
   /**
-   * Starts building a client as these flags say.
+   * Returns a client builder configured from the flags.
    *
-   * @throws UsageException if they contradict each other
+   * @throws UsageException if the flags conflict
    */
   VarveClient.Builder client(Map<String, String> environment) {
     return client(environment, target(environment));
   }
 
-  /**
-   * The same, but speaking to other nodes.
-   *
-   * @param target the nodes, HOST:PORT separated by commas
-   */
+  /** Returns a client builder for another target, given as comma-separated HOST:PORT. */
   public VarveClient.Builder client(Map<String, String> environment, String target) {
     VarveClient.Builder builder = VarveClient.builder().target(target).deadline(deadline());
     tls(environment).ifPresent(builder::tls);
@@ -120,24 +116,24 @@ public final class GlobalOptions {
   }
 
   /**
-   * An HTTP client for gateways, with the same certificates.
+   * Creates an HTTP client for gateways from the TLS flags.
    *
-   * @throws UsageException if the flags contradict each other, or the files are of no use
+   * @throws UsageException if the flags conflict or the files are unusable
    */
   public HttpClient http(Map<String, String> environment) {
     return GatewayHttp.client(tls(environment));
   }
 
   /**
-   * How long one call may take.
+   * Returns the timeout for one call.
    *
-   * @throws UsageException if it is out of bounds
+   * @throws UsageException if it is out of range
    */
   public Duration deadline() {
     return deadline(Duration.ofSeconds(10));
   }
 
-  /** The same, for a command with a default of its own. */
+  /** Like {@link #deadline()}, with another default. */
   public Duration deadline(Duration otherwise) {
     if (deadlineSeconds == null) {
       return otherwise;
@@ -167,7 +163,7 @@ public final class GlobalOptions {
     }
   }
 
-  /** The certificates that flags or the environment name; empty = nothing is encrypted. */
+  /** Returns the TLS options from the flags or environment; empty = plaintext. */
   public Optional<TlsOptions> tls(Map<String, String> environment) {
     Optional<Path> authorities = file(tlsAuthorities, environment.get("VARVE_TLS_CA"));
     Optional<Path> certificate = file(tlsCertificate, environment.get("VARVE_TLS_CERT"));

@@ -2,19 +2,16 @@ package io.varve.cli.command;
 
 import java.util.concurrent.CountDownLatch;
 
-/** How long a command runs that has no end of its own, and what happens when it is told to stop. */
+/** Shutdown handling for commands that run until stopped. */
 public interface Lifetime {
 
-  /**
-   * Calls {@code stop} when the command is told to stop (Ctrl-C, SIGTERM). Stopping that way is a
-   * clean end, with exit code 0.
-   */
+  /** Registers a callback for Ctrl-C and SIGTERM. Such a shutdown exits with 0. */
   void onStop(Runnable stop);
 
-  /** Waits until the command is told to stop, and what {@link #onStop} was given has run. */
+  /** Blocks until the command is stopped and the {@link #onStop} callback has run. */
   void awaitStop() throws InterruptedException;
 
-  /** The process's own. */
+  /** Uses JVM shutdown hooks. */
   final class OfProcess implements Lifetime {
     private volatile boolean ended;
 
@@ -40,7 +37,7 @@ public interface Lifetime {
       new CountDownLatch(1).await();
     }
 
-    /** Ends the process with a code, without what {@link #onStop} was given. */
+    /** Exits the process without running the {@link #onStop} callbacks. */
     public void exit(int code) {
       ended = true;
       System.exit(code);

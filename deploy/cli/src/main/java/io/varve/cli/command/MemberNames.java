@@ -7,17 +7,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether this machine knows the members by the names that the cluster gives them. Behind a tunnel
- * such as {@code kubectl port-forward} it does not, and waiting for them is of no use.
+ * Checks that the members' advertised host names resolve on this machine. Behind a tunnel such as
+ * {@code kubectl port-forward} they do not, and waiting for them is pointless.
  */
 public final class MemberNames {
-  /** What to do if it does not. */
   public static final String ADVICE =
       "run the command in the nodes' network, as with 'kubectl exec POD -- varve …'";
 
   private MemberNames() {}
 
-  /** Why no member can be asked at its own address; empty = the name of one resolves. */
+  /** Returns an explanation if no member's name resolves. */
   public static Optional<String> unknown(ClusterDescription cluster) {
     List<String> hosts =
         cluster.members().stream()
@@ -32,10 +31,10 @@ public final class MemberNames {
   }
 
   /**
-   * Passes a cluster whose members can be asked one by one.
+   * Returns the cluster if its members can be addressed directly.
    *
-   * @param otherwise what else the user can do; empty = nothing
-   * @throws CommandException if they cannot
+   * @param otherwise an alternative to suggest in the error; may be empty
+   * @throws CommandException if no member's name resolves
    */
   public static ClusterDescription require(ClusterDescription cluster, String otherwise) {
     Optional<String> why = unknown(cluster);

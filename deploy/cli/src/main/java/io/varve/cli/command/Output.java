@@ -7,8 +7,8 @@ import io.varve.client.json.Json;
 import io.varve.client.text.Printable;
 
 /**
- * Where a command's results go: for people, or one JSON object a line. Not thread-safe; flushed
- * when the command ends, and by whoever must be seen earlier.
+ * Prints results as text or as one JSON object per line. Output is buffered until the command ends
+ * or calls {@link #flush}. Not thread-safe.
  */
 public final class Output {
   private final Console console;
@@ -28,22 +28,21 @@ public final class Output {
     return console;
   }
 
-  /** A line or several, with what would steer a terminal escaped. */
+  /** Prints one or more lines, escaping terminal control characters. */
   public void line(String line) {
     console.out().println(Printable.lines(line));
   }
 
-  /** One event. */
   public void event(Event event) {
     line(json ? EventJson.write(event) : text.line(event));
   }
 
-  /** One result: its JSON, or its text for people. */
+  /** Prints one result as JSON or text. */
   public void result(Json.Writing fields, String people) {
     line(json ? Json.object(fields) : people);
   }
 
-  /** Something for the person who watches, never part of the results. */
+  /** Prints a diagnostic to standard error. */
   public void remark(String line) {
     console.err().println(Printable.lines(line));
   }
@@ -52,7 +51,7 @@ public final class Output {
     console.out().flush();
   }
 
-  /** Whether the results cannot be written any more, so that printing more is in vain. */
+  /** Whether writing to standard output has failed. */
   public boolean abandoned() {
     return console.out().checkError();
   }

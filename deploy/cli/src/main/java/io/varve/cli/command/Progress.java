@@ -7,16 +7,15 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Shows the person who watches how far a long command has come: a bar, the rate and the time left.
- * Where nobody watches (no terminal, or JSON output) it shows nothing, unless it is {@linkplain
- * #alsoInLogs told to}. Not thread-safe.
+ * A progress bar with rate and remaining time. Without a terminal, or with JSON output, it is
+ * silent unless {@link #alsoInLogs} was called. Not thread-safe.
  */
 public final class Progress {
   private static final long REDRAW_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long LINE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int WIDTH = 24;
 
-  /** A rate measured over less is noise, and a time left drawn from it misleads. */
+  /** Rates measured over less time are too noisy for an estimate. */
   private static final double SETTLED_SECONDS = 1;
 
   private final Output output;
@@ -28,21 +27,16 @@ public final class Progress {
   private boolean logged;
   private double from = Double.NaN;
 
-  /** Of events; begins now. */
+  /** Starts timing, with events as the unit. */
   public Progress(Output output) {
     this(output, "events");
   }
 
-  /**
-   * Begins now.
-   *
-   * @param unit what is counted
-   */
+  /** Starts timing. */
   public Progress(Output output, String unit) {
     this(output, unit, System::nanoTime);
   }
 
-  /** Begins now, by that clock. */
   Progress(Output output, String unit, LongSupplier nanos) {
     this.output = output;
     this.unit = unit;
@@ -52,27 +46,27 @@ public final class Progress {
     this.last = begin;
   }
 
-  /** Where nobody watches, it prints a line to standard error every ten seconds. */
+  /** Prints a line to standard error every ten seconds if no bar is shown. */
   public Progress alsoInLogs() {
     logged = true;
     return this;
   }
 
-  /** How long it has been going on. */
+  /** Returns the elapsed time. */
   public double seconds() {
     return (nanos.getAsLong() - begin) / 1e9;
   }
 
-  /** How many of these a second, so far. */
+  /** Returns the average count per second. */
   public long rate(long count) {
     return Math.round(count / Math.max(1e-9, seconds()));
   }
 
   /**
-   * Draws, if it is time to.
+   * Updates the display if a redraw is due.
    *
-   * @param count how many this run has dealt with
-   * @param done which part of the whole is done, 0 to 1; NaN = the whole is not known
+   * @param count units processed in this run
+   * @param done completed fraction, 0 to 1; NaN = unknown total
    */
   public void show(long count, double done) {
     if (Double.isNaN(from)) {
@@ -89,13 +83,14 @@ public final class Progress {
     output.console().err().flush();
   }
 
-  /** Shows, in MiB, how many of so many bytes are done; is told of each further lot. */
+  /**
+   * Returns a callback that adds up byte counts and shows progress toward {@code bytes}, in MiB.
+   */
   public LongConsumer ofBytes(long bytes) {
     AtomicLong done = new AtomicLong();
     return more -> show(done.addAndGet(more) >> 20, (double) done.get() / bytes);
   }
 
-  /** Takes the bar away. */
   public void clear() {
     if (shown) {
       output.console().err().print("\r\u001b[K");

@@ -1,10 +1,10 @@
 package io.varve.cli.command;
 
-/** Why something could not be started. */
+/** Formats start-up failures. */
 public final class Reasons {
   private Reasons() {}
 
-  /** What went wrong, with what led to it: a cause often names the port or the file. */
+  /** Joins the messages of the cause chain, since a cause often names the port or file. */
   public static String of(Throwable error) {
     StringBuilder reasons = new StringBuilder();
     String last = "";

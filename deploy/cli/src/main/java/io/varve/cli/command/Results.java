@@ -23,13 +23,13 @@ public final class Results extends PrintStream {
     this.watched = watched;
   }
 
-  /** Flushes, and tells why something was not written, if so. */
+  /** Flushes, and returns the message of any write failure. */
   public Optional<String> failure() {
     flush();
     return Optional.ofNullable(watched.failure).map(e -> String.valueOf(e.getMessage()));
   }
 
-  /** Whether the failure is only that the reader has had enough, as {@code head} does. */
+  /** Whether the failure is a broken pipe, as when piping to {@code head}. */
   public boolean readerHasLeft() {
     return failure().filter(why -> why.contains("Broken pipe")).isPresent();
   }

@@ -3,19 +3,19 @@ package io.varve.cli.command;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Lengths of time as flags have them: a number and s, m, h or d. */
+/** Parses and formats durations in flags: a number followed by s, m, h or d. */
 public final class Spans {
 
   private Spans() {}
 
-  /** Empty if the text is none. */
+  /** Returns empty if the text is malformed. */
   public static Optional<Duration> parse(String text) {
     return text.matches("[0-9]{1,9}[smhd]")
         ? Optional.of(Duration.parse((text.endsWith("d") ? "P" : "PT") + text))
         : Optional.empty();
   }
 
-  /** In the largest unit that says whole seconds exactly. */
+  /** Formats whole seconds in the largest unit that divides them. */
   public static String text(Duration span) {
     long seconds = span.toSeconds();
     if (seconds % 86_400 == 0) {

@@ -1,6 +1,6 @@
 package io.varve.cli.command;
 
-/** The command line contradicts itself or says too little. Ends with {@link ExitCode#USAGE}. */
+/** The command line is inconsistent or incomplete. Exits with {@link ExitCode#USAGE}. */
 public final class UsageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

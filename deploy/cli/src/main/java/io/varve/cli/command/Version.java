@@ -12,7 +12,7 @@ public final class Version implements IVersionProvider {
 
   @Override
   public String[] getVersion() {
-    // Of the jar; a test runs without one.
+    // From the jar's manifest, which tests lack.
     String version =
         Optional.ofNullable(Version.class.getPackage().getImplementationVersion())
             .orElse("of an unpacked build");

@@ -3,8 +3,8 @@ package io.varve.cli.demo;
 import java.util.SplittableRandom;
 
 /**
- * Chance by seed: the same seed gives the same sequence on every machine and JDK (no platform
- * mathematics, no library distributions). Not thread-safe.
+ * Seeded random distributions that give the same sequence on every machine and JDK: they use no
+ * platform-dependent math or library distributions. Not thread-safe.
  */
 final class Chance {
   private final SplittableRandom bits;
@@ -35,7 +35,7 @@ final class Chance {
 
   /** Log-normal: half of the draws are below the median; sigma is the spread of the logarithm. */
   double logNormal(double median, double sigma) {
-    // Box and Muller.
+    // Box-Muller transform.
     double radius = StrictMath.sqrt(-2 * StrictMath.log(1 - uniform()));
     return median * StrictMath.exp(sigma * radius * StrictMath.cos(2 * StrictMath.PI * uniform()));
   }

@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Three nodes and a gateway in this process, on loopback, each node with a data directory of its
- * own: a real cluster, but for the processes. Thread-safe.
+ * Runs three real nodes and a gateway in this process, on loopback. Each node has its own data
+ * directory. Thread-safe.
  */
 public final class DemoCluster implements AutoCloseable {
 
   private static final long POLL_MILLIS = 20;
 
-  /** Its clients are on this machine, and told to come back at once. */
+  /** Short, because clients are local and are asked to reconnect immediately. */
   private static final Duration GATEWAY_DRAIN = Duration.ofSeconds(1);
 
   /** The last prefix is for a visitor's own logs. */
@@ -56,13 +56,13 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   /**
-   * Starts three nodes on what an earlier demonstration left in a directory, or anew.
+   * Starts three nodes, reusing the data of an earlier demo if there is any.
    *
-   * @param path the directory; created when missing
-   * @param wanted the ports; empty = those of the data that is there
-   * @param otherwise the ports when none are wanted and there is no data
-   * @param fresh whether to delete what an earlier demonstration left first
-   * @param drain how long calls under way may go on when a node stops
+   * @param path the data directory; created if missing
+   * @param wanted the ports; empty = those saved with the data
+   * @param otherwise the ports if none are requested or saved
+   * @param fresh whether to delete earlier data first
+   * @param drain grace period for in-flight calls when a node stops
    * @throws DemoException if another process uses the directory or a port
    */
   public static DemoCluster start(
@@ -101,25 +101,23 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Where clients reach the nodes. */
   public DemoPorts ports() {
     return ports;
   }
 
-  /** Where the data is. */
   public Path directory() {
     return directory.path();
   }
 
-  /** Where a device of the demonstration may buffer. */
+  /** Returns the directory for the demo devices' buffers. */
   Path device() {
     return directory.device();
   }
 
   /**
-   * Waits until every node that runs is of use.
+   * Waits until every running node is ready.
    *
-   * @throws DemoException if that takes longer than the limit
+   * @throws DemoException on timeout
    */
   public void awaitReady(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
@@ -135,10 +133,7 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts the gateway. Its clients register themselves and may do everything: this is for trying
-   * things out on one's own machine.
-   */
+  /** Starts the gateway with self-registration and full grants, for local trials only. */
   public void startGateway() {
     IdentityOptions identity =
         IdentityOptions.keys(directory.signingKeys())
@@ -173,7 +168,7 @@ public final class DemoCluster implements AutoCloseable {
     theatres = Theatres.open(ports.clientAddresses());
   }
 
-  /** Stops the gateway; whoever uses it is offline then. */
+  /** Stops the gateway, taking its clients offline. */
   void stopGateway() {
     Gateway stopping;
     synchronized (this) {
@@ -185,14 +180,14 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** The node, 0 to 2, that leads now, if one does. */
+  /** Returns the current leader's index, if there is a leader. */
   OptionalInt leader() {
     return IntStream.range(0, nodes.length)
         .filter(node -> node(node).map(VarveNode::leads).orElse(false))
         .findFirst();
   }
 
-  /** Waits for a node, 0 to 2, that leads; empty when none did within the limit. */
+  /** Waits for a leader and returns its index; empty on timeout. */
   OptionalInt awaitLeader(Duration limit) throws InterruptedException {
     long end = System.nanoTime() + limit.toNanos();
     OptionalInt leader = leader();
@@ -215,7 +210,7 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Starts one node again on what it left. */
+  /** Starts a node on its existing data. */
   void start(int node) {
     synchronized (this) {
       if (closed) {
@@ -227,7 +222,7 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Stops all nodes and gives the directory back. Idempotent. */
+  /** Stops all nodes and unlocks the directory. Idempotent. */
   @Override
   public void close() {
     synchronized (this) {
@@ -250,7 +245,7 @@ public final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Together: one after the other, each but the first would wait for a majority that is gone. */
+  /** Stops the nodes in parallel; in sequence, the later ones would wait for a lost majority. */
   private void stopAll() {
     List<CompletableFuture<Void>> stops = new ArrayList<>();
     for (int node = 0; node < nodes.length; node++) {

@@ -15,9 +15,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The directory a demonstration keeps its nodes' data in, held by one process at a time. Beside the
- * nodes' own directories it holds the lock, and the ports its cluster was founded with: the cluster
- * is found again only there.
+ * The demo's data directory, locked by one process at a time. It also records the ports that the
+ * cluster was founded with, because a restart must reuse them.
  */
 final class DemoDirectory implements AutoCloseable {
   private static final String LOCK = "demo.lock";
@@ -35,9 +34,9 @@ final class DemoDirectory implements AutoCloseable {
   }
 
   /**
-   * Takes the directory, which is created when missing.
+   * Locks the directory, creating it if missing.
    *
-   * @throws DemoException if another process has it, or it cannot be written
+   * @throws DemoException if it is already locked or not writable
    */
   static DemoDirectory take(Path path) {
     try {
@@ -75,17 +74,15 @@ final class DemoDirectory implements AutoCloseable {
     return path.resolve(nodeId(node));
   }
 
-  /** Where the gateway keeps the keys it signs tokens with. */
   Path signingKeys() {
     return path.resolve(SIGNING_KEYS);
   }
 
-  /** Where the device of the demonstration buffers. */
+  /** Returns the directory for the demo devices' buffers. */
   Path device() {
     return path.resolve(DEVICE);
   }
 
-  /** A node's id. */
   static String nodeId(int node) {
     return NODE + (node + 1);
   }
@@ -101,9 +98,9 @@ final class DemoDirectory implements AutoCloseable {
   }
 
   /**
-   * The ports to use: those of the cluster whose data is here, else the wanted ones, else others.
+   * Returns the saved ports, else the requested ones, else the fallback.
    *
-   * @throws DemoException if others are wanted than those of the cluster whose data is here
+   * @throws DemoException if the requested ports differ from the saved ones
    */
   DemoPorts ports(Optional<DemoPorts> wanted, Supplier<DemoPorts> otherwise) {
     Path file = path.resolve(PORT_BASE);
@@ -128,7 +125,6 @@ final class DemoDirectory implements AutoCloseable {
     }
   }
 
-  /** Gives the directory back. */
   @Override
   public void close() {
     try {

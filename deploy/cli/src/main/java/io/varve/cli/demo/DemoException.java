@@ -1,6 +1,6 @@
 package io.varve.cli.demo;
 
-/** The demonstration cannot start here and now; the message says why and what to do. */
+/** The demo cannot start; the message gives the cause and the fix. */
 public final class DemoException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

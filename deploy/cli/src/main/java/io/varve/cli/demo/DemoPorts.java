@@ -12,35 +12,30 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The loopback ports of the demonstration: three for clients from {@code base} on, then three for
- * the nodes among themselves, then their three admin ports, then the gateway's.
+ * The demo's consecutive loopback ports: three client, three peer and three admin ports, then the
+ * gateway's. Nodes are indexed 0 to 2.
  *
- * @param base the first one, 1 to 65,526
+ * @param base the first port, 1 to 65,526
  */
 public record DemoPorts(int base) {
 
   /** Three nodes: the smallest cluster that survives the loss of one. */
   public static final int NODES = 3;
 
-  /** Where the demonstration listens unless told otherwise. */
   public static final int DEFAULT_BASE = 4700;
 
-  /** How many there are. */
   static final int COUNT = 3 * NODES + 1;
 
   private static final int MAX_BASE = 65_536 - COUNT;
   private static final String LOOPBACK = "127.0.0.1";
 
-  /** Free blocks are looked for here: below the ports that systems hand out for connections. */
+  /** Free ports are searched for below the ephemeral range. */
   private static final int FREE_FROM = 20_000;
 
   private static final int FREE_TO = 30_000;
   private static final int FREE_ATTEMPTS = 200;
 
-  /**
-   * Where to look next, counted from {@link #FREE_FROM}; random at first, for other processes'
-   * sake.
-   */
+  /** Next offset from {@link #FREE_FROM}; starts at random to avoid other processes. */
   private static final AtomicInteger NEXT =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(FREE_TO - FREE_FROM));
 
@@ -50,16 +45,15 @@ public record DemoPorts(int base) {
     }
   }
 
-  /** Those the demonstration uses unless told otherwise. */
   public static DemoPorts defaults() {
     return new DemoPorts(DEFAULT_BASE);
   }
 
   /**
-   * Some that nobody listens on at the moment. Within a process, none is given a second time before
-   * some 10,000 others were, so a cluster that is stopped finds its ports free again. Thread-safe.
+   * Finds a block of free ports. A process reuses a port only after about 10,000 others, so a
+   * stopped cluster can restart on its ports. Thread-safe.
    *
-   * @throws IllegalStateException if none were found
+   * @throws IllegalStateException if no block is free
    */
   public static DemoPorts free() {
     for (int attempt = 0; attempt < FREE_ATTEMPTS; attempt++) {
@@ -72,22 +66,18 @@ public record DemoPorts(int base) {
     throw new IllegalStateException("found no " + COUNT + " free ports in a row");
   }
 
-  /** The first of these ports that somebody listens on already. */
   public OptionalInt firstInUse() {
     return IntStream.range(base, base + COUNT).filter(DemoPorts::inUse).findFirst();
   }
 
-  /** Where clients reach a node, 0 to 2. */
   public String clientAddress(int node) {
     return LOOPBACK + ":" + (base + node);
   }
 
-  /** Where its peers reach a node, 0 to 2. */
   public String peerAddress(int node) {
     return LOOPBACK + ":" + (base + NODES + node);
   }
 
-  /** The admin port of a node, 0 to 2. */
   public String adminAddress(int node) {
     return LOOPBACK + ":" + (base + 2 * NODES + node);
   }
@@ -97,7 +87,6 @@ public record DemoPorts(int base) {
     return LOOPBACK + ":" + httpPort();
   }
 
-  /** The gateway's port. */
   int httpPort() {
     return base + 3 * NODES;
   }
@@ -112,7 +101,7 @@ public record DemoPorts(int base) {
     return joined(this::adminAddress);
   }
 
-  /** The line that says that all are of use, and where. */
+  /** Returns the line that announces readiness and the addresses. */
   public String readyLine() {
     return "ready grpc="
         + clientAddresses()
@@ -127,10 +116,10 @@ public record DemoPorts(int base) {
   }
 
   private static boolean inUse(int port) {
-    // Not listening: a program that is started meanwhile would inherit the socket, and hold the
-    // port.
+    // Bind without listening: a child process started meanwhile would inherit the socket and hold
+    // the port.
     try (Socket socket = new Socket()) {
-      // Connections of an earlier run that still linger do not count.
+      // Ignore connections of an earlier run in TIME_WAIT.
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       return false;

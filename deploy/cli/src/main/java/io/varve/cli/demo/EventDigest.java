@@ -10,18 +10,16 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 
 /**
- * SHA-256 over all that a caller handed in with an event: the same before it was appended and after
- * it was read. Not thread-safe.
+ * SHA-256 over an event's caller-supplied fields, so that it is equal before appending and after
+ * reading. Not thread-safe.
  */
 final class EventDigest {
 
-  /** How long a digest is. */
   static final int BYTES = 32;
 
   private final MessageDigest sha256 = sha256();
   private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
 
-  /** The digest of an event that is to be appended. */
   byte[] of(NewEvent event) {
     text(event.source());
     text(event.type());
@@ -43,12 +41,10 @@ final class EventDigest {
     return sha256.digest();
   }
 
-  /** The digest of an event that was read. */
   byte[] of(Event event) {
     return of(event.toNewEvent());
   }
 
-  /** A fresh SHA-256. */
   static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
@@ -69,7 +65,7 @@ final class EventDigest {
     sha256.update(bytes.asByteBuffer());
   }
 
-  /** Lengths stand before what they measure, so that no two events run together. */
+  /** Also used for length prefixes, which keep the encoding unambiguous. */
   private void number(long value) {
     number.clear();
     sha256.update(number.putLong(value).flip());

@@ -37,7 +37,7 @@ final class GitHistory implements Iterator<List<NewEvent>>, AutoCloseable {
   /** Paths longer than this are shortened: a source is at most 512 bytes. */
   private static final int MAX_PATH_BYTES = 400;
 
-  /** Begins a commit in what Git is asked to print; no path or number begins with it. */
+  /** Marks the start of a commit in Git's output; no path or number begins with it. */
   private static final char COMMIT = '\u0001';
 
   private final Process git;
@@ -154,7 +154,7 @@ final class GitHistory implements Iterator<List<NewEvent>>, AutoCloseable {
     return tail.length() == path.length() ? path : "…" + tail;
   }
 
-  /** What stands up to the next NUL, without the line break Git puts before the first file. */
+  /** Reads up to the next NUL, dropping the newline that Git puts before the first file. */
   private Optional<String> nextToken() {
     try {
       ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
@@ -212,7 +212,7 @@ final class GitHistory implements Iterator<List<NewEvent>>, AutoCloseable {
     }
   }
 
-  /** There is no Git history to be had, and why. */
+  /** The Git history cannot be read. */
   static final class UnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,7 +9,7 @@ import java.util.List;
 /** The rules that keep the demonstration's log small, however long it runs. */
 public final class Housekeeping {
 
-  /** Those of docs/rules.md. */
+  /** The rules shown in docs/rules.md. */
   public static final List<Rule> RULES =
       List.of(
           Rule.under("presence/").withMaxAge(Duration.ofHours(1)).withNewestPerKey(),
@@ -18,7 +18,7 @@ public final class Housekeeping {
 
   private Housekeeping() {}
 
-  /** Sets them in a log without rules; those of a visitor stay. */
+  /** Sets the rules unless the log already has some. */
   static void begin(VarveClient client) {
     if (client.rules().list().isEmpty()) {
       RULES.forEach(client.rules()::set);

@@ -17,13 +17,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Appends a history, many appends at a time, each on the condition that every source it touches has
- * exactly the version the history says. Not thread-safe.
+ * Appends a history concurrently. Each append expects the exact version of every source it touches.
+ * Not thread-safe.
  */
 final class Importer {
   private static final int IN_FLIGHT = 256;
 
-  /** As many as an append may have; a large commit touches more sources and goes without. */
+  /** The limit per append; a commit that touches more sources is appended unconditionally. */
   private static final int MAX_CONDITIONS = 64;
 
   private final VarveClient client;
@@ -31,7 +31,7 @@ final class Importer {
   private final boolean emptyLog;
   private final Map<String, Long> versions = new HashMap<>();
 
-  /** Imports into a log that was empty, or not, when the play began. */
+  /** {@code emptyLog} is whether the log was empty when the demo started. */
   Importer(VarveClient client, Ledger ledger, boolean emptyLog) {
     this.client = client;
     this.ledger = ledger;
@@ -49,7 +49,7 @@ final class Importer {
     }
   }
 
-  /** Appends all of it and waits until it has landed. */
+  /** Appends the history and waits until it has landed. */
   Tally run(Iterator<List<NewEvent>> history) {
     OrderedAppends appends = new OrderedAppends(client, IN_FLIGHT);
     AtomicReference<Throwable> failure = new AtomicReference<>();

@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * A writer that never pauses for long and a subscriber on another node, while the leader is lost
- * and comes back.
+ * Stops and restarts the leader while a writer appends continuously and a subscriber follows on
+ * another node.
  */
 final class LeaderLoss {
   private static final String SOURCE = "heartbeat";
@@ -56,15 +56,15 @@ final class LeaderLoss {
   }
 
   /**
-   * What was seen.
+   * The result of a run.
    *
    * @param beats heartbeats that landed
-   * @param longestGapMillis the longest time between two of them
-   * @param newLeader the node, 0 to 2, that led after the loss
+   * @param longestGapMillis the longest time between two heartbeats
+   * @param newLeader index of the node that took over
    */
   record Seen(long beats, long longestGapMillis, int newLeader) {}
 
-  /** Loses the leader, brings it back, and returns once everything has been delivered. */
+  /** Stops and restarts the leader, and returns once all heartbeats are delivered. */
   Seen run(int leader, Runnable whenStopped, Runnable whenBack) throws InterruptedException {
     CompletableFuture<Void> writing = started("writer", this::write);
     CompletableFuture<Void> following = started("subscriber", () -> follow(writing));
@@ -96,7 +96,7 @@ final class LeaderLoss {
     }
   }
 
-  /** One heartbeat after the other, each expecting the version the last one made. */
+  /** Appends heartbeats sequentially, each expecting the previous one's version. */
   private void write() {
     long last = System.nanoTime();
     while (!enough.get()) {

@@ -14,19 +14,19 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What the play wrote: the digest of every event, by the position its acknowledgement named. At the
- * end a node's log must hold exactly that. Thread-safe.
+ * Records the digest of every acknowledged event by position, so that the demo can check each
+ * node's log against it. Thread-safe.
  */
 final class Ledger {
   private final long before;
   private final Map<Long, byte[]> digests = new ConcurrentHashMap<>();
 
-  /** A ledger of what comes behind a position. */
+  /** Tracks the events after position {@code before}. */
   Ledger(long before) {
     this.before = before;
   }
 
-  /** What a log held. */
+  /** An event count and the digest of those events. */
   record Content(long count, String digest) {}
 
   /** The digests of events that are about to be appended. */
@@ -53,7 +53,7 @@ final class Ledger {
     return digests.size();
   }
 
-  /** What was written, in order; every position must have been acknowledged. */
+  /** Digests the acknowledged events in order, and checks that there are no gaps. */
   Content written() {
     MessageDigest all = EventDigest.sha256();
     long last = before + digests.size();
@@ -65,7 +65,7 @@ final class Ledger {
     return new Content(digests.size(), HexFormat.of().formatHex(all.digest()));
   }
 
-  /** What was read, which must be what was written, event by event. */
+  /** Digests the events read, and checks each against what was written. */
   Content read(Iterable<Event> events) {
     MessageDigest all = EventDigest.sha256();
     EventDigest one = new EventDigest();

@@ -41,14 +41,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The demonstration: a real history goes into a cluster of three nodes, meets a conflict, a
- * duplicate, a race and a lost leader, and comes out as it went in; then devices that were offline
- * sync. Everything it says it has checked.
+ * The scripted demo. It imports a real history into three nodes, provokes a conflict, a duplicate,
+ * a race and a leader failure, reads everything back, and syncs offline devices. Every claim that
+ * it prints is checked.
  */
 public final class Play {
   private static final Duration READY_LIMIT = Duration.ofMinutes(2);
 
-  /** Patient: the machine may be small, and a leader is lost on purpose. */
+  /** Generous: the machine may be slow, and the leader is stopped on purpose. */
   private static final Duration DEADLINE = Duration.ofSeconds(30);
 
   private static final int RACE_ROUNDS = 100;
@@ -63,17 +63,17 @@ public final class Play {
   private final long headBefore;
   private final Ledger ledger;
 
-  /** Clients that speak to one node each, whoever leads. */
+  /** One client per node, pinned to it regardless of leadership. */
   private final List<VarveClient> pinned = new ArrayList<>();
 
   /**
-   * Where the play takes place.
+   * The demo's settings.
    *
-   * @param data where its nodes keep their data; empty = a new directory, deleted at the end
-   * @param ports where its nodes listen; empty = anywhere free
-   * @param fresh whether to delete what an earlier demonstration left in {@code data}
-   * @param home where the Git history is
-   * @param orders how many orders the generated history has
+   * @param data the data directory; empty = a temporary one, deleted on success
+   * @param ports the ports; empty = any free ones
+   * @param fresh whether to delete an earlier demo's data
+   * @param home the Git repository to import
+   * @param orders number of orders in the generated history
    */
   public record Setting(
       Optional<Path> data, Optional<DemoPorts> ports, boolean fresh, Path home, int orders) {
@@ -105,14 +105,12 @@ public final class Play {
   }
 
   /**
-   * Plays.
+   * Runs the demo.
    *
-   * @param setting where
-   * @param out where it is shown
-   * @param json whether to show it as JSON, one object a step
-   * @param onStop takes what to do when the process is told to stop in the middle
-   * @return whether all of it held
-   * @throws DemoException if it cannot even begin
+   * @param json whether to print one JSON object per step
+   * @param onStop registers the cleanup to run if the process is stopped
+   * @return whether all checks passed
+   * @throws DemoException if the demo cannot start
    */
   public static boolean run(
       Setting setting, PrintStream out, boolean json, Consumer<Runnable> onStop)
@@ -313,7 +311,7 @@ public final class Play {
             .build();
     Appended first = landed(append(upgrade));
     long headNow = client.head().position();
-    // Straight to each node: whoever is asked knows.
+    // Retry on each node: all of them must recognize the append id.
     for (VarveClient node : pinned) {
       AppendResult again = node.append(upgrade);
       check(
@@ -485,7 +483,7 @@ public final class Play {
     }
   }
 
-  /** Appends and notes what landed. */
+  /** Appends, and records the events in the ledger if they landed. */
   private AppendResult append(AppendRequest request) {
     AppendResult result = client.append(request);
     if (result instanceof Appended appended) {
@@ -524,7 +522,6 @@ public final class Play {
         .orElseThrow(() -> new StepFailedException("no node leads"));
   }
 
-  /** A node that does not lead. */
   private int follower() throws InterruptedException {
     return (leader() + 1) % DemoPorts.NODES;
   }

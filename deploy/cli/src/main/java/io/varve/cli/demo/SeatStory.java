@@ -15,7 +15,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** The step of the play in which two devices without a network want the same seat. */
+/** The demo step in which two offline devices request the same seat. */
 final class SeatStory {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String THEATRE = Theatres.PREFIX + "rehearsal";

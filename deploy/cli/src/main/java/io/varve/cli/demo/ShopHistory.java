@@ -17,12 +17,12 @@ import java.util.PriorityQueue;
 import java.util.Set;
 
 /**
- * A made-up half year of a shop: orders, payments, shipments and customers, over thousands of
- * sources, in the order things happened. The distribution is documented in {@code
- * docs/demo-history.md}; the same seed and size give the same history, byte for byte.
+ * Generates six months of a shop's orders, payments, shipments and customers, over thousands of
+ * sources, in chronological order. {@code docs/demo-history.md} gives the distributions. The same
+ * seed and size give the same history, byte for byte.
  *
- * <p>Iterating simulates: only what is still under way is held in memory. Each element is one
- * append: its events, to one or several sources, happened together. Not thread-safe; iterate once.
+ * <p>The simulation is lazy and holds only open orders in memory. Each element is one append, to
+ * one or more sources. Not thread-safe; iterate once.
  */
 final class ShopHistory implements Iterator<List<NewEvent>> {
 
@@ -105,7 +105,7 @@ final class ShopHistory implements Iterator<List<NewEvent>> {
       return;
     }
     placed++;
-    // Orders come at random, as often as the hour is busy.
+    // Poisson arrivals, at a rate that depends on the hour.
     double work = chance.exponential(SPAN_SECONDS / orders);
     double wait = 0;
     while (true) {
@@ -300,7 +300,7 @@ final class ShopHistory implements Iterator<List<NewEvent>> {
         .put("currency", order.currency);
   }
 
-  /** Something that will happen. Ties are broken by the order they were scheduled in. */
+  /** A scheduled action. Ties are broken by scheduling order. */
   private record Step(double at, long number, Runnable action) implements Comparable<Step> {
     @Override
     public int compareTo(Step other) {

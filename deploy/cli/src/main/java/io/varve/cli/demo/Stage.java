@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Where the play is shown: numbered steps, sentences, and a tick for everything that held; or one
- * JSON object a step. Not thread-safe.
+ * Prints the demo as numbered steps with a tick per passed check, or as one JSON object per step.
+ * Not thread-safe.
  */
 final class Stage {
   private final PrintStream out;
@@ -23,7 +23,7 @@ final class Stage {
     this.json = json;
   }
 
-  /** Opens the play. */
+  /** Prints the introduction. */
   void open(String... lines) {
     for (String line : lines) {
       people(line);
@@ -39,18 +39,18 @@ final class Stage {
     people(String.format("%2d. %s", number, title));
   }
 
-  /** A sentence about what happens. */
+  /** Prints a line of narration. */
   void say(String sentence) {
     people("      " + sentence);
   }
 
-  /** Something that was checked and held. */
+  /** Reports a passed check. */
   void held(String fact) {
     held.add(fact);
     people("    ✓ " + fact);
   }
 
-  /** Closes the play: everything held. */
+  /** Ends a successful demo. */
   void close(String... lines) {
     end();
     people("");
@@ -59,7 +59,7 @@ final class Stage {
     }
   }
 
-  /** Closes the play: the step under way did not hold. */
+  /** Reports that the current step failed. */
   void fail(String why) {
     people("    ✗ " + why);
     people("");

@@ -1,6 +1,6 @@
 package io.varve.cli.demo;
 
-/** Something the play shows did not hold. */
+/** A check in the demo failed. */
 final class StepFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -8,7 +8,6 @@ final class StepFailedException extends RuntimeException {
     super(message);
   }
 
-  /** Throws unless it holds. */
   static void check(boolean holds, String otherwise) {
     if (!holds) {
       throw new StepFailedException(otherwise);

@@ -23,10 +23,7 @@ public final class Tenants {
 
   private Tenants() {}
 
-  /**
-   * Makes their logs where these are missing, each with a first invoice, and sets the default log's
-   * rules.
-   */
+  /** Creates missing tenant logs, each with a first invoice, and sets the default log's rules. */
   public static void settle(DemoCluster cluster) {
     try (VarveClient client =
         VarveClient.builder()
@@ -38,10 +35,10 @@ public final class Tenants {
     }
   }
 
-  /** Returns the logs that are there: a visitor may have dropped one. */
+  /** Returns the tenant logs that exist; the user may have dropped one. */
   private static List<String> settle(VarveClient client) {
     if (!FormatLevel.LOGS.isIn(client.describe().formatLevel())) {
-      // Data of an earlier release, all of whose nodes run in this process.
+      // The data is from an older release. Activating is safe: all nodes run in this process.
       client.admin().activate();
     }
     List<String> there = new ArrayList<>();

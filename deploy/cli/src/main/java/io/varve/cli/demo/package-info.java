@@ -1,6 +1,6 @@
 /**
- * The demonstration: three nodes in one process, histories to fill them with, and the play that
- * shows what Varve promises and checks that it held.
+ * The demo: three nodes in one process, sample histories, and a script that shows and checks
+ * Varve's guarantees.
  */
 @NullMarked
 package io.varve.cli.demo;

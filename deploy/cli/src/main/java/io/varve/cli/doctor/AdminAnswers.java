@@ -14,24 +14,18 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
-/**
- * What a node's admin port said.
- *
- * @param live the answer of {@code /live}
- * @param ready that of {@code /ready}
- * @param metrics that of {@code /metrics}
- */
+/** The response bodies of a node's {@code /live}, {@code /ready} and {@code /metrics}. */
 record AdminAnswers(String live, String ready, String metrics) {
-  /** Ten times what a node of three says. */
+  /** Ten times a node's response size in a three-node cluster. */
   private static final int MAX_BYTES = 4 << 20;
 
   /**
-   * Asks it.
+   * Queries a node's admin port.
    *
-   * @param reached an address at which the node was reached
-   * @param admin where it says that its admin port listens; empty = nowhere
-   * @param deadline how long each answer may take
-   * @return empty if that port is not reached from here
+   * @param reached an address at which the node responded
+   * @param admin the admin address that the node reports; empty = none
+   * @param deadline timeout per request
+   * @return empty if the port is unreachable from here
    */
   static Optional<AdminAnswers> ask(
       String reached, String admin, Optional<SSLContext> tls, Duration deadline) {
@@ -62,8 +56,9 @@ record AdminAnswers(String live, String ready, String metrics) {
   }
 
   /**
-   * Where to reach it from here. It must be on the machine where the node was reached, since nobody
-   * else is to be asked whom it names; and only that machine reaches its own loopback.
+   * Returns the admin address to use. It must be on the host where the node responded, so that a
+   * node cannot direct requests elsewhere. A loopback address is used only if that host is this
+   * one.
    */
   private static Optional<HostAndPort> from(HostAndPort reached, HostAndPort admin)
       throws IOException {

@@ -16,15 +16,15 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /**
- * A file for somebody who is asked for help: what was found, and what the nodes say of themselves.
- * It holds no event, no name of a source and no secret.
+ * A support bundle: a ZIP file of findings and node reports. It contains no events, source names or
+ * secrets.
  */
 public final class Bundle implements AutoCloseable {
 
-  /** Of everything together, before it is compressed: what ten nodes say, and to spare. */
+  /** Total uncompressed limit; ample for ten nodes. */
   private static final int MAX_BYTES = 64 << 20;
 
-  /** Who somebody is to a server, in its address. */
+  /** The user-info part of a URL. */
   private static final Pattern CREDENTIALS = Pattern.compile("(?<=//)[^/\\s@]*@");
 
   private final ZipOutputStream zip;
@@ -35,9 +35,9 @@ public final class Bundle implements AutoCloseable {
   }
 
   /**
-   * Begins a file, which must not be there.
+   * Creates the file.
    *
-   * @throws IOException if it cannot be written
+   * @throws IOException if it exists or cannot be written
    */
   public static Bundle create(Path file) throws IOException {
     return new Bundle(
@@ -46,12 +46,12 @@ public final class Bundle implements AutoCloseable {
             StandardCharsets.UTF_8));
   }
 
-  /** What was found; of a configuration that was refused, only that it was. */
+  /** Adds the findings, with configuration errors redacted. */
   public void findings(List<Finding> findings) throws IOException {
     add("findings.jsonl", lines(findings.stream().map(Finding::withoutQuotes).map(Finding::json)));
   }
 
-  /** What the nodes and their admin ports said. */
+  /** Adds each node's report and admin port responses. */
   public void nodes(Survey survey) throws IOException {
     for (NodeSight node : survey.nodes().values()) {
       String directory = "nodes/" + node.id() + "/";
@@ -68,17 +68,17 @@ public final class Bundle implements AutoCloseable {
     }
   }
 
-  /** A node's settings that anybody may see. */
+  /** Adds a node's non-secret settings. */
   public void settings(Path file, Supplier<Overrides> overrides) throws IOException {
     add("settings.txt", OpenSettings.of(file, overrides));
   }
 
-  /** What the threads of a node on this machine do. */
+  /** Adds a thread dump of a local node. */
   public void threads(NodeReport node) throws IOException, InterruptedException {
     add("threads.txt", ThreadDump.of(node));
   }
 
-  /** A text of the caller's, cut off where the file would become too large. */
+  /** Adds a text file, truncated at the bundle's size limit. */
   public void add(String name, String text) throws IOException {
     byte[] bytes = CREDENTIALS.matcher(text).replaceAll("").getBytes(StandardCharsets.UTF_8);
     int length = Math.min(left, bytes.length);

@@ -6,10 +6,10 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** How far the clocks of the nodes are apart, and from this machine's. */
+/** Checks clock skew among the nodes and against this machine. */
 final class ClockCheckup {
 
-  /** Nodes warn in their log beyond the same. */
+  /** The threshold at which nodes also log a warning. */
   private static final Duration FAR = Duration.ofMillis(500);
 
   private static final String TODO =
@@ -17,7 +17,7 @@ final class ClockCheckup {
 
   private ClockCheckup() {}
 
-  /** A clock, how far ahead of this machine's, and how wrong that may be. */
+  /** A node's clock offset from this machine, and its uncertainty. */
   private record Clock(String node, Duration ahead, Duration error) {}
 
   static List<Finding> of(Collection<NodeSight> nodes) {

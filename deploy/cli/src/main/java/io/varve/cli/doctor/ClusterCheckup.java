@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Whether a cluster works, by what its nodes said. */
+/** Checks cluster health from the nodes' reports. */
 public final class ClusterCheckup {
 
-  /** As the metric {@code varve_subscriptions_behind} has it: more is more than a moment's. */
+  /** Lag in positions that is more than transient, as in {@code varve_subscriptions_behind}. */
   private static final long FAR_BEHIND = 10_000;
 
   private static final String CERTIFICATES =
@@ -29,9 +29,9 @@ public final class ClusterCheckup {
   }
 
   /**
-   * What there is to say of it.
+   * Returns the findings.
    *
-   * @param expected whether it must run: somebody asked for it by name
+   * @param expected whether the user asked for this cluster, so that it must be running
    */
   public static List<Finding> of(Survey survey, boolean expected) {
     ClusterCheckup checkup = new ClusterCheckup(survey);
@@ -74,12 +74,12 @@ public final class ClusterCheckup {
                     + " docs/runbook.md#no-node-answers"));
   }
 
-  /** Nodes and clients tell such failures in words only. */
+  /** TLS failures can be recognized only by their message. */
   private static boolean isAboutTls(String failure) {
     return failure.contains("certificate") || failure.contains("TLS handshake");
   }
 
-  /** What to do about members that are away, unless they run and are refused. */
+  /** Returns {@code todo}, or advice on certificates if one has expired. */
   private String unlessRefused(String todo) {
     boolean refused =
         Stream.concat(

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A node's data directory: whose data it holds, how fast its disk is, and how much room it has. */
+/** Checks a data directory's identity, sync latency and free space. */
 public final class DiskCheckup {
 
   private static final int SYNCS = 25;
@@ -21,7 +21,7 @@ public final class DiskCheckup {
   /** Appends are then noticeably slow; as docs/metrics.md has it. */
   private static final Duration SLOW = Duration.ofMillis(10);
 
-  /** A few of these in a row are taken for a disk that hangs. */
+  /** A few consecutive syncs this slow are treated as a hung disk. */
   private static final Duration TOO_SLOW = Duration.ofMillis(500);
 
   private static final String WRONG_DISK = "docs/runbook.md#a-node-was-given-the-wrong-disk";
@@ -36,10 +36,10 @@ public final class DiskCheckup {
   }
 
   /**
-   * Looks at it, and writes small files into it for a moment.
+   * Runs the checks, which write small temporary files to the directory.
    *
-   * @param cluster the id of the cluster that the other members belong to; empty = not known
-   * @param runs whether the node runs and tells of its room itself
+   * @param cluster the other members' cluster id; empty = unknown
+   * @param runs whether the node is running, and so reports its own disk space
    */
   public static List<Finding> of(NodeConfig config, Optional<UUID> cluster, boolean runs) {
     DiskCheckup checkup = new DiskCheckup(config);

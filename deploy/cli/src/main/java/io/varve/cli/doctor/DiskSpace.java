@@ -5,30 +5,30 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The room on the disk of a node, all in bytes.
+ * A node's disk usage, in bytes.
  *
- * @param free what is left
- * @param reserved how much of that is not for appends
+ * @param free available space
+ * @param reserved the part of the free space that appends may not use
  * @param size the size of the file system
- * @param data what the node's data takes
+ * @param data the size of the node's data
  */
 record DiskSpace(long free, long reserved, long size, long data) {
 
-  /** Less is worth a warning, whatever the pace: as docs/metrics.md has it. */
+  /** Warn below this free fraction regardless of growth, as docs/metrics.md advises. */
   private static final double LITTLE = 0.15;
 
   private static final long SOON_DAYS = 30;
 
-  /** The pace of less than this is that of a first import. */
+  /** Growth over a shorter period probably reflects an initial import. */
   private static final Duration LEAST_AGE = Duration.ofDays(1);
 
   private static final String TODO =
       "enlarge the volume, or delete what is not Varve's; docs/runbook.md#a-disk-is-full";
 
   /**
-   * Whether it suffices.
+   * Checks whether the free space suffices.
    *
-   * @param halfway when half of the data had come; empty = not known
+   * @param halfway when the log was half its current length; empty = unknown
    */
   Finding finding(String node, Optional<Instant> halfway, Instant now) {
     String seen =
@@ -51,7 +51,7 @@ record DiskSpace(long free, long reserved, long size, long data) {
         : Finding.ok("disk-space", node, seen);
   }
 
-  /** Half of the data came in this time. */
+  /** Extrapolates from {@code age}, the time in which the newer half of the data was written. */
   private Optional<Long> daysLeft(Duration age) {
     return age.compareTo(LEAST_AGE) < 0 || data == 0
         ? Optional.empty()

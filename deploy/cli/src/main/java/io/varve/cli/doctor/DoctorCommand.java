@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve doctor}: looks for what is wrong, and says what to do. */
+/** {@code varve doctor}: diagnoses problems and suggests fixes. */
 @Command(
     name = "doctor",
     sortOptions = false,
@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
     })
 public final class DoctorCommand implements Callable<Integer> {
 
-  /** A node that takes longer to describe itself is not well. */
+  /** A node that takes longer to respond is unhealthy. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   @Option(
@@ -113,7 +113,7 @@ public final class DoctorCommand implements Callable<Integer> {
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
     }
-    // What is worst is read first.
+    // Most severe first.
     findings.sort(Comparator.comparing(Finding::severity).reversed());
     findings.forEach(finding -> output.line(output.json() ? finding.json() : finding.text()));
     if (bundle != null) {
@@ -153,7 +153,7 @@ public final class DoctorCommand implements Callable<Integer> {
     return findings;
   }
 
-  /** Where a node that runs on this machine is reached by it. */
+  /** Returns the address for connecting to a node on this machine. */
   private static String here(NodeConfig node) {
     HostAndPort listen = node.listen();
     InetAddress address =
@@ -163,7 +163,7 @@ public final class DoctorCommand implements Callable<Integer> {
         : listen.text();
   }
 
-  /** A client that speaks to one node and to no other. */
+  /** Creates a client pinned to one node. */
   private VarveClient connect(String address) {
     try {
       return globals

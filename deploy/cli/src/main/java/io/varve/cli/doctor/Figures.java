@@ -3,7 +3,7 @@ package io.varve.cli.doctor;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Figures as people read them. */
+/** Formats sizes and durations. */
 final class Figures {
   private static final long MIB = 1L << 20;
   private static final long GIB = 1L << 30;
@@ -22,7 +22,7 @@ final class Figures {
     return String.format(Locale.ROOT, "%.1f s", duration.toMillis() / 1e3);
   }
 
-  /** The largest unit that there is one of. */
+  /** Rounds down to days, hours or minutes. */
   static String age(Duration duration) {
     if (duration.toDays() > 0) {
       return duration.toDays() + " d";

@@ -5,39 +5,38 @@ import io.varve.client.text.Printable;
 import java.util.Locale;
 
 /**
- * One thing that was looked at.
+ * The result of one check.
  *
- * @param severity how it is
- * @param check what was looked at, in a word or two with dashes, for programs
- * @param node whose it is; empty = this machine's, or the cluster's
- * @param seen what was seen, with figures
- * @param todo what to do; empty when nothing is
+ * @param severity the outcome
+ * @param check the check's machine-readable name, in kebab case
+ * @param node the node concerned; empty = this machine or the cluster
+ * @param seen the observation, with measured values
+ * @param todo the suggested fix; empty if none
  */
 public record Finding(Severity severity, String check, String node, String seen, String todo) {
 
   private static final String CONFIGURATION = "configuration";
 
-  /** How something is. */
   public enum Severity {
-    /** As it should be. */
+    /** No action is needed. */
     OK,
-    /** It works, and somebody should see to it. */
+    /** Works, but needs attention. */
     WARNING,
     /** Something does not work. */
     PROBLEM
   }
 
-  /** A configuration that a node would refuse. What is wrong may be quoted, and be a secret. */
+  /** Reports an invalid configuration. The message may quote a secret. */
   public static Finding refused(String message) {
     return problem(CONFIGURATION, "", message, "correct it; docs/configuration.md");
   }
 
-  /** A configuration that a node would start with. */
+  /** Reports a valid configuration. */
   public static Finding accepted(String file) {
     return ok(CONFIGURATION, "", "a node would start with " + file);
   }
 
-  /** This, for others to read. */
+  /** Redacts configuration errors, which may quote secrets. */
   Finding withoutQuotes() {
     return check.equals(CONFIGURATION) && severity == Severity.PROBLEM
         ? refused("a node would refuse it")
@@ -56,7 +55,6 @@ public record Finding(Severity severity, String check, String node, String seen,
     return new Finding(Severity.PROBLEM, check, node, seen, todo);
   }
 
-  /** For programs: one JSON object. */
   public String json() {
     return Json.object(
         out -> {
@@ -68,7 +66,7 @@ public record Finding(Severity severity, String check, String node, String seen,
         });
   }
 
-  /** For people. What others wrote does not steer their terminal. */
+  /** Formats the finding, escaping terminal control characters. */
   public String text() {
     String what = node.isEmpty() ? check : check + " of " + node;
     String first =

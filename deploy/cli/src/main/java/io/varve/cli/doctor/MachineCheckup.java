@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a node would find on this machine: Java, memory, how many files it may open. */
+/** Checks this machine's Java version, memory and open-file limit. */
 public final class MachineCheckup {
 
   static final String MORE_FILES =
@@ -20,7 +20,7 @@ public final class MachineCheckup {
 
   private MachineCheckup() {}
 
-  /** What there is to say of it, by what this process was given. */
+  /** Returns the findings, based on this process's limits. */
   public static List<Finding> of(Map<String, String> environment) {
     List<Finding> findings = new ArrayList<>();
     findings.add(

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a node's metrics say that needs no history to judge. */
+/** Checks the metrics that can be judged from a single scrape. */
 final class MetricsCheckup {
 
-  /** A metric that is a matter of concern above a value, with what it means then. */
+  /** A metric's warning threshold, explanation and fix. */
   private record Rule(String metric, double above, String means, String todo) {}
 
   private static final List<Rule> RULES =
@@ -35,16 +35,12 @@ final class MetricsCheckup {
               "damaged files were found since it started; it repairs itself",
               "replace the disk if it happens again; docs/runbook.md#a-disk-is-lost-or-damaged"));
 
-  /** Connections and files of the store take one each. */
+  /** Every connection and store file needs a descriptor. */
   private static final double LEAST_FILES = 4_096;
 
   private MetricsCheckup() {}
 
-  /**
-   * What is worth a warning.
-   *
-   * @param text the metrics, as Prometheus reads them
-   */
+  /** Returns the findings for metrics in the Prometheus text format. */
   static List<Finding> of(String node, String text) {
     Map<String, Double> metrics = highest(text);
     List<Finding> findings = new ArrayList<>();
@@ -84,7 +80,7 @@ final class MetricsCheckup {
                 try {
                   values.merge(name, Double.parseDouble(line.substring(blank + 1)), Math::max);
                 } catch (NumberFormatException e) {
-                  // No metric: an error page, perhaps.
+                  // Not a sample; perhaps an error page.
                 }
               }
             });

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The names of a cluster's machines and the ports of its nodes, as they are from this machine. */
+/** Checks the cluster's host names and ports from this machine. */
 public final class NetworkCheckup {
 
   private static final int CONNECT_MILLIS = 2_000;
@@ -30,10 +30,10 @@ public final class NetworkCheckup {
   }
 
   /**
-   * Looks up every member's name, and tries the ports: whether this node's are free if it does not
-   * run, and whether the others' Raft servers can be reached that should run.
+   * Resolves every member's name, checks that this node's ports are free if it is stopped, and
+   * connects to the Raft ports of the other running members.
    *
-   * @param runs whether the node runs here
+   * @param runs whether the node is running here
    */
   public static List<Finding> of(NodeConfig config, Survey survey, boolean runs) {
     NetworkCheckup checkup = new NetworkCheckup(config);
@@ -52,7 +52,7 @@ public final class NetworkCheckup {
     return checkup.findings;
   }
 
-  /** Where this node listens, by the key that says so. */
+  /** Returns this node's listen addresses by configuration key. */
   private Map<String, HostAndPort> ports() {
     Map<String, HostAndPort> ports = new LinkedHashMap<>();
     ports.put("listen", config.listen());
@@ -74,7 +74,7 @@ public final class NetworkCheckup {
         .orElseThrow();
   }
 
-  /** Every address that the configuration names, but for those where this node listens. */
+  /** Returns all configured addresses except this node's listen addresses. */
   private Stream<String> addresses() {
     Stream<MemberConfig> members =
         Stream.concat(config.members().stream(), config.joining().stream().map(Joining::self));
@@ -85,7 +85,7 @@ public final class NetworkCheckup {
 
   private void free(String key, HostAndPort address) {
     try (ServerSocket socket = new ServerSocket()) {
-      // Connections of an earlier run that still linger do not count.
+      // Ignore connections of an earlier run in TIME_WAIT.
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(address.host(), address.port()));
       findings.add(Finding.ok("ports", config.nodeId(), key + ": " + address.text() + " is free"));

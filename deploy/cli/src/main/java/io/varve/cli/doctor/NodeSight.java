@@ -7,15 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One node that answered.
+ * One node's responses to the survey.
  *
- * @param address where it was asked, HOST:PORT
- * @param cluster the cluster as it sees it
- * @param report how it is itself
- * @param clockAhead how far its clock is ahead of this machine's; negative = behind; empty from
- *     nodes that do not tell
- * @param clockError how wrong that may be, as nobody knows when within the call it was read
- * @param admin what its admin port said; empty = it is not reached from here
+ * @param address the queried HOST:PORT
+ * @param cluster the node's view of the cluster
+ * @param report the node's own status
+ * @param clockAhead clock offset from this machine; negative = behind; empty if not reported
+ * @param clockError the offset's uncertainty: half the round trip
+ * @param admin the admin port's responses; empty if unreachable
  */
 record NodeSight(
     String address,
@@ -29,7 +28,7 @@ record NodeSight(
     return cluster.nodeId();
   }
 
-  /** Whether it leads, as it says itself. */
+  /** Whether the node considers itself the leader. */
   boolean leads() {
     return cluster.leaderId().equals(Optional.of(id()));
   }

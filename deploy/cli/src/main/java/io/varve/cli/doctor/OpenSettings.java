@@ -12,8 +12,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The settings of a node that anybody may see. What is not known to be harmless is left out: by its
- * key first, and then by its form, as secrets get into the wrong place.
+ * Redacts a node's settings. A value is shown only if both its key and its format are known to be
+ * harmless, since a secret may be set under the wrong key.
  */
 final class OpenSettings {
 
@@ -29,9 +29,9 @@ final class OpenSettings {
   private OpenSettings() {}
 
   /**
-   * They, one a line; those that are not set are not there.
+   * Returns the settings that are set, one per line.
    *
-   * @param overrides makes what wins over the file; may fail as reading the file may
+   * @param overrides supplies the overrides; may throw {@link ConfigException}
    */
   static String of(Path file, Supplier<Overrides> overrides) {
     ConfigSection root;
@@ -94,7 +94,7 @@ final class OpenSettings {
     return harmless.matcher(value).matches() ? value : LEFT_OUT;
   }
 
-  /** A value that is not even of its kind is left out, too. */
+  /** Also redacts a value of the wrong type. */
   private static String harmless(Supplier<String> value) {
     try {
       return value.get();

@@ -31,16 +31,15 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /**
- * What the nodes of a cluster said, each asked by itself.
+ * The results of querying each node individually.
  *
- * @param nodes those that answered, by id
- * @param silent addresses at which nobody did, and why
- * @param halfway when the event was recorded that half of the log came after; empty = not known
+ * @param nodes the nodes that responded, by id
+ * @param silent the error for each address that did not respond
+ * @param halfway the recorded time of the log's middle event; empty = unknown
  */
 public record Survey(
     Map<String, NodeSight> nodes, Map<String, String> silent, Optional<Instant> halfway) {
 
-  /** So many are asked at a time. */
   private static final int THREADS = 16;
 
   public Survey {
@@ -48,14 +47,14 @@ public record Survey(
     silent = new LinkedHashMap<>(silent);
   }
 
-  /** What came of asking at one address. */
+  /** The result of querying one address. */
   private record Asked(String address, Optional<NodeSight> sight, String failure) {}
 
   /**
-   * Asks at these addresses, and then every member that they name and that has not answered yet.
+   * Queries the addresses, then any further members that they report.
    *
-   * @param connect makes a client of one address that speaks to no other; closed here
-   * @param deadline how long an admin port may take
+   * @param connect creates a client pinned to one address; this method closes it
+   * @param deadline timeout for admin port requests
    */
   public static Survey ask(
       Collection<String> addresses,
@@ -124,8 +123,8 @@ public record Survey(
       Duration deadline) {
     try (VarveClient client = connect.apply(address)) {
       ClusterDescription cluster = client.describe();
-      // Asked on its own, over a connection that is there: the sooner it is answered, the more the
-      // clock says.
+      // A separate call on the open connection: a shorter round trip gives a more precise clock
+      // offset.
       Instant asked = Instant.now();
       NodeReport report = client.nodeReport();
       Duration half = Duration.between(asked, Instant.now()).dividedBy(2);
@@ -147,7 +146,7 @@ public record Survey(
     }
   }
 
-  /** Reads one event of the node's own log, for its time. */
+  /** Reads the recorded time of the middle event in the node's log. */
   private static Optional<Instant> halfway(NodeSight node, Function<String, VarveClient> connect) {
     long head = node.member(node.id()).map(Member::head).orElse(0L);
     if (head < 2) {
@@ -166,11 +165,11 @@ public record Survey(
           .findFirst()
           .map(Event::recorded);
     } catch (VarveException | CompletionException e) {
-      return Optional.empty(); // Not everybody may read; it is only for a forecast.
+      return Optional.empty(); // The caller may lack read access; only the forecast needs this.
     }
   }
 
-  /** The node whose view counts: the leader, or else the one of the newest term. */
+  /** Returns the node with the highest term, preferring the leader. */
   Optional<NodeSight> best() {
     return nodes.values().stream()
         .max(
@@ -178,14 +177,14 @@ public record Survey(
                 .thenComparing(NodeSight::leads));
   }
 
-  /** What a node said of itself at this address; empty if it was not reached there. */
+  /** Returns the node's report if it responded at this address. */
   public Optional<NodeReport> reportAt(String id, String address) {
     return Optional.ofNullable(nodes.get(id))
         .filter(node -> node.address().equals(address))
         .map(NodeSight::report);
   }
 
-  /** The cluster that the nodes belong to, all but one; empty if none of them does. */
+  /** Returns the cluster id reported by any node other than {@code id}. */
   public Optional<UUID> clusterWithout(String id) {
     return nodes.values().stream()
         .filter(node -> !node.id().equals(id))

@@ -9,17 +9,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** What the threads of another JVM on this machine do. */
+/** Takes a thread dump of another JVM on this machine. */
 final class ThreadDump {
   private static final int MAX_BYTES = 8 << 20;
   private static final long TIMEOUT_SECONDS = 10;
 
-  /** A process tells when its JVM began, the system when it did itself. */
+  /** Tolerance between the JVM's reported start time and the OS's process start time. */
   private static final Duration START = Duration.ofMinutes(1);
 
   private ThreadDump() {}
 
-  /** That of a node, or why there is none. */
+  /** Returns a node's thread dump, or the reason why there is none. */
   static String of(NodeReport node) throws InterruptedException {
     if (!isHere(node)) {
       return "none: the node's process is not seen here, as it may be in a container\n";
@@ -50,7 +50,7 @@ final class ThreadDump {
     }
   }
 
-  /** In a container, or behind a tunnel, its process id may be that of another program here. */
+  /** Compares start times: with a container or tunnel, the PID may be another local process's. */
   private static boolean isHere(NodeReport node) {
     if (node.processId() <= 0 || node.started().isEmpty()) {
       return false; // An older release. To jcmd, 0 means every JVM.

@@ -1,4 +1,4 @@
-/** What {@code varve doctor} looks at, and what it makes of it. */
+/** {@code varve doctor}: health checks and support bundles. */
 @NullMarked
 package io.varve.cli.doctor;
 

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.varve.client.json.Json;
 
 /**
- * One value of a row: of a table, or of a JSON object.
+ * A table cell or JSON field value.
  *
- * @param text as it reads, without quotes and escapes; JSON as it stands; empty if it is absent
+ * @param text the unquoted, unescaped text, or raw JSON; empty if absent
  */
 record Cell(Kind kind, String text) {
 
@@ -40,7 +40,7 @@ record Cell(Kind kind, String text) {
     return isBracketed() && JsonFields.isJson(text);
   }
 
-  /** The JSON value that it is, without blanks. */
+  /** Returns the value as compact JSON. */
   String json() {
     return switch (kind) {
       case ABSENT -> "null";

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** CloudEvents 1.0 in JSON. Attributes that have no place in an event become its metadata. */
+/** Reads CloudEvents 1.0 in JSON. Attributes without a matching event field become metadata. */
 final class CloudEvents implements OtherStore {
   private static final Set<String> PLACED =
       Set.of("source", "type", "id", "time", "datacontenttype", "data", "data_base64");
@@ -57,7 +57,7 @@ final class CloudEvents implements OtherStore {
     if (!base64.isAbsent()) {
       throw new EntryException("'data' and 'data_base64' exclude each other");
     }
-    // By the specification a string is JSON's own, unless the content type is another one.
+    // Per the specification, a string is a JSON value unless the content type is not JSON.
     return data.kind() == Cell.Kind.TEXT
             && !EventJson.isJson(contentType)
             && !contentType.startsWith("text/json")

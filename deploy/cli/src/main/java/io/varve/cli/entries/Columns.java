@@ -5,18 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which columns of a table, or fields of JSON objects, make which part of an event. A part is a
- * column's name, or text in which {@code {column}} stands for the column's value. Without one, the
- * column of the part's own name is it.
+ * Maps table columns or JSON fields to event fields. Each mapping is a column name or a template
+ * with {@code {column}} placeholders, and defaults to the column named after the event field.
  *
  * @param source the event source
  * @param type the event type
- * @param time when the event occurred; empty text = never said
+ * @param time when the event occurred; empty string = not set
  * @param key the event's key
- * @param id the application's own id of the event
- * @param tags tags
- * @param payload what makes payload and metadata
- * @param zone the zone of times that name none
+ * @param id the application's event id
+ * @param tags the tags
+ * @param payload the payload and metadata columns
+ * @param zone the zone for times without an offset
  */
 public record Columns(
     Optional<String> source,
@@ -28,7 +27,7 @@ public record Columns(
     Payload payload,
     Optional<ZoneId> zone) {
 
-  /** Nothing is said. */
+  /** No explicit mappings. */
   public static final Columns NONE =
       new Columns(
           Optional.empty(),
@@ -41,13 +40,13 @@ public record Columns(
           Optional.empty());
 
   /**
-   * Which columns make payload and metadata.
+   * The payload and metadata columns.
    *
-   * @param data those of the payload; empty = those that make no other part
-   * @param numbers those of them that are numbers
-   * @param json those of them that are JSON
-   * @param texts those of them that are text, whatever they look like
-   * @param metadata the one that is the metadata, as JSON
+   * @param data payload columns; empty = all otherwise unused columns
+   * @param numbers payload columns that hold numbers
+   * @param json payload columns that hold JSON
+   * @param texts payload columns always treated as text
+   * @param metadata the column with the metadata, as JSON
    */
   public record Payload(
       List<String> data,
@@ -77,7 +76,7 @@ public record Columns(
             NONE.source, NONE.type, NONE.time, NONE.key, NONE.id, List.of(), Payload.NONE, zone));
   }
 
-  /** The same, with these parts where none is said; an empty text is no part. */
+  /** Returns a copy with defaults for unset mappings; an empty string means none. */
   Columns withDefaults(String source, String type, String time, String key, String id) {
     return new Columns(
         or(this.source, source),

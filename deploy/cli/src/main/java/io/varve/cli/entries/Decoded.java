@@ -7,20 +7,20 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text that may be wrong in places. Parsers read ahead, so a mistake must not end the reading: it
- * belongs to the entry that it stands in.
+ * Decodes UTF-8 with deferred errors. Parsers read ahead, so malformed input is marked, and
+ * reported later for the entry that contains it.
  */
 final class Decoded {
   static final String NOT_UTF_8 =
       "it is not UTF-8: save the file as UTF-8, or name its encoding, such as --encoding"
           + " windows-1252";
 
-  /** Unicode promises that no text has it. */
+  /** A Unicode noncharacter, which marks malformed input. */
   private static final char NO_CHARACTER = '\uffff';
 
   private Decoded() {}
 
-  /** The text, with a character that is none in place of what is not UTF-8. */
+  /** Returns a reader that replaces malformed input with the marker. */
   static Reader reader(InputStream utf8) {
     return new InputStreamReader(
         utf8,
@@ -31,9 +31,9 @@ final class Decoded {
   }
 
   /**
-   * Passes text that was read so.
+   * Validates text from {@link #reader}.
    *
-   * @throws EntryException if some of it is not UTF-8
+   * @throws EntryException if it was not valid UTF-8
    */
   static String require(String text) {
     if (!isText(text)) {
@@ -42,7 +42,7 @@ final class Decoded {
     return text;
   }
 
-  /** Whether all of a text that was read so was UTF-8. */
+  /** Whether text from {@link #reader} was valid UTF-8. */
   static boolean isText(String text) {
     return text.indexOf(NO_CHARACTER) < 0;
   }

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Something in a file that should be an event. It is looked at only when it is asked for.
+ * A line, row or JSON value that should hold an event. Parsed lazily.
  *
- * @param number which of the file's entries, from 1; the same whenever the file is read
- * @param place where it stands, for people, such as {@code line 7}
- * @param characters how long it is, about
- * @param content what it says
+ * @param number the index in the file, from 1; stable across reads
+ * @param place the location for messages, such as {@code line 7}
+ * @param characters the approximate length
+ * @param content parses the entry
  */
 public record Entry(long number, String place, int characters, Content content) {
 
@@ -18,16 +18,16 @@ public record Entry(long number, String place, int characters, Content content) 
   @FunctionalInterface
   public interface Content {
     /**
-     * The event; empty = there is none, and none is missing.
+     * Returns the event; empty if the entry is to be skipped.
      *
-     * @throws EntryException if it is no event
+     * @throws EntryException if the entry is invalid
      */
     Optional<NewEvent> event();
 
     /**
-     * When the event was recorded in the log that it comes from; empty = it does not say.
+     * Returns the event's recorded time in its original log, if given.
      *
-     * @throws EntryException if it says something else
+     * @throws EntryException if the time is malformed
      */
     default Optional<Instant> recorded() {
       return Optional.empty();

@@ -1,6 +1,6 @@
 package io.varve.cli.entries;
 
-/** One entry is no event; those behind it may be. The message says why, without the place. */
+/** One entry is invalid; later ones may be valid. The message omits the location. */
 public final class EntryException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -15,17 +15,17 @@ public final class EntryException extends RuntimeException {
     this.ambiguous = ambiguous;
   }
 
-  /** The entry may well be an event, once a flag says how it is meant. */
+  /** Reports an entry that needs a flag to be interpreted. */
   static EntryException ambiguous(String message) {
     return new EntryException(message, true);
   }
 
-  /** Whether a flag is missing, so that the entry must not be passed over as invalid. */
+  /** Whether a flag is missing, so that the entry must not be skipped as invalid. */
   public boolean isAmbiguous() {
     return ambiguous;
   }
 
-  /** A file's text in a message: in quotes, and short. */
+  /** Quotes and truncates input for a message. */
   static String quote(String text) {
     return "'" + (text.length() > 80 ? text.substring(0, 80) + "…" : text) + "'";
   }

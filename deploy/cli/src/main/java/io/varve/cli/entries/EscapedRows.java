@@ -7,8 +7,8 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * The text that PostgreSQL's COPY, MySQL's batch mode and its INTO OUTFILE write: cells between
- * tabs, without quotes, with backslashes before what is special, and {@code \N} for NULL.
+ * Reads the text format of PostgreSQL's COPY and MySQL's batch mode and INTO OUTFILE: unquoted,
+ * tab-separated cells with backslash escapes, and {@code \N} for NULL.
  */
 final class EscapedRows implements TableRow.Reader {
   private static final String LETTERS = "nrtbfv0Z";
@@ -18,21 +18,18 @@ final class EscapedRows implements TableRow.Reader {
   private final boolean windows;
   private long line = 1;
 
-  /**
-   * @param windows whether lines end with a carriage return too; else one is part of its cell
-   */
+  /** If {@code windows} is set, lines end with CRLF; otherwise a CR is part of its cell. */
   EscapedRows(InputStream utf8, boolean windows) {
     this.in = new BufferedReader(Decoded.reader(utf8));
     this.windows = windows;
   }
 
-  /** What a character stands for behind a backslash. */
   private static char unescape(int character) {
     int known = LETTERS.indexOf(character);
     return known < 0 ? (char) character : MEANINGS.charAt(known);
   }
 
-  /** The text without its escapes, for rows that are one value of JSON each. */
+  /** Returns an unescaping reader, for rows that each hold one JSON value. */
   static java.io.Reader unescaping(java.io.Reader escaped) {
     return new FilterReader(new BufferedReader(escaped)) {
       @Override
@@ -45,7 +42,7 @@ final class EscapedRows implements TableRow.Reader {
       @Override
       public int read(char[] into, int offset, int length) throws IOException {
         int count = 0;
-        // Does not wait for more than is there.
+        // Block only for the first character.
         while (count < length && (count == 0 || in.ready())) {
           int character = read();
           if (character < 0) {

@@ -11,15 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads events from what people have: packed with gzip or not, with or without a byte-order mark,
- * in the formats of {@link Format}.
+ * Reads events from a file in any {@link Format}, with optional gzip compression and byte-order
+ * mark.
  *
- * @param format how the file holds its entries; empty = as it seems to
- * @param encoding the encoding of text without a byte-order mark
- * @param layout what a table does not say of itself
- * @param columns which columns of a table make which part of an event
- * @param recordedAsOccurred whether an event that says when it was recorded, and not when it
- *     occurred, occurred then
+ * @param format the format; empty = auto-detect
+ * @param encoding the encoding if there is no byte-order mark
+ * @param layout a table's column names and null marker
+ * @param columns maps columns to event fields
+ * @param recordedAsOccurred whether a missing occurred time defaults to the recorded time
  */
 public record EventFile(
     Optional<Format> format,
@@ -28,28 +27,28 @@ public record EventFile(
     Columns columns,
     boolean recordedAsOccurred) {
 
-  /** A file's format shows within so many bytes. */
+  /** Maximum bytes examined to detect the format. */
   private static final int BEGINNING_BYTES = 64 << 10;
 
-  /** Excel's own way to say what separates cells. */
+  /** Excel's separator declaration. */
   private static final Pattern SEPARATOR_LINE =
       Pattern.compile("\\s*\"?sep=(.)\"?\\s*?\\n", Pattern.CASE_INSENSITIVE);
 
   /**
-   * What the bytes of a file are before they are text: unpacked.
+   * Decompresses the stream if it is gzipped.
    *
-   * @throws FileFormatException if they are packed with something else than gzip
+   * @throws FileFormatException if it uses another compression format
    */
   public static InputStream unpack(InputStream file) throws IOException {
     return Packed.unpack(file);
   }
 
   /**
-   * The entries of a file.
+   * Opens a file's entries.
    *
-   * @param file its bytes, packed or not; not closed
-   * @param name its name, which may say what it is; empty = it has none
-   * @throws FileFormatException if it is nothing that can be read so
+   * @param file the content, optionally gzipped; not closed
+   * @param name the file name, as a format hint; may be empty
+   * @throws FileFormatException if the file cannot be read with these settings
    */
   public Entries open(InputStream file, String name) throws IOException {
     BufferedInputStream text =
@@ -102,7 +101,7 @@ public record EventFile(
         new QuotedRows(text, separator, 0), layout, columns, format.isEmpty() && separator == '\t');
   }
 
-  /** The first lines, which are read again. Does not wait for more than that takes. */
+  /** Peeks at the first lines, without blocking for further input. */
   private static String beginning(BufferedInputStream text) throws IOException {
     byte[] bytes = new byte[BEGINNING_BYTES];
     int count = 0;

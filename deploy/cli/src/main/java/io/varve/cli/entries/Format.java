@@ -9,17 +9,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** How a file holds its entries. */
+/** Import file formats. */
 public enum Format {
   /** One JSON value a line. */
   JSONL,
-  /** JSON values that are not one a line, or in an array. */
+  /** A JSON array, or JSON values that span lines. */
   JSON,
-  /** Cells between commas, semicolons, bars or tabs. */
+  /** Cells separated by commas, semicolons, pipes or tabs. */
   CSV,
-  /** Cells between tabs. */
+  /** Tab-separated cells. */
   TSV,
-  /** Cells between tabs, or JSON, with the backslashes of PostgreSQL's COPY and of MySQL. */
+  /** Tab-separated cells or JSON, backslash-escaped by PostgreSQL's COPY or MySQL. */
   TEXT;
 
   private static final Pattern SQL =
@@ -28,7 +28,6 @@ public enum Format {
 
   private static final JsonFactory PARSER = new JsonFactory();
 
-  /** The format of that name. */
   public static Optional<Format> named(String name) {
     for (Format format : values()) {
       if (format.toString().equals(name.toLowerCase(Locale.ROOT))) {
@@ -44,11 +43,11 @@ public enum Format {
   }
 
   /**
-   * What a text seems to be.
+   * Detects a file's format.
    *
-   * @param fileName the name of its file; empty = it has none
-   * @param beginning its first lines
-   * @throws FileFormatException if it is something that holds events in another way
+   * @param fileName may be empty
+   * @param beginning the file's first lines
+   * @throws FileFormatException if the format is recognized but unsupported
    */
   static Format of(String fileName, String beginning) throws FileFormatException {
     String text = beginning.stripLeading();
@@ -74,8 +73,8 @@ public enum Format {
   }
 
   /**
-   * Whether the first line is the beginning of a value, and the next goes on with it. A line of
-   * JSON Lines that was cut is followed by one that begins like every other.
+   * Whether the first value continues on the second line. In JSON Lines, by contrast, a truncated
+   * line is followed by a new object.
    */
   private static boolean overSeveralLines(String text) {
     String first = firstLine(text);

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The names of a table's columns. Upper and lower case are the same, and a column without a name is
- * called after its place, such as {@code column 3}.
+ * A table's case-insensitive column names. An unnamed column is named by its index, such as {@code
+ * column 3}.
  */
 final class Header {
   /** As many as a spreadsheet can have. */
@@ -44,16 +44,15 @@ final class Header {
     return names.get(column);
   }
 
-  /** A column by its name. */
   OptionalInt find(String name) {
     Integer place = places.get(name);
     return place == null ? OptionalInt.empty() : OptionalInt.of(place);
   }
 
   /**
-   * A column that must be there.
+   * Returns the index of a required column.
    *
-   * @param flag who names it
+   * @param flag the option to name in the error
    */
   int get(String name, String flag) throws FileFormatException {
     return find(name)
@@ -63,7 +62,7 @@ final class Header {
                     flag + ": there is no column '" + name + "'; there " + this));
   }
 
-  /** The names in a sentence. */
+  /** Lists the names for an error message, after "there". */
   @Override
   public String toString() {
     String all =

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes events of the JSON of one entry: an event of Varve, one of another store, or a row whose
- * fields the flags name. Not thread-safe.
+ * Converts JSON entries to events. An entry is a Varve event, another system's event, or a row
+ * mapped by flags. Not thread-safe.
  */
 final class JsonEvents {
   private static final Set<String> NAMES =
@@ -34,9 +34,10 @@ final class JsonEvents {
   private @Nullable JsonRows rows;
 
   /**
-   * @param recordedAsOccurred whether an event that says when it was recorded, and not when it
-   *     occurred, occurred then
-   * @param literally whether a payload that is a string is meant so, whatever it holds
+   * Creates a converter.
+   *
+   * @param recordedAsOccurred whether a missing occurred time defaults to the recorded time
+   * @param literally whether to accept a string payload even if it contains JSON
    */
   JsonEvents(Columns columns, boolean recordedAsOccurred, boolean literally) {
     this.columns = columns;
@@ -49,7 +50,7 @@ final class JsonEvents {
     return json.startsWith("{\"position\":") && json.contains("\"recorded\":");
   }
 
-  /** What an entry says. To be called for every entry, in order. */
+  /** Returns an entry's lazily parsed content. Must be called for every entry, in order. */
   Entry.Content content(Supplier<String> json) {
     if (first == null) {
       first = json;
@@ -72,7 +73,7 @@ final class JsonEvents {
       try {
         return Optional.of(own(EventJson.read(json), json));
       } catch (JsonSyntaxException another) {
-        // It is looked at more closely.
+        // Try the other formats below.
       }
     }
     Map<String, Cell> fields = JsonFields.of(json);
@@ -115,7 +116,7 @@ final class JsonEvents {
     return rows;
   }
 
-  /** An event of Varve as databases write it, in the form that {@link EventJson} reads. */
+  /** Normalizes a Varve event exported by a database to the form that {@link EventJson} reads. */
   private String plain(Map<String, Cell> fields) {
     Map<String, Cell> plain = new LinkedHashMap<>();
     fields.forEach(
@@ -148,7 +149,7 @@ final class JsonEvents {
     return recorded(json).map(time -> event.toBuilder().occurred(time).build()).orElse(event);
   }
 
-  /** So a database writes a column of text that holds JSON. */
+  /** Databases export a text column that holds JSON as such a string. */
   private static void refuseJsonInString(Bytes value, String field) {
     if (!value.isEmpty()
         && value.asByteBuffer().get() == '"'

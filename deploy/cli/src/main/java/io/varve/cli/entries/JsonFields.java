@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** Takes JSON apart one level deep. Numbers keep their digits. */
+/** Parses JSON one level deep, preserving the exact text of numbers. */
 final class JsonFields {
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -55,7 +55,7 @@ final class JsonFields {
     }
   }
 
-  /** One object of these fields. */
+  /** Serializes the fields as one object. */
   static String write(Map<String, Cell> fields) {
     return Json.object(
         out -> {
@@ -99,7 +99,7 @@ final class JsonFields {
         : new Cell(token == JsonToken.VALUE_STRING ? Cell.Kind.TEXT : Cell.Kind.JSON, in.getText());
   }
 
-  /** In the words that all other mistakes in JSON have. */
+  /** Reparses to get a message consistent with other JSON syntax errors. */
   private static String mistake(String json, IOException e) {
     try {
       String unused = Json.compact(json);

@@ -7,8 +7,8 @@ import java.io.StringWriter;
 import java.util.Optional;
 
 /**
- * JSON Lines: every line is an entry, and its number the line's. Blank lines hold nothing, and
- * those at the end are no entries.
+ * Reads JSON Lines; entry numbers are line numbers. Blank lines are empty entries, except that
+ * trailing ones are ignored.
  */
 final class JsonLines implements Entries {
   private final LineReader lines;
@@ -16,7 +16,7 @@ final class JsonLines implements Entries {
   private long given;
   private Optional<LineReader.Line> read = Optional.empty();
 
-  /** Whether it is not known yet that backslashes are JSON's own. */
+  /** True until the backslashes are known to be plain JSON escapes. */
   private boolean mayBeEscaped;
 
   JsonLines(InputStream utf8, JsonEvents events, boolean mayBeEscaped) {
@@ -51,8 +51,8 @@ final class JsonLines implements Entries {
   }
 
   /**
-   * PostgreSQL's COPY and MySQL's batch mode double every backslash, and what comes of it is often
-   * JSON too: a line feed would land as a backslash and an n.
+   * PostgreSQL's COPY and MySQL's batch mode double every backslash. The result is often valid
+   * JSON, but a newline would be imported as a backslash and an n.
    */
   private void refuseIfEscaped(LineReader.Line line) throws IOException {
     String text = line.text();

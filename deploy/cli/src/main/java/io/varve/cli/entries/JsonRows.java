@@ -15,14 +15,13 @@ final class JsonRows {
   private final Set<String> firstNames;
 
   /**
-   * @param firstNames the fields of the file's first object: where another lacks one, it is absent,
-   *     and its name is not taken for text
+   * {@code firstNames} are the first object's fields. If a later object lacks one, the value is
+   * absent; the name is not treated as literal text.
    */
   JsonRows(Set<String> firstNames) {
     this.firstNames = firstNames;
   }
 
-  /** The whole event of an object. */
   NewEvent event(Map<String, Cell> fields, Columns columns) {
     Map<String, Cell> row = row(fields);
     List<Cell> cells = List.copyOf(row.values());
@@ -53,9 +52,7 @@ final class JsonRows {
     return row;
   }
 
-  /**
-   * Refuses an object with a field whose name was taken for text, since the first object lacks it.
-   */
+  /** Rejects a field whose name was treated as literal text because the first object lacks it. */
   void requireKnown(Map<String, Cell> fields, Columns said) {
     Stream.concat(
             Stream.of(said.source(), said.type(), said.key(), said.id()).flatMap(Optional::stream),

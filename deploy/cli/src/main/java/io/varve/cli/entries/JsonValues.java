@@ -7,10 +7,7 @@ import java.io.Reader;
 import java.io.StringWriter;
 import java.util.Optional;
 
-/**
- * JSON whose values are not one a line: an array's elements are entries, and so are values that
- * stand one after the other.
- */
+/** Reads entries from a JSON array or from concatenated JSON values. */
 final class JsonValues implements Entries {
   private final JsonValueReader values;
   private final JsonEvents events;
@@ -54,7 +51,7 @@ final class JsonValues implements Entries {
             }));
   }
 
-  /** Keeps no more than any log accepts. */
+  /** A buffer that discards input beyond the size limit. */
   private static final class Text extends StringWriter {
     private boolean tooLong;
 

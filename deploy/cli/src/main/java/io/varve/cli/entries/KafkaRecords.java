@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Kafka's records as {@code kcat -J} prints them. Where each was, and its headers, become metadata.
+ * Reads Kafka records from {@code kcat -J}. Topic, partition, offset and headers become metadata.
  */
 final class KafkaRecords implements OtherStore {
 
@@ -62,7 +62,7 @@ final class KafkaRecords implements OtherStore {
         : millis.text().equals("-1") ? Cell.ABSENT : millis;
   }
 
-  /** kcat writes names and values in turn. A name that stands several times gets an array. */
+  /** kcat alternates names and values. A repeated name gets an array of values. */
   private static Cell headers(Cell inTurn) {
     if (!inTurn.text().startsWith("[")) {
       return inTurn;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * KurrentDB's events, as its HTTP API and its Node.js client give them. Its own streams and event
- * types, which begin with {@code $}, are left out. Not thread-safe.
+ * Reads KurrentDB events from its HTTP API or Node.js client. Skips system streams and event types,
+ * which begin with {@code $}. Not thread-safe.
  */
 final class KurrentEvents implements OtherStore {
   private String lastStream = "";
@@ -34,7 +34,7 @@ final class KurrentEvents implements OtherStore {
             || (fields.containsKey("type") && fields.containsKey("revision")));
   }
 
-  /** The client gives each event within an object that also has the link to it. */
+  /** The client wraps each event in an object that also holds its link. */
   private static boolean isResolved(Map<String, Cell> fields) {
     String event = fields.getOrDefault("event", Cell.ABSENT).text();
     return event.startsWith("{") && JsonFields.isJson(event) && isEvent(JsonFields.of(event));
@@ -43,7 +43,7 @@ final class KurrentEvents implements OtherStore {
   @Override
   public Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said) {
     if (isResolved(fields)) {
-      // An event that a link has led to stands in its own stream too.
+      // Skip linked events: they also appear in their own stream.
       return first(fields, "link").isAbsent()
           ? read(JsonFields.of(fields.get("event").text()), rows, said)
           : Optional.empty();

@@ -4,14 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a table does not say of itself.
+ * Table settings given by flags.
  *
- * @param names the names of its columns; empty = its first row has them
- * @param nullText the cell that stands for no value; empty text = none does; empty = it is not said
+ * @param names the column names; empty = use the first row
+ * @param nullText the cell text that means null; empty string = none; absent = unspecified
  */
 public record Layout(List<String> names, Optional<String> nullText) {
 
-  /** Nothing is said. */
   public static final Layout NONE = new Layout(List.of(), Optional.empty());
 
   public Layout {

@@ -8,10 +8,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/**
- * The lines of a file, counted from 1, each in memory only while it is looked at. What is wrong
- * with one line is told of that line. Not thread-safe.
- */
+/** Streams a file's lines. Encoding and length errors are reported per line. Not thread-safe. */
 final class LineReader {
 
   /** Longer lines are not kept: no log accepts such an event. */
@@ -30,13 +27,13 @@ final class LineReader {
   /**
    * One line.
    *
-   * @param number which, from 1
-   * @param text the line without its end; empty when {@code mistake} is not
-   * @param mistake why it cannot be read as text; empty = it can
+   * @param number the line number, from 1
+   * @param text the line without its newline; empty on error
+   * @param mistake why the line is unreadable; empty if it is valid
    */
   record Line(long number, String text, String mistake) {}
 
-  /** The next line; empty at the end. A newline ends a line: behind the last one there is none. */
+  /** Returns the next line; empty at the end. A final newline does not start another line. */
   Optional<Line> next() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     boolean tooLong = false;
@@ -76,7 +73,7 @@ final class LineReader {
     }
   }
 
-  /** Whether there is more to look at. */
+  /** Refills the buffer if needed; returns false at the end of input. */
   private boolean fill() throws IOException {
     if (next < limit) {
       return true;

@@ -6,21 +6,20 @@ import io.varve.client.json.Json;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the events of another system, which its fields give away. */
+/** Reads another system's events, which are recognized by their fields. */
 interface OtherStore {
 
-  /** What its events are called, for people. */
+  /** The name for these events in messages. */
   String name();
 
-  /** Whether a JSON object is one of its events. */
   boolean recognises(Map<String, Cell> fields);
 
   /**
-   * The event; empty if it is the other system's own business.
+   * Converts an event; empty if it is internal to the other system.
    *
-   * @param fields may be changed
-   * @param said parts that flags name in place of the usual ones
-   * @throws EntryException if it cannot be read
+   * @param fields may be modified
+   * @param said mappings from flags, which override the defaults
+   * @throws EntryException if the event is invalid
    */
   Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said);
 

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.GZIPInputStream;
 
-/** What a file's first bytes, a character each, say about how it is packed. */
+/** Compression and archive formats, with their magic bytes (one character per byte). */
 enum Packed {
   GZIP("", "\u001f\u008b"),
   ZIP(
@@ -28,9 +28,9 @@ enum Packed {
   }
 
   /**
-   * The content, unpacked if it is packed with gzip.
+   * Decompresses the stream if it is gzipped.
    *
-   * @throws FileFormatException if it is packed otherwise; the message says what to do
+   * @throws FileFormatException for the other formats; the message suggests a fix
    */
   static InputStream unpack(InputStream in) throws IOException {
     BufferedInputStream all = new BufferedInputStream(in);
@@ -62,8 +62,8 @@ enum Packed {
   }
 
   /**
-   * Never says that nothing is there: a GZIPInputStream would take that for the end, and lose the
-   * further parts of a file that a slow pipe brings.
+   * Always reports available bytes. GZIPInputStream treats 0 as the end, and would lose later gzip
+   * members arriving through a slow pipe.
    */
   private static final class Patient extends FilterInputStream {
     Patient(InputStream in) {

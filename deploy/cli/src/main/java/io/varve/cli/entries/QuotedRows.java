@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** CSV and TSV: a cell that holds a separator or a line feed stands in double quotes. */
+/** Reads CSV and TSV, where cells that contain a separator or newline are double-quoted. */
 final class QuotedRows implements TableRow.Reader {
   private static final CsvFactory CSV =
       CsvFactory.builder()
@@ -20,9 +20,7 @@ final class QuotedRows implements TableRow.Reader {
   private final int skippedLines;
   private long line;
 
-  /**
-   * @param skippedLines how many lines stood before the text
-   */
+  /** {@code skippedLines} is the number of lines already consumed. */
   QuotedRows(InputStream utf8, char separator, int skippedLines) throws IOException {
     this.in = CSV.createParser(Decoded.reader(utf8));
     this.in.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Makes of a row all of an event but its payload and metadata. */
+/** Maps a row to all event fields except payload and metadata. */
 final class RowLabels {
   private static final List<String> TIMES = List.of("occurred", "time", "timestamp");
 
@@ -35,7 +35,7 @@ final class RowLabels {
     this.type = required(columns.type(), "type");
     this.time = time(columns.time());
     this.key = part(columns.key(), "key");
-    // Elsewhere a column 'id' is part of the payload.
+    // Otherwise a column 'id' is part of the payload.
     this.id =
         columns.id().isPresent() || RowPayloads.isBesideData(header, columns)
             ? part(columns.id(), "id")
@@ -46,7 +46,7 @@ final class RowLabels {
     this.times = new Times(columns.zone());
   }
 
-  /** The columns that are a part as a whole. */
+  /** Returns the columns mapped directly to an event field. */
   Set<Integer> taken() {
     Set<Integer> parts = new HashSet<>();
     Stream.of(Optional.of(source), Optional.of(type), time, key, id)
@@ -56,9 +56,9 @@ final class RowLabels {
   }
 
   /**
-   * The event of a row that has as many cells as the header.
+   * Converts a row that has as many cells as the header.
    *
-   * @throws EntryException if it is none
+   * @throws EntryException if the row is invalid
    */
   NewEvent.Builder read(List<Cell> row) {
     NewEvent.Builder event =

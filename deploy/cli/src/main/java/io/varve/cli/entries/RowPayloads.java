@@ -13,15 +13,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Makes an event's payload and metadata of a row. Not thread-safe. */
+/** Maps a row to an event's payload and metadata. Not thread-safe. */
 final class RowPayloads {
   private static final String DATA = "data";
 
-  /** As JSON writes numbers. */
+  /** JSON number syntax. */
   private static final Pattern NUMBER =
       Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?");
 
-  /** As PostgreSQL writes bytes. */
+  /** PostgreSQL's hex format for bytea. */
   private static final Pattern BYTEA = Pattern.compile("\\\\x[0-9a-f]+");
 
   private final Header header;
@@ -33,8 +33,10 @@ final class RowPayloads {
   private final Map<String, Boolean> holdsJson;
 
   /**
-   * @param taken the columns that are other parts of the event
-   * @param holdsJson what the first value of a column has shown; kept for the whole file
+   * Resolves the payload and metadata columns.
+   *
+   * @param taken columns used for other event fields
+   * @param holdsJson whether each column's first value looked like JSON; shared across the file
    * @throws FileFormatException if columns are missing
    */
   RowPayloads(Header header, Columns columns, Set<Integer> taken, Map<String, Boolean> holdsJson)
@@ -53,18 +55,15 @@ final class RowPayloads {
     this.texts = named(said.texts(), "--text-columns");
   }
 
-  /**
-   * Whether the column 'data' is the payload by its name, so that 'id' and 'metadata' cannot be in
-   * it.
-   */
+  /** Whether the column 'data' is the payload by default, which excludes 'id' and 'metadata'. */
   static boolean isBesideData(Header header, Columns columns) {
     return columns.payload().data().isEmpty() && header.find(DATA).isPresent();
   }
 
   /**
-   * Gives an event what a row has for it.
+   * Sets the event's payload and metadata.
    *
-   * @throws EntryException if that cannot be read
+   * @throws EntryException if either is invalid
    */
   NewEvent.Builder addTo(NewEvent.Builder event, List<Cell> row) {
     if (metadata.isPresent() && !row.get(metadata.getAsInt()).text().isEmpty()) {
@@ -79,7 +78,7 @@ final class RowPayloads {
             : object(row));
   }
 
-  /** A column of JSON alone is the payload as it is. Its first value says whether it is one. */
+  /** Whether a sole payload column is used unwrapped. By default its first value decides. */
   private boolean isPayloadItself(int column, List<Cell> row) {
     String name = header.name(column);
     if (texts.contains(column)) {
@@ -97,7 +96,7 @@ final class RowPayloads {
               + name
               + ", 'UTF8'), or name it in --text-columns");
     }
-    // Also JSON that is broken: it must not land as text.
+    // Malformed JSON counts too: it must not be imported as text.
     boolean first = holdsJson.computeIfAbsent(name, any -> cell.isBracketed());
     if (!first && cell.holdsStructure()) {
       throw undeclared(name);
@@ -171,7 +170,7 @@ final class RowPayloads {
     return columns;
   }
 
-  /** The columns that are no part of their own. */
+  /** Returns the columns not used for other event fields. */
   private List<Integer> others(Set<Integer> taken) throws FileFormatException {
     List<Integer> others =
         IntStream.range(0, header.size())

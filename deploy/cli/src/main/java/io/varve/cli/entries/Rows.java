@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A table of text. Rows without a filled cell, which spreadsheets leave behind, are no entries. */
+/** Reads a table's rows as entries, ignoring the empty rows that spreadsheets leave. */
 final class Rows implements Entries {
   private static final Set<String> NULLS = Set.of("NULL", "\\N");
   private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\nrt0]|\\\\$");
 
-  /** Around its tables, psql draws a line below the header, and counts the rows. */
+  /** The header rule and row count in psql's aligned output. */
   private static final Pattern DECORATION = Pattern.compile("-+(\\+-+)+|\\(\\d+ rows?\\)");
 
   private final TableRow.Reader rows;
@@ -27,8 +27,8 @@ final class Rows implements Entries {
   /**
    * Reads the header.
    *
-   * @param mayBeEscaped whether it is only a guess that backslashes stand for themselves
-   * @throws FileFormatException if the columns make no event
+   * @param mayBeEscaped whether the format was guessed, so that backslashes may be escapes
+   * @throws FileFormatException if the columns cannot be mapped to an event
    */
   Rows(TableRow.Reader rows, Layout layout, Columns columns, boolean mayBeEscaped)
       throws IOException {
@@ -108,7 +108,7 @@ final class Rows implements Entries {
     return nullText.equals(Optional.of(text)) ? Cell.ABSENT : Cell.of(Decoded.require(text));
   }
 
-  /** A row that was cut or whose cells hold separators must not land in the wrong columns. */
+  /** Rejects rows whose cells would be misaligned by truncation or unquoted separators. */
   private void requireWhole(TableRow row) {
     if (row.count() == 1 && columns > 1 && DECORATION.matcher(row.cells().get(0)).matches()) {
       throw EntryException.ambiguous(

@@ -2,13 +2,13 @@ package io.varve.cli.entries;
 
 import java.util.Optional;
 
-/** What stands between the cells of a table. */
+/** Detects a table's cell separator. */
 final class Separator {
   private static final char[] KNOWN = {',', ';', '\t', '|'};
 
   private Separator() {}
 
-  /** The one that a header has most of, outside of quotes; empty = it has none. */
+  /** Returns the header's most frequent unquoted separator, if any. */
   static Optional<Character> in(String header) {
     Optional<Character> best = Optional.empty();
     long most = 0;

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The cells of one row as they are read. Keeps no more of them than an event could be made of. */
+/** Collects one row's cells, discarding those beyond the column and size limits. */
 final class TableRow {
 
   /** Splits a table into rows. */
   interface Reader {
     /**
-     * The next row; empty at the end.
+     * Returns the next row; empty at the end.
      *
-     * @throws FileFormatException if this row and the next cannot be told apart
+     * @throws FileFormatException if the row's end cannot be found
      */
     Optional<TableRow> next() throws IOException;
   }
@@ -24,7 +24,7 @@ final class TableRow {
   private long filled;
   private long characters;
 
-  /** One that begins on this line, from 1. */
+  /** Starts a row at the given line number, from 1. */
   TableRow(long line) {
     this.line = line;
   }
@@ -42,7 +42,7 @@ final class TableRow {
     return line;
   }
 
-  /** Those that were kept. */
+  /** Returns the cells within the limits. */
   List<String> cells() {
     return cells;
   }

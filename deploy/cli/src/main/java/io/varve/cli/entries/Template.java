@@ -6,7 +6,7 @@ import java.util.OptionalInt;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Text made of a row's cells. */
+/** A text template filled from a row's cells. */
 final class Template {
   private static final Pattern COLUMN = Pattern.compile("\\{([^{}]*)\\}");
 
@@ -17,9 +17,9 @@ final class Template {
   }
 
   /**
-   * Text, or a column when there is one.
+   * Literal text or a column reference.
    *
-   * @param path the fields that lead to a value within the column's JSON
+   * @param path the field path within the column's JSON
    */
   private record Piece(String text, OptionalInt column, List<String> path) {
     static Piece text(String text) {
@@ -47,8 +47,8 @@ final class Template {
   }
 
   /**
-   * What a flag says: a column's name, or text with names in braces; {@code {payload.id}} reaches
-   * into a column of JSON.
+   * Parses a column name, or text with column names in braces. {@code {payload.id}} selects a field
+   * of a JSON column.
    *
    * @throws FileFormatException if there is no such column
    */
@@ -67,12 +67,12 @@ final class Template {
     return new Template(pieces);
   }
 
-  /** The column that this is, and nothing else. */
+  /** Returns the column if the template is a bare column name. */
   OptionalInt whole() {
     return pieces.size() == 1 ? pieces.get(0).column() : OptionalInt.empty();
   }
 
-  /** The text of a row; empty when a cell that it needs is. */
+  /** Fills in the template; returns an empty string if a referenced cell is empty. */
   String of(List<Cell> row) {
     StringBuilder text = new StringBuilder();
     for (Piece piece : pieces) {

@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Reads times as tables have them, and none that could mean two things. */
+/** Parses timestamps in tables, rejecting ambiguous ones. */
 final class Times {
   /** Databases leave out the minutes of an offset, and some its colon. */
   private static final DateTimeFormatter FORMAT =
@@ -36,17 +36,15 @@ final class Times {
 
   private final Optional<ZoneId> zone;
 
-  /**
-   * @param zone the zone of times that name none
-   */
+  /** {@code zone} applies to times without an offset. */
   Times(Optional<ZoneId> zone) {
     this.zone = zone;
   }
 
   /**
-   * A time.
+   * Parses a timestamp.
    *
-   * @throws EntryException if it cannot be told which it is
+   * @throws EntryException if it is malformed or ambiguous
    */
   Instant read(String text) {
     TemporalAccessor time;

@@ -1,4 +1,4 @@
-/** What files hold that may be events: lines, JSON values, rows. */
+/** Parses import files into entries: lines, JSON values or table rows. */
 @NullMarked
 package io.varve.cli.entries;
 

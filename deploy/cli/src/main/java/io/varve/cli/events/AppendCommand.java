@@ -196,7 +196,7 @@ public final class AppendCommand extends EventsCommand {
     return result instanceof AppendResult.Conflict ? ExitCode.CONFLICT : ExitCode.DONE;
   }
 
-  /** How to learn the truth: the same append again, by its id. */
+  /** Explains how to resolve an unknown outcome: retry with the same append id. */
   private static String hint(OutcomeUnknownException unknown) {
     return unknown
         .appendId()

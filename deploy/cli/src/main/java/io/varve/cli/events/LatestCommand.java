@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class LatestCommand extends EventsCommand {
 
-  /** How often it is noticed that nobody reads the output any more, in events. */
+  /** Events between checks for a closed standard output. */
   private static final int CHECK_EVERY = 1_000;
 
   @Parameters(paramLabel = "S", description = "The event source.")

@@ -13,26 +13,27 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A payload that somebody handed in, and what it is.
+ * A user-supplied payload.
  *
  * @param data the bytes to append
- * @param contentType their media type; empty = JSON, or nothing
+ * @param contentType the media type; empty = JSON or no payload
  */
 record Payload(Bytes data, String contentType) {
   private static final String BYTES = "application/octet-stream";
 
-  /** How JSON begins, and hardly anything else: not {@code [section]}, {@code [2026-11-21]}. */
+  /** Matches the start of JSON, but not {@code [section]} or {@code [2026-11-21]}. */
   private static final Pattern JSON_BEGINS = Pattern.compile("\\s*(\\{\\s*[\"'}]|\\[\\s*[\\[{\"])");
 
   private static final int BEGINNING_BYTES = 1_024;
 
   /**
-   * Takes a file's content. JSON becomes UTF-8 without a byte-order mark, and is otherwise as it
-   * stands; everything else stays as it is.
+   * Creates a payload from a file. JSON is converted to UTF-8 without a byte-order mark; nothing
+   * else is changed.
    *
-   * @param name whose content it is, for people
-   * @param contentType what it is; empty = what it seems to be
-   * @throws CommandException if it is meant to be JSON and is not; the message names the place
+   * @param name the file's name, for messages
+   * @param contentType the media type; empty = auto-detect
+   * @throws CommandException if the content should be JSON but is malformed; the message gives the
+   *     location
    */
   static Payload of(byte[] content, String name, String contentType) {
     if (!EventJson.isJson(contentType)) {
@@ -64,7 +65,7 @@ record Payload(Bytes data, String contentType) {
     String beginning =
         new String(
             content, 0, Math.min(content.length, BEGINNING_BYTES), StandardCharsets.ISO_8859_1);
-    // Of UTF-16 and marks, only what is ASCII counts.
+    // Drop byte-order marks and UTF-16's zero bytes.
     String ascii = beginning.replaceAll("[^\\x01-\\x7f]", "");
     return name.toLowerCase(Locale.ROOT).endsWith(".json")
         || JSON_BEGINS.matcher(ascii).lookingAt();

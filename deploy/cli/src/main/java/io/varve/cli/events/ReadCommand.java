@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve read}: events that exist now. */
+/** {@code varve read}: prints stored events. */
 @Command(
     name = "read",
     sortOptions = false,
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     })
 public final class ReadCommand extends EventsCommand {
 
-  /** How often it is noticed that nobody reads the output any more, in events. */
+  /** Events between checks for a closed standard output. */
   private static final int CHECK_EVERY = 1_000;
 
   @Mixin private EventSelection selection = new EventSelection();

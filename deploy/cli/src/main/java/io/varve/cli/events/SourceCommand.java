@@ -11,7 +11,7 @@ import io.varve.client.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve source}: where a source stands. */
+/** {@code varve source}: prints a source's version. */
 @Command(
     name = "source",
     sortOptions = false,

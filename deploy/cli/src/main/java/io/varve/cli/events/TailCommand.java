@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve tail}: events that exist and those to come. */
+/** {@code varve tail}: prints stored events and follows new ones. */
 @Command(
     name = "tail",
     sortOptions = false,
@@ -36,10 +36,10 @@ import picocli.CommandLine.Option;
     })
 public final class TailCommand extends EventsCommand {
 
-  /** With nothing new for this long, what was printed is made visible. */
+  /** Output is flushed after this long without an event. */
   private static final Duration QUIET = Duration.ofMillis(20);
 
-  /** How often it is noticed that nobody reads the output any more. */
+  /** Interval between checks for a closed standard output. */
   private static final Duration CHECK = Duration.ofSeconds(1);
 
   private static final String HEAD = "head";
@@ -122,7 +122,7 @@ public final class TailCommand extends EventsCommand {
         return;
       }
     } catch (NumberFormatException e) {
-      // Said below.
+      // Reported below.
     }
     throw new UsageException("--from is a position (1 or more) or 'head': " + from);
   }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 
-/** Reads what gateways answer. */
+/** Parses gateway responses. */
 public final class GatewayAnswers {
   private static final JsonMapper JSON = new JsonMapper();
   private static final int MAX_QUOTED = 500;
@@ -13,9 +13,9 @@ public final class GatewayAnswers {
   private GatewayAnswers() {}
 
   /**
-   * An answer's JSON.
+   * Parses the response body.
    *
-   * @throws GatewayException if it is none
+   * @throws GatewayException if it is not JSON
    */
   public static JsonNode json(HttpResponse<String> answer) {
     try {
@@ -25,7 +25,7 @@ public final class GatewayAnswers {
     }
   }
 
-  /** An answer that says no, with what it says. */
+  /** Converts an error response to an exception. */
   public static GatewayException refused(String what, HttpResponse<String> answer) {
     String said = answer.body();
     String code = "";
@@ -34,7 +34,7 @@ public final class GatewayAnswers {
       code = problem.path("code").asText();
       said = code + ": " + problem.path("detail").asText();
     } catch (IOException e) {
-      // Then it is no problem in JSON, and shown as it is.
+      // Not a JSON problem document: show the raw body.
     }
     return GatewayException.refused(
         what
@@ -45,7 +45,7 @@ public final class GatewayAnswers {
         code);
   }
 
-  /** What a failure says; some of the HTTP client's say nothing but their class. */
+  /** Returns the message, or the class name for HTTP client exceptions that have none. */
   public static String said(Throwable failure) {
     return failure.getMessage() == null ? failure.toString() : failure.getMessage();
   }

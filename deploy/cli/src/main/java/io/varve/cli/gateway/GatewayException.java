@@ -1,6 +1,6 @@
 package io.varve.cli.gateway;
 
-/** A gateway that is of no use to us: it does not answer, or says no. */
+/** A gateway was unreachable or refused a request. */
 public final class GatewayException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,21 +13,20 @@ public final class GatewayException extends RuntimeException {
     this.code = code;
   }
 
-  /** It said no, or something that does not do. */
+  /** Reports a refusal or an unusable response. */
   public static GatewayException refused(String message) {
     return refused(message, "");
   }
 
   /**
-   * It said no.
+   * Reports a refusal.
    *
-   * @param code the problem's code, e.g. {@code CLIENT_UNKNOWN}; empty when it named none
+   * @param code the problem code, e.g. {@code CLIENT_UNKNOWN}; empty if none
    */
   static GatewayException refused(String message, String code) {
     return new GatewayException(message, true, code);
   }
 
-  /** It said nothing. */
   public static GatewayException unavailable(String message) {
     return new GatewayException(message, false, "");
   }

@@ -15,17 +15,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** How a gateway finds out who its clients are. Thread-safe. */
+/** A client for a gateway's identity endpoints. Thread-safe. */
 public final class GatewayIdentity {
   private final HttpClient http;
   private final URI gateway;
   private final Duration deadline;
 
   /**
-   * That of one gateway.
+   * Creates a client.
    *
-   * @param gateway its address, without a path
-   * @param deadline how long a request may take
+   * @param gateway the URL, without a path
+   * @param deadline timeout per request
    */
   public GatewayIdentity(HttpClient http, URI gateway, Duration deadline) {
     this.http = http;
@@ -34,9 +34,9 @@ public final class GatewayIdentity {
   }
 
   /**
-   * Whether it asks for keys; one in open mode takes any token, and none.
+   * Whether the gateway requires client keys. In open mode it accepts any token, or none.
    *
-   * @throws GatewayException if it does not answer, or is none
+   * @throws GatewayException if the server is unreachable or not a gateway
    */
   public boolean asksForKeys() throws InterruptedException {
     HttpRequest request =
@@ -59,8 +59,8 @@ public final class GatewayIdentity {
   }
 
   /**
-   * Gets a token for whoever has a key. The future fails with a {@link GatewayException} if the
-   * gateway gives none, and with an {@link IOException} if it does not answer.
+   * Obtains a token for a key. The future fails with {@link GatewayException} if the gateway
+   * refuses, and with {@link IOException} if it does not respond.
    */
   public CompletableFuture<GatewayToken> token(ClientKeyPair key) {
     String jwk = key.publicKey().toJwk();

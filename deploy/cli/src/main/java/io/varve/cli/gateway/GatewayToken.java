@@ -4,11 +4,11 @@ import io.varve.gateway.identity.Grants;
 import java.time.Instant;
 
 /**
- * What a gateway lets a client in with.
+ * A token issued by a gateway.
  *
- * @param clientId whom
+ * @param clientId the token's holder
  * @param text the token, for {@code Authorization: Bearer}
- * @param expires until when it is good, by the gateway's clock
+ * @param expires the expiry, by the gateway's clock
  * @param grants what the client may read and append to
  */
 public record GatewayToken(String clientId, String text, Instant expires, Grants grants) {}

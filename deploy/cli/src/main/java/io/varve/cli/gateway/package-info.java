@@ -1,4 +1,4 @@
-/** Speaking to gateways over HTTP: how they answer, and how a client of theirs gets a token. */
+/** HTTP client support for gateways: response parsing and token exchange. */
 @NullMarked
 package io.varve.cli.gateway;
 

@@ -31,7 +31,7 @@ public final class GroupDeleteCommand extends OneGroupCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    // Refuses a name that is mistyped.
+    // Fails if the group does not exist.
     GroupStatus status = groups(client).describe(name());
     if (!yes) {
       throw CommandException.refused(

@@ -12,7 +12,7 @@ import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve group describe}: how a group stands. */
+/** {@code varve group describe}: prints a group's status. */
 @Command(
     name = "describe",
     sortOptions = false,

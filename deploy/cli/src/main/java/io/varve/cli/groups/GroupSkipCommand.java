@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve group skip}: gives up the event at which a source is parked. */
+/** {@code varve group skip}: skips the event at which a source is parked. */
 @Command(
     name = "skip",
     sortOptions = false,
@@ -70,7 +70,7 @@ public final class GroupSkipCommand extends OneGroupCommand {
               + parked.error()
               + ". Nothing was done: add --yes");
     }
-    // False only if an earlier attempt of this call, or somebody else, was first.
+    // False only if an earlier attempt or another caller already skipped the event.
     boolean unused = groups(client).skip(name(), source, upTo);
     return told(
         output,

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Groups, for people. */
+/** Formats consumer groups as text. */
 final class GroupText {
   private GroupText() {}
 
@@ -27,7 +27,6 @@ final class GroupText {
         : span.toMillis() + "ms";
   }
 
-  /** How many events wait. */
   static String waiting(GroupStatus status) {
     return (status.atLeast() ? "at least " : "") + Counts.of(status.waiting(), "waiting event");
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** A command about one group, of a log or of a prefix of logs. */
+/** Base class for commands on one group, which belongs to a log or a log prefix. */
 abstract class OneGroupCommand extends EventsCommand {
   @Parameters(index = "0", paramLabel = "NAME", description = "The group.")
   private String name = "";
@@ -34,7 +34,7 @@ abstract class OneGroupCommand extends EventsCommand {
     return name;
   }
 
-  /** The groups among which it is. */
+  /** Returns the groups API for the selected log or prefix. */
   final Groups groups(VarveClient client) {
     if (logPrefix == null) {
       return client.groups();
@@ -50,7 +50,7 @@ abstract class OneGroupCommand extends EventsCommand {
     return logPrefix != null;
   }
 
-  /** Prints what became of the group, with further fields. */
+  /** Prints the outcome, with additional JSON fields. */
   final ExitCode told(Output output, String outcome, Json.Writing further, String people) {
     output.result(
         out -> {

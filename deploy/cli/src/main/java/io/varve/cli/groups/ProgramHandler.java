@@ -44,9 +44,9 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
           new ThreadFactoryBuilder().setDaemon(true).setNameFormat("varve-program-%d").build());
 
   /**
-   * Runs nothing yet.
+   * Checks that the program is executable.
    *
-   * @throws CommandException if there is no such program, which would park every source
+   * @throws CommandException if it is not, which would park every source
    */
   ProgramHandler(List<String> command, String group, Duration timeToAnswer, Console console) {
     String program = command.get(0);
@@ -61,7 +61,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     }
     this.command = List.copyOf(command);
     this.group = group;
-    // It is ended before its event can go to another consumer.
+    // Kill the program before its event can be redelivered to another consumer.
     this.limit =
         timeToAnswer.minus(
             Collections.min(List.of(timeToAnswer.dividedBy(10), Duration.ofSeconds(1))));
@@ -127,7 +127,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
     try (OutputStream in = process.getOutputStream()) {
       in.write((EventJson.write(event) + "\n").getBytes(StandardCharsets.UTF_8));
     } catch (IOException e) {
-      // The program need not read it: its exit code counts.
+      // The program need not read its input; only the exit code counts.
     }
   }
 
@@ -143,7 +143,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
         end = end.substring(Math.max(0, end.length() - ERROR_CHARACTERS));
       }
     } catch (IOException e) {
-      // The program was ended.
+      // The program was killed.
     }
     return end;
   }

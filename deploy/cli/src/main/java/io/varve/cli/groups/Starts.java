@@ -5,7 +5,7 @@ import io.varve.client.GroupStart;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 
-/** Reads where a group begins. */
+/** Parses a group's start position. */
 final class Starts {
   static final String LABEL = "first|head|POSITION|TIME";
 

@@ -21,10 +21,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load of appends. A conditional one expects the newest version that any answer has told of, so
- * slots that share a source conflict.
+ * The append benchmark. A conditional append expects the version from the latest response for its
+ * source, so slots that share a source conflict.
  *
- * <p>Before measuring, every source gets its first event, so that conditions name existing ones.
+ * <p>Every source gets a first event before measuring, so conditions refer to existing sources.
  */
 public final class AppendBench {
 
@@ -43,18 +43,18 @@ public final class AppendBench {
   private Optional<Deliveries> deliveries = Optional.empty();
 
   /**
-   * What to do.
+   * Benchmark parameters.
    *
-   * @param inFlight slots, each with one append under way
-   * @param payloadBytes of each event's payload, random, at least
-   * @param mostPayloadBytes and at most; every size between is as likely
-   * @param json the payload of every event, instead of random ones
-   * @param tags of each event
-   * @param eventsPerAppend events of one append, all to one source
-   * @param conditionalShare of the appends that expect their source's exact version, 0 to 1
-   * @param sources in all; if slots own theirs, at least one for each
-   * @param subscribers how many follow the log meanwhile
-   * @param run tells the sources of this run from those of others
+   * @param inFlight slots, each with one append in flight
+   * @param payloadBytes minimum size of a random payload
+   * @param mostPayloadBytes maximum size; sizes are uniformly distributed
+   * @param json a fixed payload to use instead
+   * @param tags tags per event
+   * @param eventsPerAppend events per append, all to one source
+   * @param conditionalShare fraction of appends that expect an exact version, 0 to 1
+   * @param sources total sources; at least one per slot if slots own them
+   * @param subscribers concurrent subscriptions
+   * @param run a unique id for this run's source names
    */
   public record Plan(
       int inFlight,
@@ -84,12 +84,11 @@ public final class AppendBench {
   }
 
   /**
-   * Runs it.
+   * Runs the benchmark.
    *
-   * @param logs the sources are dealt out to these in turn
-   * @param following makes the subscribers' client, if there are any; it is closed here
-   * @throws InterruptedException if the thread was interrupted; what is under way runs out by
-   *     itself
+   * @param logs sources are assigned to these round-robin
+   * @param following creates the subscribers' client if needed; this method closes it
+   * @throws InterruptedException if interrupted; in-flight appends are left to finish
    */
   public static LoadResult run(List<VarveClient> logs, Supplier<VarveClient> following, Plan plan)
       throws InterruptedException {
@@ -165,7 +164,7 @@ public final class AppendBench {
               .whenComplete((result, failure) -> answer(slot, source, name, result));
     }
 
-    /** Without a result it failed. */
+    /** A null result means that the append failed. */
     private void answer(Slots.Slot slot, int source, String name, @Nullable AppendResult result) {
       if (result instanceof Appended appended) {
         deliveries.ifPresent(subscribers -> subscribers.acknowledged(appended));
@@ -183,7 +182,9 @@ public final class AppendBench {
       }
     }
 
-    /** After a failure nobody knows the version: asks until there is an answer. */
+    /**
+     * Rereads the source's version, which is unknown after a failure, retrying until it succeeds.
+     */
     private void recover(Slots.Slot slot, int source) {
       if (slot.isStopped()) {
         slot.done();

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Subscribers to a load's events, and how long after its acknowledgement each event reaches each of
- * them. One that is there first counts as 0. Thread-safe.
+ * Measures the latency from each event's acknowledgement to its delivery to each subscriber. A
+ * delivery before the acknowledgement counts as 0. Thread-safe.
  */
 final class Deliveries implements AutoCloseable {
-  /** A subscriber that is further behind counts errors. */
+  /** Deliveries that lag by more positions than this count as errors. */
   private static final int REMEMBERED = 1 << 20;
 
   private final AtomicLongArray positions = new AtomicLongArray(REMEMBERED);

@@ -13,9 +13,9 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Follows a stream of a gateway and measures how late events are: from the time the leader recorded
- * until they are here, by the clocks of both. A stream that ends is opened again behind the last
- * event; one that ends unasked, or an event out of turn, is an error.
+ * Follows a gateway stream and measures latency from the recorded time (leader's clock) to arrival
+ * (local clock). A closed stream is reopened after the last event. Unannounced closes and
+ * out-of-order events count as errors.
  */
 final class Follower {
   private static final long PAUSE_MILLIS = 50;
@@ -35,7 +35,7 @@ final class Follower {
   private final Meter meter;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
 
-  /** The newest position the stream has told of; until then nothing but what comes. */
+  /** The resume position: the last id received, initially the head. */
   private volatile String after = "head";
 
   private volatile long position;
@@ -57,14 +57,13 @@ final class Follower {
   /**
    * Opens the stream.
    *
-   * @return completes when nothing that comes will be missed; fails if the stream cannot be opened
+   * @return completes once the stream has caught up; fails if it cannot be opened
    */
   CompletableFuture<Void> start() {
     open();
     return caughtUp;
   }
 
-  /** Ends it. */
   void stop() {
     stopped = true;
     reading.cancel();
@@ -170,10 +169,10 @@ final class Follower {
     }
 
     private void event() {
-      // Behind it stands only what this load has named: it cannot be within a payload.
+      // The last match cannot be in a payload: only values set by this benchmark follow it.
       int from = data.lastIndexOf(RECORDED) + RECORDED.length();
       String time = data.substring(from, data.indexOf('"', from));
-      // The events of an entry share their time, and parsing it costs more than all the rest.
+      // Events of one Raft entry share a timestamp, and parsing it dominates the cost.
       if (!time.equals(recordedText)) {
         recordedText = time;
         recorded = Instant.parse(time);
@@ -186,7 +185,7 @@ final class Follower {
       position = next;
     }
 
-    /** Counted where the exchange fails. */
+    /** The error is counted when the request's future fails. */
     @Override
     public void onError(Throwable failure) {}
 

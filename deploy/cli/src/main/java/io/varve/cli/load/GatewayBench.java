@@ -20,15 +20,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load of pushes over HTTP: every slot is a client of its own with a buffer, has exactly one run
- * under way, and sends the same run again until it has landed. Latency is from issue to answer.
- * Meanwhile followers receive every event, each over a stream of its own.
+ * The HTTP push benchmark. Each slot is a client with its own buffer and one push in flight, which
+ * it retries until it lands. Latency is from request to response. Each follower receives every
+ * event on its own stream.
  */
 public final class GatewayBench {
 
   private static final int POOL_BYTES = 1 << 20;
 
-  /** So many clients get their first tokens, or streams, at a time. */
+  /** Concurrent token requests or stream openings during set-up. */
   private static final int STARTS_IN_FLIGHT = 32;
 
   private static final String EVERYTHING = "*";
@@ -41,15 +41,15 @@ public final class GatewayBench {
   private final Meter deliveries = new Meter();
 
   /**
-   * What to do.
+   * Benchmark parameters.
    *
-   * @param gateway where the gateway is, an http or https address without a path
-   * @param inFlight clients, each with one run under way
-   * @param payloadBytes of each event's payload, random
-   * @param eventsPerPush events of one run, all to one source
+   * @param gateway an http or https URL without a path
+   * @param inFlight clients, each with one push in flight
+   * @param payloadBytes size of each random payload
+   * @param eventsPerPush events per push, all to one source
    * @param followers streams that receive every event; 0 or more
-   * @param deadline how long a push may take
-   * @param run tells the sources of this run from those of others
+   * @param deadline timeout per push
+   * @param run a unique id for this run's source names
    */
   public record Plan(
       URI gateway,
@@ -69,13 +69,11 @@ public final class GatewayBench {
   }
 
   /**
-   * Runs it.
+   * Runs the benchmark.
    *
-   * @param http what its clients speak with
-   * @throws GatewayException if the gateway does not answer, or does not let its clients register,
+   * @throws GatewayException if the gateway is unreachable, or does not let clients register,
    *     append and read
-   * @throws InterruptedException if the thread was interrupted; what is under way runs out by
-   *     itself
+   * @throws InterruptedException if interrupted; in-flight pushes are left to finish
    */
   public static LoadResult run(HttpClient http, Plan plan) throws InterruptedException {
     byte[] pool = new byte[POOL_BYTES + plan.payloadBytes()];
@@ -114,7 +112,7 @@ public final class GatewayBench {
     return "{\"anyOf\":[{\"sourceType\":\"Bench\",\"tags\":[\"" + tag() + "\"]}]}";
   }
 
-  /** Does the same for all, some at a time; fails as the first of them does. */
+  /** Runs an action on all elements in concurrent batches, and throws on the first failure. */
   private static <T> void together(List<T> all, Function<T, CompletableFuture<Void>> each) {
     for (int from = 0; from < all.size(); from += STARTS_IN_FLIGHT) {
       List<CompletableFuture<Void>> under =
@@ -142,7 +140,7 @@ public final class GatewayBench {
     private int offset;
     private String source = "";
 
-    /** The run under way; the same until it has landed, so that it lands once. */
+    /** The current push; retried unchanged so that it lands once. */
     private String body = "";
 
     private long next = 1;
@@ -153,7 +151,7 @@ public final class GatewayBench {
       this.offset = number * plan.payloadBytes() % POOL_BYTES;
     }
 
-    /** Comes in, and chooses a source that it may append to. */
+    /** Authenticates, and picks a source that the client may append to. */
     CompletableFuture<Void> register() {
       return client
           .mayAppend()
@@ -190,7 +188,7 @@ public final class GatewayBench {
           client.post("/v1/push", body).whenComplete((answer, failure) -> answer(slot, answer));
     }
 
-    /** Without an answer it failed. */
+    /** A null response means that the request failed. */
     private void answer(Slots.Slot slot, @Nullable HttpResponse<String> answer) {
       long last = next + plan.eventsPerPush() - 1;
       if (answer != null && answer.statusCode() == 200 && landedThrough(answer) == last) {
@@ -215,7 +213,7 @@ public final class GatewayBench {
       try {
         return GatewayAnswers.json(answer).path("landedThrough").asLong();
       } catch (GatewayException e) {
-        return 0; // Whatever it is, it says of nothing that it has landed.
+        return 0; // An unparsable response confirms nothing.
       }
     }
 

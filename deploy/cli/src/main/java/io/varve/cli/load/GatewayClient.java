@@ -15,9 +15,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One client of a gateway. In {@code keys} mode it has a key pair of its own, registers itself with
- * it, and gets a new token when half of the last one's life has passed; in {@code open} mode it
- * only says who it is. Thread-safe.
+ * A gateway client. In {@code keys} mode it self-registers with its own key pair and renews its
+ * token at half its lifetime. In {@code open} mode it only sends its id. Thread-safe.
  */
 final class GatewayClient {
 
@@ -31,15 +30,14 @@ final class GatewayClient {
   private final Optional<ClientKeyPair> key;
   private final String clientId;
 
-  /** Guarded by this; one exchange is under way at most. */
+  /** Guarded by this; at most one token exchange is in flight. */
   private CompletableFuture<Access> access;
 
   /**
-   * A new client.
+   * Creates a client.
    *
-   * @param gateway where the gateway is
-   * @param deadline how long a request may take
-   * @param keys whether the gateway asks for keys
+   * @param deadline timeout per request
+   * @param keys whether the gateway requires keys
    */
   GatewayClient(HttpClient http, URI gateway, Duration deadline, boolean keys) {
     this.http = http;
@@ -56,22 +54,21 @@ final class GatewayClient {
                 : new Access("", Instant.MAX, List.of("*"), List.of("*")));
   }
 
-  /** Who it is. */
   String clientId() {
     return clientId;
   }
 
-  /** What it may read, as prefixes of sources. */
+  /** Returns the source prefixes that the client may read. */
   CompletableFuture<List<String>> mayRead() {
     return access().thenApply(Access::read);
   }
 
-  /** What it may append to, as prefixes of sources. */
+  /** Returns the source prefixes that the client may append to. */
   CompletableFuture<List<String>> mayAppend() {
     return access().thenApply(Access::append);
   }
 
-  /** Sends JSON; the future has any answer, whatever its status. */
+  /** Posts JSON; the future completes normally for any HTTP status. */
   CompletableFuture<HttpResponse<String>> post(String path, String json) {
     return access()
         .thenCompose(
@@ -85,7 +82,7 @@ final class GatewayClient {
                     HttpResponse.BodyHandlers.ofString()));
   }
 
-  /** Opens a stream; the future has its answer once it has begun. */
+  /** Opens a stream and passes its body to the handler. */
   <T> CompletableFuture<HttpResponse<T>> stream(String path, HttpResponse.BodyHandler<T> lines) {
     return access()
         .thenCompose(now -> http.sendAsync(authorized(path, now.token()).build(), lines));

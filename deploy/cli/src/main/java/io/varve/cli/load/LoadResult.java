@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run of a load gave.
+ * The result of one benchmark run.
  *
- * @param operations what the load did
- * @param deliveries events that arrived at those who follow; empty if the load has no such part
- * @param warmUp each second of a warm-up whose end was detected; none of one with a given length
+ * @param operations statistics of the operations
+ * @param deliveries statistics of deliveries to subscribers, if measured
+ * @param warmUp one measurement per second of an automatic warm-up; empty for a fixed one
  */
 public record LoadResult(
     Measurement operations, Optional<Measurement> deliveries, List<Measurement> warmUp) {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Counts what a load does, and measures it for a while. Thread-safe. */
+/** Records a benchmark's counts and latencies. Thread-safe. */
 final class Meter {
 
   /** Longer latencies count as this. */
@@ -21,18 +21,18 @@ final class Meter {
   private final LongAdder conflicts = new LongAdder();
   private final LongAdder errors = new LongAdder();
 
-  /** An operation succeeded that began at that {@link System#nanoTime()}. */
+  /** Records a successful operation that began at the given {@link System#nanoTime()}. */
   void succeeded(long begunNanos) {
     took(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begunNanos));
   }
 
-  /** An operation succeeded that took so long; less than nothing, by another clock, is nothing. */
+  /** Records a successful operation. A negative latency, caused by clock skew, counts as 0. */
   void took(long micros) {
     latencies.recordValue(Math.max(0, Math.min(micros, MAX_LATENCY_MICROS)));
     operations.increment();
   }
 
-  /** Events were written or arrived. */
+  /** Counts events written or received. */
   void events(long count) {
     events.add(count);
   }
@@ -45,7 +45,7 @@ final class Meter {
     errors.increment();
   }
 
-  /** Lets the load warm up, then measures it, and in the same time its deliveries. */
+  /** Waits for the warm-up, then measures operations and deliveries over the same interval. */
   LoadResult measure(Timing timing, Optional<Meter> deliveries) throws InterruptedException {
     List<Measurement> warmUp = new ArrayList<>();
     TimeUnit.NANOSECONDS.sleep(timing.warmup().orElse(Duration.ZERO).toNanos());
@@ -60,12 +60,12 @@ final class Meter {
     return new LoadResult(window.end(), delivering.map(Window::end), List.copyOf(warmUp));
   }
 
-  /** Begins to measure. One at a time. */
+  /** Opens a window; only one may be open at a time. */
   private Window begin() {
     return new Window();
   }
 
-  /** What is counted from its begin to its end. */
+  /** A measurement interval. */
   private final class Window {
     private final Histogram before = latencies.getIntervalHistogram();
     private final long operationsBefore = operations.sum();

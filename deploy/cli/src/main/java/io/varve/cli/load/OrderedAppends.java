@@ -12,18 +12,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /**
- * Keeps many appends under way, and yet every source's events in order: an append waits until
- * earlier ones to any of its sources have landed. Once one fails, those that wait for it fail too.
+ * Appends concurrently while preserving order per source: an append waits for earlier appends to
+ * any of its sources, and fails if one of them fails.
  *
- * <p>To be used by one thread. Bounded: at most {@code inFlight} appends are under way or waiting;
- * {@link #append} blocks for a free place.
+ * <p>Not thread-safe. At most {@code inFlight} appends are in flight or waiting; beyond that,
+ * {@link #append} blocks.
  */
 public final class OrderedAppends {
   private final VarveClient client;
   private final int inFlight;
   private final Semaphore places;
 
-  /** The newest append under way to each source. */
+  /** The latest append to each source. */
   private final Map<String, CompletableFuture<AppendResult>> newest = new HashMap<>();
 
   /** Appends through the client, at most {@code inFlight} (1 or more) at a time. */
@@ -57,13 +57,13 @@ public final class OrderedAppends {
     return result;
   }
 
-  /** Waits until no append is under way any more, landed or failed. */
+  /** Waits until all appends have landed or failed. */
   public void await() {
     places.acquireUninterruptibly(inFlight);
     places.release(inFlight);
   }
 
-  /** Only appends under way and failures are worth remembering. */
+  /** Only pending and failed appends affect later ones. */
   private void forgetLanded() {
     if (newest.size() > 8 * inFlight + 1_024) {
       newest.values().removeIf(append -> append.isDone() && !append.isCompletedExceptionally());

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/** Loads of small reads. Both throw {@link InterruptedException} if the thread is interrupted. */
+/** Benchmarks of small reads. */
 public final class ReadBench {
   private ReadBench() {}
 
@@ -33,7 +33,7 @@ public final class ReadBench {
                 .thenApply(events -> events.size() == 1));
   }
 
-  /** Reads the versions of random ones of some sources, which exist. */
+  /** Reads the versions of sources picked at random from the list; all must exist. */
   public static LoadResult versions(
       VarveClient client,
       int inFlight,

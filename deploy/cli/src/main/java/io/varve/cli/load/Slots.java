@@ -12,13 +12,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
 /**
- * Slots that each have at most one operation under way. In a closed loop the next operation is
- * issued where the answer to the last one arrives. Paced, one thread issues each when it is due, or
- * as soon after that as a slot is free.
+ * Drives a benchmark through slots, each with at most one operation in flight. In a closed loop,
+ * the thread that receives a response issues the next operation. At a fixed rate, a pacer thread
+ * issues each one when it is due and a slot is free.
  */
 final class Slots {
 
-  /** After a failure a slot waits this long, so that a lost cluster is not flooded. */
+  /** Backoff that avoids flooding an unavailable cluster. */
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(50);
 
   private static final Duration STOP_DEADLINE = Duration.ofSeconds(20);
@@ -28,7 +28,6 @@ final class Slots {
   private final Timing timing;
   private volatile boolean stopped;
 
-  /** What slots do. */
   interface Work {
 
     /** Issues the next operation; calls {@link Slot#done()} or {@link Slot#failed} afterwards. */
@@ -42,7 +41,7 @@ final class Slots {
     }
   }
 
-  /** Runs the load for as long as it is warmed up and measured. */
+  /** Generates load during the warm-up and the measurement. */
   LoadResult run(Meter meter, Optional<Meter> deliveries) throws InterruptedException {
     Thread pacer = new Thread(this::pace, "varve-bench-pacer");
     try {
@@ -77,7 +76,7 @@ final class Slots {
     }
   }
 
-  /** What hangs for longer is reported by nobody: the measurement is over. */
+  /** Waits for in-flight operations. Timeouts are ignored, since the measurement is over. */
   private void awaitAnswers() throws InterruptedException {
     long end = System.nanoTime() + STOP_DEADLINE.toNanos();
     for (int i = 0; i < slots.size(); i++) {
@@ -85,11 +84,11 @@ final class Slots {
     }
   }
 
-  /** One operation under way, again and again. */
+  /** Issues operations one at a time. */
   final class Slot {
     private final Work work;
 
-    /** Guarded by this: an answer may arrive before the call that asked for it has returned. */
+    /** Guarded by this: a response may arrive before the issuing call returns. */
     private boolean issuing;
 
     private boolean answered;
@@ -100,17 +99,17 @@ final class Slots {
       this.work = work;
     }
 
-    /** From when the operation's latency counts, on the {@link System#nanoTime()} scale. */
+    /** The {@link System#nanoTime()} from which the operation's latency is measured. */
     long begunNanos() {
       return begunNanos;
     }
 
-    /** Whether the load is over, so that nothing should be tried again. */
+    /** Whether the run has ended, so that retries should stop. */
     boolean isStopped() {
       return stopped;
     }
 
-    /** A loop and not a recursion when answers arrive at once. */
+    /** Loops to avoid recursion when operations complete synchronously. */
     private void next() {
       boolean again;
       do {
@@ -142,7 +141,7 @@ final class Slots {
       next();
     }
 
-    /** The operation failed: after a pause, does something else first. */
+    /** Runs a recovery action after the backoff. */
     void failed(Runnable then) {
       CompletableFuture.delayedExecutor(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS)
           .execute(then);

@@ -10,14 +10,14 @@ import java.util.function.IntSupplier;
 public enum Spread {
   /** Every slot has sources of its own, and takes them in turn: nothing conflicts. */
   OWNED,
-  /** Any source, each as often. */
+  /** All sources are equally likely. */
   UNIFORM,
-  /** The k-th source 1/k times as often as the first. */
+  /** The k-th source is picked 1/k times as often as the first. */
   ZIPF,
   /** Always the first source. */
   HOT;
 
-  /** For each slot, the numbers of the sources that it appends to, from 0, one after the other. */
+  /** Returns, for each slot, a generator of zero-based source indexes. */
   IntFunction<IntSupplier> over(int sources, int slots) {
     double[] weightsUpTo = new double[this == ZIPF ? sources : 0];
     for (int i = 0; i < weightsUpTo.length; i++) {

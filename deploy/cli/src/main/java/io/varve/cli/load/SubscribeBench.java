@@ -8,9 +8,9 @@ import io.varve.client.VarveClient;
 import java.util.Optional;
 
 /**
- * Subscriptions that catch up from the first event, again and again: every slot follows the log
- * until it has been told that it has caught up, and then begins anew. Latency is that of a whole
- * catch-up; events are counted as they arrive, and one that arrives out of turn is an error.
+ * The catch-up benchmark: each slot repeatedly subscribes from the first event until it has caught
+ * up. Latency covers a whole catch-up. Events are counted on arrival, and out-of-order ones are
+ * errors.
  */
 public final class SubscribeBench {
 
@@ -25,12 +25,7 @@ public final class SubscribeBench {
     this.client = client;
   }
 
-  /**
-   * Runs it.
-   *
-   * @param inFlight slots, each with one subscription
-   * @throws InterruptedException if the thread was interrupted
-   */
+  /** Runs the benchmark with {@code inFlight} concurrent subscriptions. */
   public static LoadResult run(
       VarveClient client, SubscribeOptions options, int inFlight, Timing timing)
       throws InterruptedException {
@@ -71,7 +66,9 @@ public final class SubscribeBench {
     private long position;
     private boolean over;
 
-    /** Guarded by this: it may have caught up before the subscription is at hand to be closed. */
+    /**
+     * Guarded by this: catch-up may finish before {@code subscribe} returns the handle to close.
+     */
     private boolean caughtUp;
 
     private boolean known;
@@ -107,7 +104,7 @@ public final class SubscribeBench {
       }
     }
 
-    /** What is to be done in the end is known. */
+    /** Signals that {@code end} has been set. */
     void ready() {
       boolean now;
       synchronized (this) {

@@ -4,11 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * When a load issues its operations, and when it is measured.
+ * A benchmark's schedule.
  *
- * @param warmup how long it runs before that; empty = until it no longer gets faster
- * @param measured how long it is measured
- * @param rate operations a second, each timed from when it was due; 0 = each slot issues its next
- *     one as soon as its last is answered
+ * @param warmup the warm-up time; empty = until performance stops improving
+ * @param measured the measurement time
+ * @param rate operations per second, each timed from its scheduled start; 0 = closed loop
  */
 public record Timing(Optional<Duration> warmup, Duration measured, double rate) {}

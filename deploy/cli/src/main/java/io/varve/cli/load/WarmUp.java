@@ -3,9 +3,9 @@ package io.varve.cli.load;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Tells from a load's first seconds when it has stopped getting faster. */
+/** Detects when a benchmark has reached a steady state. */
 public final class WarmUp {
-  /** Compilers work in bursts: over fewer seconds, a pause between two would look like the end. */
+  /** JIT compilation comes in bursts; a shorter window could mistake a pause for the end. */
   private static final int COMPARED_SECONDS = 10;
 
   private static final int MOST_SECONDS = 180;

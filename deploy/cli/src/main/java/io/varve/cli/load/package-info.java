@@ -1,4 +1,4 @@
-/** Many appends at once: the importers' ordered appends, and the load generator behind bench. */
+/** The load generators behind {@code varve bench}, and ordered concurrent appends. */
 @NullMarked
 package io.varve.cli.load;
 

@@ -4,12 +4,12 @@ import java.util.Locale;
 
 /** How log lines are written. */
 public enum LogFormat {
-  /** For people. */
+  /** Human-readable lines. */
   TEXT,
-  /** One JSON object a line, for programs. */
+  /** One JSON object per line. */
   JSON;
 
-  /** The environment variable that says which. */
+  /** The environment variable that selects the format. */
   public static final String VARIABLE = "VARVE_LOG_FORMAT";
 
   private static final String PROPERTY = "varve.log.format";
@@ -29,7 +29,7 @@ public enum LogFormat {
     };
   }
 
-  /** Chooses it for this process. Without effect once something has been logged. */
+  /** Selects this format for the process. Has no effect after the first log line. */
   public void choose() {
     System.setProperty(PROPERTY, name().toLowerCase(Locale.ROOT));
   }

@@ -16,8 +16,8 @@ import net.logstash.logback.encoder.LogstashEncoder;
 import net.logstash.logback.fieldnames.LogstashFieldNames;
 
 /**
- * Configures logging: in code, since reading XML would delay every command. A file named by {@code
- * logback.configurationFile} takes its place. Made by logback, as a service.
+ * Configures logging in code, since parsing XML would delay every command. Setting {@code
+ * logback.configurationFile} overrides it. Logback loads this class as a service.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
   @Override
@@ -36,7 +36,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     repeated.start();
     loggers.addTurboFilter(repeated);
 
-    // Lines from java.util.logging are dropped where they arise, not after a detour.
+    // Lets java.util.logging drop disabled messages before they cross the bridge.
     LevelChangePropagator levels = new LevelChangePropagator();
     levels.setContext(loggers);
     levels.start();
@@ -45,9 +45,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
     root.addAppender(standardError(loggers, format == LogFormat.JSON ? json() : text()));
     root.setLevel(level("varve.log.level", "WARN"));
-    // Ratis speaks a lot of what is normal in an election.
+    // Ratis is noisy during normal elections.
     loggers.getLogger("org.apache.ratis").setLevel(level("varve.log.ratis", "ERROR"));
-    // A stack trace several times a second while a peer's name is unknown; the node says it once.
+    // gRPC logs several stack traces a second for an unresolvable peer; the node logs it once.
     String channels = "io.grpc.internal.ManagedChannelImpl";
     loggers.getLogger(channels).setLevel(Level.ERROR);
     loggers.getLogger("org.apache.ratis.thirdparty." + channels).setLevel(Level.ERROR);

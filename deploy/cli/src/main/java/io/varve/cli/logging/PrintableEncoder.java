@@ -8,18 +8,15 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import io.varve.client.text.Printable;
 import java.util.regex.Pattern;
 
-/**
- * Keeps users' text in a log message from steering a terminal, or from passing for a line of its
- * own.
- */
+/** Prevents log injection: escapes terminal control characters and indents continuation lines. */
 final class PrintableEncoder extends EncoderBase<ILoggingEvent> {
 
-  /** Of the line feeds within one message, those that a stack's indentation does not follow. */
+  /** Newlines within a message, except those before tab-indented stack frames. */
   private static final Pattern UNINDENTED = Pattern.compile("\n(?=[^\t])");
 
   private final Encoder<ILoggingEvent> encoder;
 
-  /** Around an encoder that writes UTF-8. */
+  /** Wraps an encoder that writes UTF-8. */
   PrintableEncoder(Encoder<ILoggingEvent> encoder) {
     this.encoder = encoder;
   }

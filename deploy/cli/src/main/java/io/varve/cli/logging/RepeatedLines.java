@@ -15,25 +15,25 @@ import org.slf4j.Marker;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Writes a warning of Ratis, or of a refused caller, once in ten minutes, and then how often it
- * came meanwhile: while a member is absent, Ratis warns of every attempt to reach it. Lines that
- * differ in numbers only are the same. Errors always pass. Thread-safe.
+ * Limits each warning from Ratis or about a refused caller to once in ten minutes, then logs the
+ * suppressed count. Ratis would otherwise warn of every attempt to reach an absent member. Messages
+ * that differ only in numbers count as equal. Errors always pass. Thread-safe.
  */
 public final class RepeatedLines extends TurboFilter {
 
-  /** Whose lines are looked at. */
+  /** Name prefixes of the rate-limited loggers. */
   private static final List<String> LOGGERS =
       List.of("org.apache.ratis.", "io.varve.node.api.Admission", "io.varve.node.security.");
 
   static final Duration ONCE_IN = Duration.ofMinutes(10);
 
-  /** How many kinds of lines are remembered; the one that came longest ago is forgotten. */
+  /** Size of the LRU cache of distinct messages. */
   static final int MAX_KINDS = 256;
 
-  /** Not those within names, as in {@code node-3}. */
+  /** Matches numbers, except within names such as {@code node-3}. */
   private static final Pattern NUMBER = Pattern.compile("(?<![\\w-])\\d[\\d.]*");
 
-  /** It is to be left out. */
+  /** Means that the message is suppressed. */
   private static final long NOT_NOW = -1;
 
   private final LongSupplier nanoTime;
@@ -47,7 +47,7 @@ public final class RepeatedLines extends TurboFilter {
         }
       };
 
-  /** When a line of some kind was written last, and how many were not since. */
+  /** When a message was last logged, and how often it was suppressed since. */
   private static final class Kind {
     private final long writtenNanos;
     private long leftOut;
@@ -73,7 +73,7 @@ public final class RepeatedLines extends TurboFilter {
       @Nullable String format,
       Object @Nullable [] params,
       @Nullable Throwable failure) {
-    // Without a text somebody only asks whether it would be written.
+    // A null format is a level check such as isWarnEnabled().
     if (format == null
         || level != Level.WARN
         || LOGGERS.stream().noneMatch(logger.getName()::startsWith)
@@ -94,7 +94,7 @@ public final class RepeatedLines extends TurboFilter {
     return FilterReply.NEUTRAL;
   }
 
-  /** How many lines of that kind were left out since one was written, or {@link #NOT_NOW}. */
+  /** Counts an occurrence; returns the suppressed count if it is logged, else {@link #NOT_NOW}. */
   private long comes(String line) {
     long now = nanoTime.getAsLong();
     synchronized (kinds) {

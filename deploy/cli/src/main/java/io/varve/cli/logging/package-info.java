@@ -1,4 +1,4 @@
-/** How the program logs. */
+/** Logging configuration. */
 @NullMarked
 package io.varve.cli.logging;
 

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve log drop}: ends a log for good. */
+/** {@code varve log drop}: deletes a log permanently. */
 @Command(
     name = "drop",
     sortOptions = false,

@@ -11,11 +11,11 @@ import io.varve.client.json.LogJson;
 import io.varve.sources.LogNames;
 import java.util.List;
 
-/** Logs as the terminal shows them. */
+/** Looks up and prints log descriptions. */
 final class LogText {
   private LogText() {}
 
-  /** The log of a name, or the error that a node gives for a missing one. */
+  /** Describes a log, or throws the same error as a node if it is missing. */
   static LogDescription require(VarveClient client, String name) {
     return client
         .logs()
@@ -23,7 +23,7 @@ final class LogText {
         .orElseThrow(() -> new LogNotFoundException(LogNames.notFound(name)));
   }
 
-  /** A table, or a line of JSON for each. */
+  /** Prints a table, or one JSON line per log. */
   static void print(List<LogDescription> logs, Output output) {
     if (output.json()) {
       logs.forEach(log -> output.line(Json.object(out -> LogJson.writeFields(out, log))));

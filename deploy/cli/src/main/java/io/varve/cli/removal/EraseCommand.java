@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve erase}: destroys what events said. */
+/** {@code varve erase}: erases the content of events. */
 @Command(
     name = "erase",
     sortOptions = false,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code varve rule}: when events expire. */
+/** {@code varve rule}: retention rules. */
 @Command(
     name = "rule",
     synopsisSubcommandLabel = "COMMAND",

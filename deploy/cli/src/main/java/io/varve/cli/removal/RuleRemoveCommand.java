@@ -11,7 +11,7 @@ import io.varve.client.VarveClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve rule remove}: ends a rule. */
+/** {@code varve rule remove}: removes a retention rule. */
 @Command(
     name = "remove",
     sortOptions = false,

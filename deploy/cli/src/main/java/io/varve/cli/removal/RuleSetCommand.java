@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve rule set}: lets events expire. */
+/** {@code varve rule set}: sets a retention rule. */
 @Command(
     name = "set",
     sortOptions = false,

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rules, for people and as JSON. */
+/** Formats rules as text and JSON. */
 final class RuleText {
 
   static final String INVARIANTS =

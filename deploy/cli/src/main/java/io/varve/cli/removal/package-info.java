@@ -1,4 +1,4 @@
-/** {@code varve erase}, {@code rule} and {@code trim}: lets go of events. */
+/** {@code varve erase}, {@code rule} and {@code trim}: erasure and retention. */
 @NullMarked
 package io.varve.cli.removal;
 

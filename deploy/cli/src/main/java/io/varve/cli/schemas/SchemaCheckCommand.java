@@ -20,7 +20,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code varve schema check}: tries schemas on the stored events. */
+/** {@code varve schema check}: validates stored events. */
 @Command(
     name = "check",
     sortOptions = false,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code varve schema}: what payloads must be. */
+/** {@code varve schema}: payload schemas. */
 @Command(
     name = "schema",
     synopsisSubcommandLabel = "COMMAND",

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 /** The options that name a schema's type, generation and file. */
 final class SchemaFile {
 
-  /** More than a node takes, so that its refusal names that limit; less than would hurt here. */
+  /** Bounds memory, but exceeds the node's limit so that the node's error reports that limit. */
   private static final int MOST_BYTES = 1 << 20;
 
   @Option(names = "--type", paramLabel = "T", description = "The event type.")

@@ -13,7 +13,7 @@ import io.varve.client.text.Printable;
 import java.util.List;
 import picocli.CommandLine.Command;
 
-/** {@code varve schema list}: the schemas that hold. */
+/** {@code varve schema list}: the schemas in effect. */
 @Command(
     name = "list",
     sortOptions = false,

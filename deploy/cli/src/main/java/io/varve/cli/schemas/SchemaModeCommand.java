@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code varve schema mode}: what becomes of invalid events. */
+/** {@code varve schema mode}: how invalid events are handled. */
 @Command(
     name = "mode",
     sortOptions = false,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve demo}: a cluster to try, and the demonstration. */
+/** {@code varve demo}: runs a trial cluster or the scripted demo. */
 @Command(
     name = "demo",
     sortOptions = false,
@@ -91,7 +91,7 @@ public final class DemoCommand implements Callable<Integer> {
       console.err().println("the canvas:  " + http + "/canvas/");
       console.err().println("the theatre: " + http + "/theatre/");
       console.err().println("the console: " + http + "/console/");
-      // The last word: whoever waits for it has all of the above.
+      // Printed last, so that a script waiting for it has all the lines above.
       console.out().println(cluster.ports().readyLine());
       console.out().flush();
       console.lifetime().awaitStop();
@@ -117,7 +117,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** The source tree the launcher runs from, else where we stand. */
+  /** Returns the launcher's source tree, else the working directory. */
   private static Path home() {
     Path home = Path.of(System.getProperty("varve.home", ""));
     return Files.exists(home.resolve("pom.xml")) ? home : Path.of("").toAbsolutePath();

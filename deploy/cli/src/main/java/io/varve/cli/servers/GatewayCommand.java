@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve gateway}: one gateway of a deployment, as this process. */
+/** {@code varve gateway}: runs a gateway in this process. */
 @Command(
     name = "gateway",
     sortOptions = false,

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The configuration file of a gateway: YAML, in the same manner as a node's. docs/gateway.md is its
- * page for people. Lists are texts with commas. An unknown key is refused.
+ * Parses a gateway's YAML configuration, which follows the node's conventions; see docs/gateway.md.
+ * Lists are comma-separated strings. Unknown keys are rejected.
  */
 public final class GatewayConfigFile {
 
@@ -41,12 +41,12 @@ public final class GatewayConfigFile {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final long MIB = 1L << 20;
 
-  /** The default of what depends on the memory there is. */
+  /** Displayed default of settings derived from available memory. */
   private static final String BY_MEMORY = "by memory";
 
   private GatewayConfigFile() {}
 
-  /** Every key there is, in the order it is asked for. */
+  /** Returns all keys, in the order they are read. */
   public static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
     GatewayConfig unused =
@@ -54,16 +54,16 @@ public final class GatewayConfigFile {
     return keys;
   }
 
-  /** No overrides yet, of the keys there are. */
+  /** Returns an empty set of overrides for the gateway's keys. */
   public static Overrides overrides() {
     return new Overrides(keys());
   }
 
   /**
-   * Reads a file, with values from elsewhere over it.
+   * Reads a file and applies the overrides.
    *
-   * @param memory what sizes depend on that nobody has set
-   * @throws ConfigException if it cannot be read, says something that cannot be, or lacks something
+   * @param memory determines the default buffer sizes
+   * @throws ConfigException if the file is unreadable, invalid or incomplete
    */
   public static GatewayConfig load(Path file, Overrides overrides, MemoryBudget memory) {
     return read(ConfigSection.ofFile(file, overrides), memory);
@@ -315,7 +315,7 @@ public final class GatewayConfigFile {
     };
   }
 
-  /** One of an enum's words, written in lower case with dashes. */
+  /** Reads an enum constant written in kebab case. */
   private static <E extends Enum<E>> E choice(ConfigSection section, String key, E otherwise) {
     String text = section.text(key, word(otherwise));
     E[] all = otherwise.getDeclaringClass().getEnumConstants();

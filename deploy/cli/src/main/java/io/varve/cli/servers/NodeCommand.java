@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code varve node}: one node of a deployment, as this process. */
+/** {@code varve node}: runs a node in this process. */
 @Command(
     name = "node",
     sortOptions = false,

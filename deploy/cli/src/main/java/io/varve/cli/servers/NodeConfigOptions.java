@@ -12,7 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which node a command is about, as its configuration says. */
+/** Options that load and override a node's configuration. */
 public final class NodeConfigOptions {
 
   @Option(

@@ -2,7 +2,7 @@ package io.varve.cli.text;
 
 import java.util.Locale;
 
-/** Numbers of things, for people. */
+/** Formats a count with a singular or plural noun. */
 public final class Counts {
 
   private Counts() {}

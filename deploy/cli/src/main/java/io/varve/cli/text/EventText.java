@@ -12,15 +12,14 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
- * Events for people: one line each, in columns that grow with what they hold. Long payloads are cut
- * (JSON output has all of it). Not thread-safe.
+ * Formats events one per line, in columns that widen as needed. Unlike JSON output, it truncates
+ * long payloads. Not thread-safe.
  */
 public final class EventText {
 
-  /** Longer payloads are cut here. */
   private static final int MAX_PAYLOAD_CHARACTERS = 200;
 
-  /** Columns grow no wider than this; what is longer sticks out. */
+  /** Maximum column width; longer values overflow. */
   private static final int MAX_COLUMN = 40;
 
   private static final DateTimeFormatter TIME =

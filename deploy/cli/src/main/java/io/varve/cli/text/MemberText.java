@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What is unusual about a member, for people. */
+/** Describes a member's abnormal states. */
 public final class MemberText {
-  /** Heartbeats come twice in an election timeout, which is a second unless it was raised. */
+  /** Many heartbeats: two are sent per election timeout, which defaults to one second. */
   private static final Duration LONG_SILENCE = Duration.ofSeconds(10);
 
   private MemberText() {}
 
-  /** How far the leader is with sending it a copy of the store; empty = it sends none. */
+  /** Describes the progress of a snapshot transfer to the member, if there is one. */
   public static Optional<String> refill(Member member) {
     return member
         .link()
@@ -28,7 +28,7 @@ public final class MemberText {
                     link.refillBytes() >> 20));
   }
 
-  /** That it has not answered the leader for long; empty = it has. */
+  /** Returns a warning if the member has not responded to the leader for a long time. */
   public static Optional<String> silence(Member member) {
     return member
         .link()

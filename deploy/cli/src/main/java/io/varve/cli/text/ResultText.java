@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What became of an append, for people. */
+/** Formats append results as text. */
 public final class ResultText {
   private ResultText() {}
 

@@ -2,7 +2,7 @@ package io.varve.cli.text;
 
 import java.util.Locale;
 
-/** Sizes for people. */
+/** Formats byte counts. */
 public final class Sizes {
   private static final double KIB = 1024;
 

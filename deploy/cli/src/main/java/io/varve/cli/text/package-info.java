@@ -1,4 +1,4 @@
-/** Events, results and tables as lines for people. */
+/** Human-readable formatting of events, results and tables. */
 @NullMarked
 package io.varve.cli.text;
 

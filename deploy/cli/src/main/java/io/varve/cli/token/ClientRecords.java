@@ -13,7 +13,7 @@ import io.varve.gateway.identity.IdentityRecords;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads and changes what the log says about the clients of gateways. */
+/** Reads and updates the records of gateway clients. */
 final class ClientRecords {
   static final String LOG_FLAG =
       "Log that the grants apply to; a name that ends in . - or _ is a prefix, '*' = all. May be"
@@ -25,7 +25,6 @@ final class ClientRecords {
     this.client = client;
   }
 
-  /** A client's record, and as of when. */
   Found find(String clientId) {
     LatestPage page =
         client
@@ -34,10 +33,7 @@ final class ClientRecords {
     return new Found(page.events().stream().findFirst().map(IdentityRecords::client), page.asOf());
   }
 
-  /**
-   * Makes a record the one that holds, unless somebody has changed it since it was found: that is a
-   * conflict.
-   */
+  /** Replaces a record; fails with a conflict if it has changed since it was read. */
   void change(String type, Found found, ClientRecord next) {
     client
         .append(
@@ -48,7 +44,6 @@ final class ClientRecords {
         .orThrow();
   }
 
-  /** Prints a record. */
   static void print(Output output, String outcome, ClientRecord record) {
     output.result(
         out -> {
@@ -62,7 +57,6 @@ final class ClientRecords {
             + (record.revoked() ? "" : ": " + text(record.grants())));
   }
 
-  /** Grants for people. */
   static String text(Optional<Grants> grants) {
     return grants
         .map(
@@ -77,9 +71,9 @@ final class ClientRecords {
   }
 
   /**
-   * Grants by flags.
+   * Builds grants from the flags; empty if none is given.
    *
-   * @throws UsageException if they are none
+   * @throws UsageException if the flags are invalid
    */
   static Optional<Grants> grants(
       List<String> read, List<String> append, List<String> types, List<String> logs) {
@@ -100,11 +94,7 @@ final class ClientRecords {
     }
   }
 
-  /**
-   * Passes a client's id.
-   *
-   * @throws UsageException if it is none
-   */
+  /** Throws {@link UsageException} if the client id is malformed. */
   static void requireClientId(String clientId) {
     try {
       IdentityRecords.requireClientId(clientId);
@@ -113,11 +103,7 @@ final class ClientRecords {
     }
   }
 
-  /**
-   * Passes a user's id.
-   *
-   * @throws UsageException if it can be none
-   */
+  /** Throws {@link UsageException} if the user id is malformed. */
   static void requireUser(String user) {
     try {
       String unused = IdentityRecords.userKey(user);
@@ -126,7 +112,6 @@ final class ClientRecords {
     }
   }
 
-  /** Prints what became of a user. */
   static void print(Output output, String outcome, String user, int devices) {
     output.result(
         out -> {
@@ -142,11 +127,7 @@ final class ClientRecords {
             + (devices == 1 ? " device" : " devices"));
   }
 
-  /**
-   * Passes a name.
-   *
-   * @throws UsageException if it is too long
-   */
+  /** Throws {@link UsageException} if the name is too long. */
   static void requireName(String name) {
     if (name.length() > ClientRecord.MAX_NAME) {
       throw new UsageException(
@@ -160,11 +141,6 @@ final class ClientRecords {
         : String.join(", ", prefixes.stream().map(Printable::line).toList());
   }
 
-  /**
-   * What was found.
-   *
-   * @param record the record; empty = there is none
-   * @param asOf the position up to which that is so
-   */
+  /** A client's record, if any, as of the log position {@code asOf}. */
   record Found(Optional<ClientRecord> record, long asOf) {}
 }

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code varve token}: who may come in through gateways. */
+/** {@code varve token}: manages gateway clients. */
 @Command(
     name = "token",
     synopsisSubcommandLabel = "COMMAND",

@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code varve token get}: a token for scripts, and for people with curl. */
+/** {@code varve token get}: obtains a gateway token for scripts or curl. */
 @Command(
     name = "get",
     sortOptions = false,
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
     })
 public final class TokenGetCommand implements Callable<Integer> {
 
-  /** What an open gateway takes as it takes everything else; so scripts need no second way. */
+  /** A placeholder for open gateways, which accept any token, so scripts need no special case. */
   private static final String ANY_TOKEN = "open";
 
   @Mixin private final GatewayAddress gateway = new GatewayAddress();
@@ -101,8 +101,8 @@ public final class TokenGetCommand implements Callable<Integer> {
   }
 
   /**
-   * A key for this gateway alone, as browsers have one for each site: with a key that others know
-   * too, one gateway could pass on the challenge of another, and be this client there.
+   * Returns a per-gateway key file, as browsers keep one key per site. With a shared key, one
+   * gateway could relay another's challenge and impersonate the client there.
    */
   private Path keyOf(URI address) {
     int port = address.getPort();

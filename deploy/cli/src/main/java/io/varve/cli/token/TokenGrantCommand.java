@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve token grant}: says what a client may do. */
+/** {@code varve token grant}: sets a client's grants. */
 @Command(
     name = "grant",
     sortOptions = false,

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve token register}: makes a client's key known. */
+/** {@code varve token register}: registers a client's key. */
 @Command(
     name = "register",
     sortOptions = false,

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code varve token revoke}: keeps a client, a user, or one token out. */
+/** {@code varve token revoke}: revokes a client, user or token. */
 @Command(
     name = "revoke",
     sortOptions = false,
@@ -99,7 +99,7 @@ public final class TokenRevokeCommand extends ClientCommand {
   }
 
   private static void revokeToken(VarveClient client, UUID tokenId, Instant now, Output output) {
-    // Nobody's token lasts longer, whenever it was issued.
+    // The revocation outlives any token issued so far.
     Instant expires = now.plus(IdentityOptions.MAX_TOKEN_LIFETIME).plus(1, ChronoUnit.HOURS);
     client
         .append(

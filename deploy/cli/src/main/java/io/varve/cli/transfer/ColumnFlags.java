@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that say what the columns of a table, or the fields of JSON objects, are. */
+/** Options that map table columns or JSON fields to event fields. */
 final class ColumnFlags {
 
   @Option(
@@ -114,9 +114,9 @@ final class ColumnFlags {
   }
 
   /**
-   * What they say.
+   * Returns the mapping.
    *
-   * @throws UsageException if there is no such zone
+   * @throws UsageException if the time zone is unknown
    */
   Columns columns() {
     return new Columns(

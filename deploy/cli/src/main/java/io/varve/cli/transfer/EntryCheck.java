@@ -14,17 +14,17 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides what becomes of an entry, the same for an import and its dry run. Not thread-safe. */
+/** Validates entries, for both imports and dry runs. Not thread-safe. */
 final class EntryCheck {
 
-  /** More than any append may have, whatever the nodes were told: not worth sending. */
+  /** No node configuration accepts a larger append. */
   private static final int MAX_BYTES = 4 << 20;
 
   /**
-   * What is appended for an entry.
+   * A validated entry.
    *
-   * @param event empty = its number is taken without one
-   * @param recorded the time that it is to be recorded at, if another log's is kept
+   * @param event empty = a void, which only uses up a sequence number
+   * @param recorded the original recorded time, if it is kept
    */
   record Checked(Optional<NewEvent> event, Optional<Instant> recorded) {
     static final Checked NOTHING = new Checked(Optional.empty(), Optional.empty());
@@ -35,9 +35,7 @@ final class EntryCheck {
   private final Optional<AppendValidator> validator;
   private Instant newest = Instant.MIN;
 
-  /**
-   * @param limits to check in place of the nodes; empty = they will
-   */
+  /** Checks {@code limits} locally if present; otherwise the nodes check theirs. */
   EntryCheck(boolean voidInvalid, boolean keepRecorded, Optional<AppendLimits> limits) {
     this.voidInvalid = voidInvalid;
     this.keepRecorded = keepRecorded;
@@ -47,7 +45,7 @@ final class EntryCheck {
   /**
    * Reads the next entry.
    *
-   * @throws EntryException if it ends the import
+   * @throws EntryException if the import must stop
    */
   Checked read(Entry entry) {
     Checked checked;
@@ -72,7 +70,7 @@ final class EntryCheck {
   }
 
   private Checked valid(Entry entry) {
-    // The copy of a log tells of the cluster it was copied from, and of what that has let go.
+    // Skip the original cluster's system records, and its markers for erased or expired events.
     Optional<NewEvent> event =
         entry
             .content()

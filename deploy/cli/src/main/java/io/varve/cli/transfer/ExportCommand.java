@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class ExportCommand extends EventsCommand {
 
-  /** How often it is noticed that the output cannot be written, in events. */
+  /** Events between checks for an output failure. */
   private static final int CHECK_EVERY = 1_000;
 
   @Parameters(
@@ -112,13 +112,11 @@ public final class ExportCommand extends EventsCommand {
     return ExitCode.DONE;
   }
 
-  /** Takes one line. */
   @FunctionalInterface
   private interface Lines {
     void write(String line) throws IOException;
   }
 
-  /** One run. */
   private static final class Run {
     private final Output output;
     private final Lines lines;
@@ -139,7 +137,7 @@ public final class ExportCommand extends EventsCommand {
      * Writes events.
      *
      * @param first the first position to write
-     * @param before what was written of the position before; empty = nothing
+     * @param before the line already exported for the previous position; empty = none
      */
     void export(VarveClient client, EventSelection selection, long first, String before) {
       long begin = before.isEmpty() ? first : first - 1;
@@ -213,7 +211,7 @@ public final class ExportCommand extends EventsCommand {
       lastPosition = event.position();
     }
 
-    /** An export that was cut must not pass for a whole one, even if its reader has left. */
+    /** Fails even on a broken pipe: a truncated export must not appear complete. */
     private void requireWritten() throws IOException {
       Optional<String> failure = output.console().out().failure();
       if (failure.isPresent()) {

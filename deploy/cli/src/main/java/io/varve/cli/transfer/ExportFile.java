@@ -15,13 +15,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The file of an export, to be written on from behind its last whole line: what a cut left behind
- * that is taken away. Not thread-safe.
+ * An export file opened for appending. Opening truncates a partial last line left by an interrupted
+ * export. Not thread-safe.
  */
 final class ExportFile implements Closeable {
   private static final int BLOCK_BYTES = 64 << 10;
 
-  /** No log accepts an event whose line is longer; a file with one is no export. */
+  /** No valid event produces a longer line. */
   private static final int MAX_LINE_BYTES = 64 << 20;
 
   private final FileChannel file;
@@ -76,7 +76,7 @@ final class ExportFile implements Closeable {
     return lastLine;
   }
 
-  /** The position of its event; 0 = none. */
+  /** The position of the event in {@link #lastLine}; 0 = none. */
   long lastPosition() {
     return lastPosition;
   }
@@ -86,13 +86,13 @@ final class ExportFile implements Closeable {
     out.write('\n');
   }
 
-  /** What was written is on the disk when this returns. */
+  /** Flushes and syncs the file. */
   void force() throws IOException {
     out.flush();
     file.force(true);
   }
 
-  /** Writes what is still to be written; what was is of use even after a failure. */
+  /** Flushes even after a failure, since a partial export can be resumed. */
   @Override
   public void close() throws IOException {
     try (file) {
@@ -100,7 +100,7 @@ final class ExportFile implements Closeable {
     }
   }
 
-  /** Where the last newline before an offset stands; -1 = nowhere. */
+  /** Returns the offset of the last newline before {@code offset}, or -1. */
   private static long newlineBefore(FileChannel file, long offset) throws IOException {
     for (long end = offset; end > 0; ) {
       long begin = Math.max(0, end - BLOCK_BYTES);

@@ -240,7 +240,9 @@ public final class ImportCommand extends EventsCommand {
     return new FileProblems(file.equals("-") ? "standard input" : file, "");
   }
 
-  /** Packed or not, a file has one name. */
+  /**
+   * Returns the import's name. The default hashes decompressed content, so gzip does not alter it.
+   */
   private String buffer() {
     if (name != null) {
       return name;

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Shows what an import would append. */
 final class ImportPreview {
 
-  /** So many events are printed. */
+  /** Number of events to print. */
   private static final int SHOWN = 10;
 
   private final Output output;
@@ -29,9 +29,9 @@ final class ImportPreview {
   }
 
   /**
-   * Reads everything.
+   * Validates all entries and prints the first events.
    *
-   * @throws CommandException if something is no event, or cannot be read
+   * @throws CommandException if an entry is invalid or unreadable
    */
   void show(Entries entries) {
     long count = 0;

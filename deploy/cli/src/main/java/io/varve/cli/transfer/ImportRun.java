@@ -16,12 +16,12 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
-/** One import: appends entries, shows how far it is, and says what became of them. */
+/** Runs one import, shows its progress and prints the result. */
 final class ImportRun {
-  /** How often it is asked how far it is, in entries. */
+  /** Entries between progress updates. */
   private static final int SHOW_EVERY = 100;
 
-  /** The format level from which on a log takes another one's times. */
+  /** The first format level that can keep imported recorded times. */
   private static final int RECORDED_TIMES = 2;
 
   private final VarveClient client;
@@ -46,7 +46,7 @@ final class ImportRun {
     this.keepRecorded = keepRecorded;
   }
 
-  /** Makes this the copy of a log, which has no file to correct and adds to the result. */
+  /** Marks this as a log copy: errors mention no file, and the result gets extra fields or text. */
   ImportRun asCopy(Json.Writing fields, String text) {
     isCopy = true;
     moreFields = fields;
@@ -55,11 +55,11 @@ final class ImportRun {
   }
 
   /**
-   * Appends what has not landed yet.
+   * Appends the entries that have not landed yet.
    *
-   * @param buffer names what is imported
-   * @param done which part of the file has been read, 0 to 1; NaN = the whole is not known
-   * @throws CommandException if something was refused; the message says what has landed
+   * @param buffer the import's name
+   * @param done fraction of the file read, 0 to 1; NaN = unknown
+   * @throws CommandException if an entry is refused; the message says what has landed
    */
   void append(Entries entries, String buffer, DoubleSupplier done) {
     if (keepRecorded) {
@@ -67,8 +67,8 @@ final class ImportRun {
     }
     OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
     Progress progress = new Progress(output);
-    // The last entry that has landed is sent again: the log compares it, and so tells when another
-    // file goes by the same name.
+    // Resend the last landed entry: the log compares it, and so detects a different file imported
+    // under the same name.
     long known = Math.max(0, before.lastSequence() - 1);
     OriginImport importing = new OriginImport(client, buffer, voidInvalid, keepRecorded, known);
     long count = 0;
@@ -88,7 +88,7 @@ final class ImportRun {
           }
         }
       }
-      // Fewer entries than have landed under this name: the last of them must be the same at least.
+      // If the file has fewer entries than have landed, at least check that its last one matches.
       passed.ifPresent(importing::add);
       importing.finish();
     } catch (CommandException e) {
@@ -101,7 +101,7 @@ final class ImportRun {
     report(importing, progress, buffer, count, entries.noun());
   }
 
-  /** Nodes of the first releases would read over the times. */
+  /** Nodes of early releases would silently ignore the times. */
   private void requireRecordedTimes() {
     int level = client.describe().formatLevel();
     if (level < RECORDED_TIMES) {
@@ -121,13 +121,13 @@ final class ImportRun {
     try {
       return entries.next();
     } catch (IOException e) {
-      // What stands before it lands.
+      // Let the preceding entries land.
       importing.finish();
       throw problems.unreadable(e);
     }
   }
 
-  /** How far it went, and what to do. */
+  /** Describes how far the import got and how to resume. */
   private String goingOn(OriginImport importing, CommandException refused, String buffer) {
     String landed =
         importing.landed() == 0
@@ -146,7 +146,7 @@ final class ImportRun {
     if (refused.exit() == ExitCode.UNAVAILABLE || refused.exit() == ExitCode.UNKNOWN) {
       return landed + "; the same command goes on from there";
     }
-    // A file that was mended has another SHA-256.
+    // Fixing the file changes its SHA-256, and so its default name.
     return importing.landed() == 0
         ? landed
         : landed + "; mend the file and import it with --as " + buffer + " to go on from there";

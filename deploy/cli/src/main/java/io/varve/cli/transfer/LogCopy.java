@@ -61,7 +61,7 @@ public final class LogCopy {
     }
   }
 
-  /** How many of the events that were copied before are what would be copied now. */
+  /** Counts the previously copied events that match this copy, up to the first mismatch. */
   private long countEqual(VarveClient copy) {
     long equal = 0;
     try (Events expected = new Events();

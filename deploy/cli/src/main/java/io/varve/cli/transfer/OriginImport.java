@@ -29,28 +29,26 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends a file's entries as the events of one buffer of one client, each entry's number being the
- * event's. So an entry lands once, however often and however cut it is sent, and all land in order.
+ * Appends a file's entries under one origin, with entry numbers as sequence numbers. Entries
+ * therefore land once and in order, regardless of retries and batching.
  *
- * <p>Some entries go together, and several such runs are under way at once. Bounded: at most
- * {@value #RUNS} runs of {@value #MAX_LINES} entries or {@value #MAX_CHARACTERS} characters (or one
- * longer entry or append). To be used by one thread.
+ * <p>Entries are sent in pipelined batches, called runs: at most {@value #RUNS} in flight, each of
+ * up to {@value #MAX_LINES} entries or {@value #MAX_CHARACTERS} characters (or one longer entry or
+ * append). Not thread-safe.
  */
 final class OriginImport {
 
-  /** Who imports, for the log. */
+  /** The origin's client id. */
   static final String CLIENT = "varve-import";
 
   private static final int RUNS = 16;
   private static final int MAX_LINES = 500;
   private static final int MAX_CHARACTERS = 256 << 10;
 
-  /**
-   * A run may be overtaken by the next when a node turns it away; more often than that, it is not.
-   */
+  /** Retries after a sequence gap, which occurs when a run overtakes one that a node rejected. */
   private static final int MAX_OVERTAKEN = 5;
 
-  /** How a refusal names the event within its append. */
+  /** Extracts the event index from an error's field path. */
   private static final Pattern EVENT_FIELD =
       Pattern.compile("(append\\.events\\[(\\d+)\\]\\.?)(.*)");
 
@@ -69,7 +67,7 @@ final class OriginImport {
   private long firstPosition = Long.MAX_VALUE;
   private long lastPosition;
 
-  /** An entry: its event, or nothing, so that its number is taken without one. */
+  /** A parsed entry. Without an event it is a void, which only uses up its number. */
   private record Numbered(
       long number,
       String place,
@@ -87,7 +85,7 @@ final class OriginImport {
     }
   }
 
-  /** Entries that go together. */
+  /** A batch of entries sent as one append. */
   private static final class Run {
     private final List<Numbered> lines;
     private CompletableFuture<AppendResult> result = new CompletableFuture<>();
@@ -109,11 +107,10 @@ final class OriginImport {
   /**
    * Prepares an import.
    *
-   * @param buffer names what is imported
-   * @param voidInvalid whether the number of an entry that can never be accepted is taken without
-   *     an event; otherwise such an entry ends the import
-   * @param keepRecorded whether events keep the times at which another log recorded them
-   * @param landed entries that are known to have landed before
+   * @param buffer the import's name
+   * @param voidInvalid whether to void permanently invalid entries instead of stopping
+   * @param keepRecorded whether events keep their original recorded times
+   * @param landed number of entries known to have landed
    */
   OriginImport(
       VarveClient client, String buffer, boolean voidInvalid, boolean keepRecorded, long landed) {
@@ -129,17 +126,17 @@ final class OriginImport {
     return landed;
   }
 
-  /** The first entry that has not landed, once that is given up; empty = it is not known. */
+  /** After a failure, the location of the first entry that did not land; empty = unknown. */
   String stoppedAt() {
     return stoppedAt;
   }
 
-  /** How many events have landed that had not before. */
+  /** Number of newly landed events. */
   long events() {
     return events;
   }
 
-  /** How many entries took their number without an event, now or in an earlier import. */
+  /** Number of voided entries, including ones resent from an earlier import. */
   long voids() {
     return voids;
   }
@@ -155,9 +152,9 @@ final class OriginImport {
   }
 
   /**
-   * Takes the next entry.
+   * Queues the next entry.
    *
-   * @throws CommandException if it is no event, or an entry before was refused
+   * @throws CommandException if it is invalid, or an earlier entry was refused
    */
   void add(Entry entry) {
     Numbered numbered = parse(entry);
@@ -182,14 +179,14 @@ final class OriginImport {
     }
   }
 
-  /** Gives up, but lets what was sent be answered, so that it is known how far it went. */
+  /** Aborts, but waits for in-flight runs to learn how far the import got. */
   void abandon() {
     while (!underWay.isEmpty()) {
       Run run = underWay.remove();
       try {
         landed(run, run.result.join().orThrow());
       } catch (CompletionException | VarveException e) {
-        // Nothing behind it can have landed.
+        // No later run can have landed.
         underWay.forEach(OriginImport::await);
         stoppedAt = run.lines.get(0).place();
         return;
@@ -211,7 +208,7 @@ final class OriginImport {
           checked.event().isPresent() ? entry.characters() : 0,
           entry.content().append());
     } catch (EntryException e) {
-      // What stands before it lands.
+      // Let the preceding entries land.
       finish();
       stoppedAt = entry.place();
       throw CommandException.invalid(Printable.line(entry.place() + ": " + e.getMessage()), "");
@@ -246,7 +243,7 @@ final class OriginImport {
     run.result = client.appendAsync(request.build());
   }
 
-  /** Takes in the answer to the oldest run under way, waiting for it. */
+  /** Waits for the oldest in-flight run and handles its result. */
   private void settle() {
     Run run = underWay.getFirst();
     Appended appended;
@@ -277,12 +274,12 @@ final class OriginImport {
     landed = run.last().number();
   }
 
-  /** Goes on after the oldest run was not accepted as it was, or says why that cannot be. */
+  /** Handles a failure of the oldest run by retrying, voiding or splitting, or else throws. */
   private void recover(Run run, VarveException error) {
     underWay.forEach(OriginImport::await);
     Optional<Numbered> culprit = culprit(run, error);
-    // What comes before a refused entry lands. If none is named, the run as a whole is over a
-    // limit.
+    // Split before the refused entry so that earlier ones land. If the error names no entry, the
+    // whole run exceeds a limit.
     int split =
         startOfAppend(
             run.lines,
@@ -306,7 +303,7 @@ final class OriginImport {
     } else {
       throw refused(run, culprit, error);
     }
-    // One after the other, so that none overtakes another.
+    // Resend sequentially to keep the order.
     for (Run again : underWay) {
       if (!again.result.isDone() || again.result.isCompletedExceptionally()) {
         send(again);

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
 /**
- * What a log has let go of, and what its chain hash still proves. Says nothing of a log that has
- * all its events.
+ * Reports erased and expired counts, and from where the hash chain is unbroken. Reports nothing for
+ * a complete log.
  */
 final class GoneText {
 

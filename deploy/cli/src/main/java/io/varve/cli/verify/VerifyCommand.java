@@ -55,7 +55,7 @@ public final class VerifyCommand extends EventsCommand {
 
   private static final int SHOWN_HASH_CHARACTERS = 16;
 
-  /** How long nodes may take to reach what another had when it was asked. */
+  /** How long lagging nodes may take to reach the highest head seen. */
   private static final long CATCH_UP_MILLIS = 5_000;
 
   @Option(
@@ -77,7 +77,7 @@ public final class VerifyCommand extends EventsCommand {
     super(globals, console);
   }
 
-  /** One node, and what it said. */
+  /** A node and its responses. */
   private static final class Node implements AutoCloseable {
     private final String address;
     private final VarveClient client;
@@ -87,7 +87,7 @@ public final class VerifyCommand extends EventsCommand {
     private String failure = "";
     private Optional<VarveException> logNotFound = Optional.empty();
 
-    /** Its store may not show it: what it has not applied is in its Raft log. */
+    /** Divergence that the node reports. Hashes may miss it if the Raft entries are not applied. */
     private Optional<String> diverged = Optional.empty();
 
     Node(String id, String address, VarveClient client) {
@@ -103,7 +103,7 @@ public final class VerifyCommand extends EventsCommand {
       return node;
     }
 
-    /** The hash at a position, 0 = at its head; empty when it cannot be asked. */
+    /** Fetches the hash at a position (0 = head); empty on failure. */
     Optional<ChainHash> ask(long position) {
       try {
         ChainHash hash = client.chainHash(position);
@@ -129,13 +129,13 @@ public final class VerifyCommand extends EventsCommand {
                 .findFirst()
                 .flatMap(ClusterDescription.Member::diverged);
       } catch (UnimplementedException e) {
-        // It can be compared all the same.
+        // The node's hashes can still be compared.
       } catch (VarveException e) {
         failure = String.valueOf(e.getMessage());
       }
     }
 
-    /** How many positions it lacks of those up to the given one. */
+    /** Returns how far the node's head is behind a position. */
     long behind(long position) {
       return failed() ? 0 : Math.max(0, position - head.orElseThrow().position());
     }
@@ -180,7 +180,7 @@ public final class VerifyCommand extends EventsCommand {
     }
   }
 
-  /** A client that speaks to one node and to no other. */
+  /** Creates a client pinned to one node. */
   private VarveClient only(String address) {
     try {
       return client(address).learnAddresses(false).build();
@@ -294,13 +294,13 @@ public final class VerifyCommand extends EventsCommand {
     return answering(asked).stream().mapToLong(node -> node.head.orElseThrow().position());
   }
 
-  /** Under load no two heads are equal. What counts is whether a node gets there. */
+  /** Waits for lagging nodes to reach a position, since heads always differ under load. */
   private static void awaitPosition(List<Node> behind, long position) {
     CompletableFuture<?>[] waiting =
         behind.stream()
             .map(node -> node.client.chainHashAsync(position))
             .toArray(CompletableFuture<?>[]::new);
-    // What is asked next tells how far each has come, whatever became of these.
+    // Ignore failures: the heads are queried again below.
     CompletableFuture.allOf(waiting)
         .completeOnTimeout(null, CATCH_UP_MILLIS, TimeUnit.MILLISECONDS)
         .exceptionally(failure -> null)
@@ -320,8 +320,8 @@ public final class VerifyCommand extends EventsCommand {
   }
 
   /**
-   * The first position at which not all are equal. From there on no hash can be equal again, since
-   * each goes into the next.
+   * Finds the first differing position by binary search. Hashes are chained, so all later ones
+   * differ too.
    */
   private static long firstDifference(List<Node> compared, long different) {
     long equal = 0;
@@ -356,7 +356,7 @@ public final class VerifyCommand extends EventsCommand {
     return end;
   }
 
-  /** In hexadecimal; empty = none, as there is no event that all of them have. */
+  /** Returns the hash in hexadecimal; empty if the nodes share no position. */
   private static String hash(Optional<ChainHash> answer) {
     return answer.map(hash -> HexFormat.of().formatHex(hash.hash().toByteArray())).orElse("");
   }

@@ -15,13 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * What visitors can wish, and how it is decided. Each seat is a key of the source {@code seats}.
- */
+/** Visitors' intents and their handlers. Each seat is a key of the source {@code seats}. */
 final class BoxOffice {
   static final String SEATS = "seats";
 
-  /** Followed by a client's id: the tag of the events that have a visitor's name. */
+  /** Tag prefix, followed by the client id, on events that contain a visitor's name. */
   static final String VISITOR_TAG = "visitor:";
 
   static final int MOST_SEATS = 4;
@@ -53,7 +51,7 @@ final class BoxOffice {
   @EventType("VisitorLeft")
   record VisitorLeft(String client) {}
 
-  /** It does not name the other visitor: that one's erasure would not reach this verdict. */
+  /** Omits the seat's holder, because erasing that visitor would not reach this verdict. */
   record AlreadyTaken(String seat) implements Rejection {}
 
   record TooManySeats(int most) implements Rejection {}

@@ -23,10 +23,10 @@ import java.util.Map;
  * erases those who have left.
  */
 public final class Theatres implements AutoCloseable {
-  /** How the names of their logs begin. */
+  /** Name prefix of the theatres' logs. */
   public static final String PREFIX = "theatre-";
 
-  /** Those of the page, with the seats that are not for sale. */
+  /** The theatres on the web page, with the seats that are not for sale. */
   private static final Map<String, List<String>> HOUSES =
       Map.of(
           PREFIX + "lantern", List.of("A5", "A6", "B3", "B4", "D6", "D7", "D8", "F2", "G9", "G10"),
@@ -56,7 +56,7 @@ public final class Theatres implements AutoCloseable {
                 .start());
   }
 
-  /** Makes what is missing of the theatres, and serves them until it is closed. */
+  /** Creates any missing theatres and serves them until closed. */
   public static Theatres open(String target) {
     VarveClient client =
         VarveClient.builder().target(target).deadline(Duration.ofMinutes(1)).build();
@@ -85,7 +85,7 @@ public final class Theatres implements AutoCloseable {
     AppendResult unused = client.log(name).append(reserved.build());
   }
 
-  /** A visitor's name stands in their wishes, and in the seats that they have had. */
+  /** Erases the events that contain a visitor's name: their intents and seat bookings. */
   private static void erase(VarveClient theatre, VisitorLeft left) {
     for (Selection selection :
         List.of(
