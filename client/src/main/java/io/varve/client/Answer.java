@@ -3,34 +3,34 @@ package io.varve.client;
 import java.util.List;
 
 /**
- * What a consumer says of a {@link Delivery}.
+ * A consumer's response to a {@link Delivery}.
  *
- * @param delivery its number
- * @param verdict what is said
- * @param handled when refusing or handing back: so many of its first events are acknowledged
- * @param error when refusing: why. The first 400 bytes are kept, where no erasure reaches them
+ * @param delivery the delivery number
+ * @param verdict the kind of response
+ * @param handled when refusing or handing back, the number of leading events that are acknowledged
+ * @param error the reason for a refusal. The first 400 bytes are stored and cannot be erased
  */
 public record Answer(long delivery, Verdict verdict, int handled, String error) {
-  /** What can be said. */
+  /** The kind of response. */
   public enum Verdict {
-    /** All its events are handled. */
+    /** All events of the delivery were handled. */
     ACKNOWLEDGE,
     /**
-     * The event behind the handled ones has failed. It comes again after a pause, or its source is
-     * parked.
+     * The first unhandled event failed. It is redelivered after a backoff, or its source is parked
+     * (dead-lettered).
      */
     REFUSE,
-    /** The events behind the handled ones were not tried. They come again at once. */
+    /** The unhandled events were not attempted. They are redelivered immediately. */
     HAND_BACK,
-    /** It stays open for the group's time to answer from now. */
+    /** Restarts the delivery's time to answer (ack timeout). */
     MORE_TIME
   }
 
   /**
-   * What became of answers.
+   * The result of sending answers.
    *
-   * @param confirmed the deliveries whose answers have taken effect, durably
-   * @param late those that were not open any more; such an answer does nothing
+   * @param confirmed the deliveries whose answers have durably taken effect
+   * @param late the deliveries that were no longer open; their answers had no effect
    */
   public record Receipt(List<Long> confirmed, List<Long> late) {
     public Receipt {

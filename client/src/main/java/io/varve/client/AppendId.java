@@ -4,16 +4,16 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Names one append across its retries: repeating it is answered with the original answer.
+ * The idempotency key of an append: a retry with the same id gets the original result.
  *
- * <p>The client gives every append one by itself. A caller needs its own only to repeat an append
- * beyond the life of the client, for example from an outbox: take one from {@link
- * VarveClient#newAppendId()}, store it with the events, and use it for every attempt.
+ * <p>The client generates one for every append. Supply your own only if retries must outlive the
+ * client, as with an outbox: get one from {@link VarveClient#newAppendId()}, store it with the
+ * events, and use it for every attempt.
  *
  * @param id the append id
- * @param knownPosition a head that the caller knew before it first sent the append, and the same on
- *     every attempt. It lets the log refuse an id it may have forgotten ({@link
- *     FateUnknownException}) rather than write twice; so it must never be made newer on a retry
+ * @param knownPosition a head position that the caller knew before the first attempt. It lets the
+ *     log reject an id that it may have forgotten ({@link FateUnknownException}) rather than write
+ *     twice, so it must not change between attempts
  */
 public record AppendId(UUID id, long knownPosition) {
 

@@ -5,9 +5,9 @@ public final class AppendIdReusedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public AppendIdReusedException(String message) {
     super(ErrorCode.APPEND_ID_REUSED, message, "", null);

@@ -4,11 +4,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What became of an append, looked up by its id.
+ * The result of looking up an append by its id.
  *
- * @param head the head at which this was answered
- * @param appended the original answer, marked replayed; empty = no append of that id has landed up
- *     to {@code head}. (An append still under way may land behind it.)
+ * @param head the head at the time of the lookup
+ * @param appended the original result, marked as replayed; empty if no append with that id has
+ *     landed up to {@code head}. An append that is still in flight may land later
  */
 public record AppendLookup(long head, Optional<AppendResult.Appended> appended) {
   public AppendLookup {

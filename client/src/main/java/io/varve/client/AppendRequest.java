@@ -9,22 +9,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One atomic append: all of its events land, adjacent and in order, or none. Make one with {@link
- * #builder()} or {@link #of}.
+ * An atomic append: either all of its events land, adjacent and in order, or none does. Create one
+ * with {@link #builder()} or {@link #of}.
  *
- * <p>With conditions and no events it only checks them: nothing is appended.
+ * <p>A request without events only checks its conditions.
  *
- * @param events the events, to one or many sources; at most 4,096, together at most 4 MiB
- * @param conditions what must hold, all of it; at most 64, where a filter counts once for every 16
- *     of its items
- * @param identity how the append is named across its retries; one named by an {@link Origin} has no
- *     conditions, and may have voids instead of events
- * @param deadline how long the append may take, retries included; empty = the client's deadline
- * @param recorded when the events were recorded in another log, in microseconds; empty = they are
- *     recorded now. Needs {@link ClusterDescription#formatLevel()} 2: where that is 1, older nodes
- *     read over it
- * @param reaction the delivered event that the append reacts to, so that it lands once. Without
- *     events, it only asks whether that was done before
+ * @param events the events, for one or many sources; at most 4,096 and 4 MiB in total
+ * @param conditions conditions that must all hold; at most 64, where a filter counts once for every
+ *     16 items
+ * @param identity how retries are deduplicated. A request with an {@link Origin} has no conditions,
+ *     and may have voids instead of events
+ * @param deadline the timeout, including retries; empty = the client's deadline
+ * @param recorded the original recorded time of events copied from another log, with microsecond
+ *     precision; empty = now. Requires {@link ClusterDescription#formatLevel()} 2; at level 1,
+ *     older nodes ignore it
+ * @param reaction the delivered event that this append reacts to, so that the reaction lands once.
+ *     Without events, the request only checks whether one has landed
  */
 public record AppendRequest(
     List<NewEvent> events,
@@ -47,7 +47,7 @@ public record AppendRequest(
     }
   }
 
-  /** An append that is no reaction. */
+  /** Creates a request that is not a reaction. */
   public AppendRequest(
       List<NewEvent> events,
       List<Condition> conditions,
@@ -57,7 +57,7 @@ public record AppendRequest(
     this(events, conditions, identity, deadline, recorded, Optional.empty());
   }
 
-  /** An append that is recorded now. */
+  /** Creates a request that is recorded at the current time. */
   public AppendRequest(
       List<NewEvent> events,
       List<Condition> conditions,
@@ -66,27 +66,27 @@ public record AppendRequest(
     this(events, conditions, identity, deadline, Optional.empty());
   }
 
-  /** Events and conditions, with the client's deadline and an automatic append id. */
+  /** Creates a request with the client's deadline and a generated append id. */
   public static AppendRequest of(List<NewEvent> events, List<Condition> conditions) {
     return new AppendRequest(events, conditions, Automatic.INSTANCE, Optional.empty());
   }
 
-  /** The same append, as a reaction to a delivered event. */
+  /** Returns a copy that is a reaction to a delivered event. */
   public AppendRequest reactingTo(Reaction to) {
     return new AppendRequest(events, conditions, identity, deadline, recorded, Optional.of(to));
   }
 
-  /** Starts a request without events. */
+  /** Returns an empty builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** How an append is named across its retries. */
+  /** How retries of an append are deduplicated. */
   public sealed interface Identity permits Automatic, Explicit, None, Origin {}
 
-  /** The client draws a random append id. The default. */
+  /** The client generates a random append id. This is the default. */
   public enum Automatic implements Identity {
-    /** The only one. */
+    /** The singleton. */
     INSTANCE
   }
 
@@ -101,9 +101,9 @@ public record AppendRequest(
     }
   }
 
-  /** No append id: the append is never sent twice, and an answer that is lost stays lost. */
+  /** No append id: the append is sent at most once, and a lost result cannot be recovered. */
   public enum None implements Identity {
-    /** The only one. */
+    /** The singleton. */
     INSTANCE
   }
 
@@ -156,15 +156,15 @@ public record AppendRequest(
       return condition(new ConcurrencyScope(filter, after));
     }
 
-    /** Names the append by the caller's own append id. */
+    /** Sets the caller's own append id. */
     public Builder appendId(AppendId appendId) {
       this.identity = new Explicit(appendId);
       return this;
     }
 
     /**
-     * Makes the append a run of local-first events, named by the numbers they have in a client's
-     * buffer instead of by an append id.
+     * Makes the append a run of local-first events, deduplicated by their sequence numbers in a
+     * client's buffer instead of by an append id.
      */
     public Builder origin(Origin origin) {
       this.identity = Objects.requireNonNull(origin, "origin");
@@ -172,24 +172,24 @@ public record AppendRequest(
     }
 
     /**
-     * Sends the append without an append id, at most once. Whenever its answer is lost, {@link
-     * OutcomeUnknownException} is all that can be said.
+     * Sends the append at most once, without an append id. If the response is lost, the append
+     * fails with {@link OutcomeUnknownException}.
      */
     public Builder withoutAppendId() {
       this.identity = None.INSTANCE;
       return this;
     }
 
-    /** How long the append may take, retries included. Positive. */
+    /** Sets the timeout, including retries. Must be positive. */
     public Builder deadline(Duration deadline) {
       this.deadline = Optional.of(Durations.requirePositive(deadline, "deadline"));
       return this;
     }
 
     /**
-     * When the events were recorded in the log that they are copied from. Neither before the newest
-     * event of this log nor in the future: whole logs are copied so, in their order, into empty
-     * ones. Needs {@link ClusterDescription#formatLevel()} 2.
+     * Sets the original recorded time of events copied from another log. It must be neither before
+     * this log's newest event nor in the future, so copy whole logs, in order, into empty ones.
+     * Requires {@link ClusterDescription#formatLevel()} 2.
      */
     public Builder recorded(Instant recorded) {
       this.recorded = Optional.of(recorded);
@@ -197,9 +197,9 @@ public record AppendRequest(
     }
 
     /**
-     * The request.
+     * Builds the request.
      *
-     * @throws IllegalArgumentException if it has an origin and conditions
+     * @throws IllegalArgumentException if it has both an origin and conditions
      */
     public AppendRequest build() {
       return new AppendRequest(events, conditions, identity, deadline, recorded);

@@ -9,15 +9,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What became of an append: it landed, or a condition did not hold. Both are outcomes; everything
- * else is a {@link VarveException}.
+ * The result of an append: it landed, or a condition failed. Any other failure is a {@link
+ * VarveException}.
  */
 public sealed interface AppendResult {
 
   /**
-   * The append, if it landed.
+   * Returns this result as {@link Appended}.
    *
-   * @throws ConflictException if a condition did not hold
+   * @throws ConflictException if a condition failed
    */
   default Appended orThrow() {
     if (this instanceof Appended appended) {
@@ -27,21 +27,20 @@ public sealed interface AppendResult {
   }
 
   /**
-   * The append landed: fsynced on a majority, and never taken back.
+   * The append landed: it is fsynced on a majority and is never rolled back.
    *
-   * @param firstPosition position of its first event; 0 if there is none: nothing but conditions
-   *     was asked, or nothing of a run of an {@link Origin} was new
-   * @param lastPosition position of its last event; 0 if there is none
-   * @param versions each touched source's version after the append, iterating in the order first
-   *     touched
-   * @param recorded when the log recorded it; microseconds
-   * @param replayed whether this is the original answer to an earlier attempt of the same append
-   *     id, or everything of a run had landed before
-   * @param originPositions for a run of an {@link Origin}, the position of each of its numbers, in
+   * @param firstPosition the position of the first event; 0 if the request only checked conditions,
+   *     or an {@link Origin} run had no new events
+   * @param lastPosition the position of the last event; 0 if there is none
+   * @param versions the new version of each source written to, in order of first appearance
+   * @param recorded the recorded time, with microsecond precision
+   * @param replayed whether this is the result of an earlier attempt with the same append id, or
+   *     the whole run had already landed
+   * @param originPositions for an {@link Origin} run, the position of each sequence number, in
    *     order, whether it landed now or earlier; 0 for a void. Otherwise empty
-   * @param uncompared whether something of it had landed before and is erased or expired, so that
-   *     it could not be compared. An expired number has a position at or after its own
-   * @param doneBefore whether it is a {@link Reaction} of which one had landed: nothing was
+   * @param uncompared whether events of an earlier attempt are erased or expired and could not be
+   *     compared with this request. An expired event is reported at or after its real position
+   * @param doneBefore whether this {@link Reaction} had already landed, so that nothing was
    *     appended
    */
   record Appended(
@@ -63,7 +62,7 @@ public sealed interface AppendResult {
       originPositions = List.copyOf(originPositions);
     }
 
-    /** One that was not done before. */
+    /** Creates a result with {@code doneBefore} false. */
     public Appended(
         long firstPosition,
         long lastPosition,
@@ -83,7 +82,7 @@ public sealed interface AppendResult {
           false);
     }
 
-    /** One of which nothing is gone. */
+    /** Creates a result with {@code uncompared} and {@code doneBefore} false. */
     public Appended(
         long firstPosition,
         long lastPosition,
@@ -94,7 +93,7 @@ public sealed interface AppendResult {
       this(firstPosition, lastPosition, versions, recorded, replayed, originPositions, false);
     }
 
-    /** An append without an origin. */
+    /** Creates the result of an append without an origin. */
     public Appended(
         long firstPosition,
         long lastPosition,
@@ -130,14 +129,14 @@ public sealed interface AppendResult {
   }
 
   /**
-   * One condition that failed.
+   * A failed condition.
    *
    * @param index its index in the request, from 0
-   * @param expected the condition as it was asked
-   * @param foundVersion for an {@link ExpectedVersion}, the version found; 0 = the source does not
+   * @param expected the condition as requested
+   * @param foundVersion for an {@link ExpectedVersion}, the actual version; 0 = the source does not
    *     exist
-   * @param newest the newest conflicting event; for an expected version the source's newest event,
-   *     if it has one
+   * @param newest the newest conflicting event; for an expected version, the source's newest event,
+   *     if any
    */
   record FailedCondition(
       int index, Condition expected, long foundVersion, Optional<ConflictingEvent> newest) {
@@ -148,7 +147,7 @@ public sealed interface AppendResult {
   }
 
   /**
-   * Enough about an event to explain a conflict.
+   * Identifies the event that caused a conflict.
    *
    * @param position its position
    * @param source its source

@@ -18,7 +18,7 @@ public final class Bytes {
     this.bytes = bytes;
   }
 
-  /** No bytes at all. */
+  /** Returns the empty sequence. */
   public static Bytes empty() {
     return EMPTY;
   }
@@ -29,8 +29,8 @@ public final class Bytes {
   }
 
   /**
-   * The given bytes without a copy. The caller promises never to change the array again; whoever
-   * breaks that promise changes what a retry sends.
+   * Wraps the array without copying. The caller must not modify it afterwards, or a retry sends
+   * different bytes.
    */
   public static Bytes wrap(byte[] bytes) {
     return bytes.length == 0 ? EMPTY : new Bytes(bytes);
@@ -41,12 +41,12 @@ public final class Bytes {
     return wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** How many bytes. */
+  /** Returns the number of bytes. */
   public int size() {
     return bytes.length;
   }
 
-  /** Whether there are none. */
+  /** Returns whether the size is 0. */
   public boolean isEmpty() {
     return bytes.length == 0;
   }
@@ -76,7 +76,7 @@ public final class Bytes {
     return Arrays.hashCode(bytes);
   }
 
-  /** The number of bytes, never the bytes: payloads do not belong in logs. */
+  /** Shows only the size, to keep payloads out of log output. */
   @Override
   public String toString() {
     return "Bytes[" + bytes.length + "]";

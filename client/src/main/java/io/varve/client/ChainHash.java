@@ -3,16 +3,16 @@ package io.varve.client;
 import java.util.Objects;
 
 /**
- * The chain hash of one node's own log at a position: equal on every node, and different if
- * anything before it is.
+ * The chain hash of one node's replica at a position. It is equal on all nodes unless their
+ * histories differ.
  *
  * @param position the position
  * @param hash 32 bytes
- * @param nodeId the node that answered
- * @param unbrokenFrom from which position on the hash proves every event; 1 unless some have
- *     expired, or ones from before format level 4 were erased
- * @param expired how many events of that log have expired by now
- * @param erased how many were erased by now
+ * @param nodeId the responding node
+ * @param unbrokenFrom the position from which the hash verifies every event; 1 unless events have
+ *     expired, or events from before format level 4 were erased
+ * @param expired the number of expired events in the log
+ * @param erased the number of erased events in the log
  */
 public record ChainHash(
     long position, Bytes hash, String nodeId, long unbrokenFrom, long expired, long erased) {
@@ -21,7 +21,7 @@ public record ChainHash(
     Objects.requireNonNull(nodeId, "nodeId");
   }
 
-  /** Of a log that has let go of nothing. */
+  /** Creates the hash of a log without erased or expired events. */
   public ChainHash(long position, Bytes hash, String nodeId) {
     this(position, hash, nodeId, 1, 0, 0);
   }

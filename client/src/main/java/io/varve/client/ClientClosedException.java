@@ -1,13 +1,13 @@
 package io.varve.client;
 
-/** The client was closed. Certainly nothing was appended. */
+/** The client was closed. Nothing was appended. */
 public final class ClientClosedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public ClientClosedException(String message) {
     super(ErrorCode.CLIENT_CLOSED, message, "", null);

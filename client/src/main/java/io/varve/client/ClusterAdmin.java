@@ -4,90 +4,89 @@ import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Changes who belongs to the cluster, and what its log may hold, while it serves. Thread-safe.
- * {@link VarveClient#describe()} shows what has come of it.
+ * Changes the membership, leader and format level of a running cluster. Thread-safe. {@link
+ * VarveClient#describe()} shows the resulting state.
  *
- * <p>Every change may be repeated: what is so already counts as done. A change that the cluster
- * cannot make as it is now fails with {@link FailedPreconditionException}, whose message says what
- * is in the way; an argument that can never be right with {@link InvalidArgumentException}. The
- * blocking methods wait for the answer.
+ * <p>Every change is idempotent. A change that the cluster's current state does not allow fails
+ * with {@link FailedPreconditionException}, whose message gives the reason. An invalid argument
+ * fails with {@link InvalidArgumentException}. Methods that return no future block.
  */
 public interface ClusterAdmin {
 
   /**
-   * The same, but changes are refused if the cluster has other members than these: somebody else
-   * may have changed it since they were looked up.
+   * Returns an admin whose changes are rejected unless the cluster has exactly these members. This
+   * guards against concurrent changes.
    *
-   * @param memberIds ids of all members before the change, in any order; none = it does not matter
+   * @param memberIds the ids of all members before the change, in any order; empty = no check
    */
   ClusterAdmin expecting(Collection<String> memberIds);
 
   /**
-   * Makes a node a member that votes, or a listener into one. It takes part once it runs and has
-   * caught up.
+   * Adds a voting member, or promotes a listener. The node participates once it runs and has caught
+   * up.
    *
-   * @param id its node id, 1 to 64 characters of {@code A-Za-z0-9._-}
-   * @param peerAddress where its peers will reach it, HOST:PORT; cannot be changed later. Empty for
-   *     one that is or was a member = as it was
-   * @param clientAddress where clients will reach it, HOST:PORT. Empty = as above
+   * @param id the node id, 1 to 64 characters of {@code A-Za-z0-9._-}
+   * @param peerAddress HOST:PORT for peers; cannot be changed later. Empty keeps the address of a
+   *     current or former member
+   * @param clientAddress HOST:PORT for clients; empty as for {@code peerAddress}
    */
   CompletableFuture<Void> addMemberAsync(String id, String peerAddress, String clientAddress);
 
-  /** Makes a node a member that votes. */
+  /** Blocking form of {@link #addMemberAsync}. */
   void addMember(String id, String peerAddress, String clientAddress);
 
-  /** Makes a node a member that follows without a vote, until it is promoted. */
+  /** Adds a listener (learner): a member that replicates but does not vote until promoted. */
   CompletableFuture<Void> addListenerAsync(String id, String peerAddress, String clientAddress);
 
-  /** Makes a node a member that follows without a vote, until it is promoted. */
+  /** Blocking form of {@link #addListenerAsync}. */
   void addListener(String id, String peerAddress, String clientAddress);
 
-  /** Lets a listener vote, once it has caught up. */
+  /** Promotes a listener to a voter once it has caught up. */
   CompletableFuture<Void> promoteMemberAsync(String id);
 
-  /** Lets a listener vote, once it has caught up. */
+  /** Blocking form of {@link #promoteMemberAsync}. */
   void promoteMember(String id);
 
   /**
-   * Takes a member out for good. If it leads, another one leads first. Refused if too few of the
-   * remaining voters answer to append anything.
+   * Removes a member permanently, transferring leadership first if it is the leader. Rejected
+   * unless a majority of the remaining voters is reachable.
    */
   CompletableFuture<Void> removeMemberAsync(String id);
 
-  /** Takes a member out for good. */
+  /** Blocking form of {@link #removeMemberAsync}. */
   void removeMember(String id);
 
   /**
-   * Takes a member out even if too few of the remaining voters answer: nothing can be appended then
-   * until more of them do.
+   * Removes a member even if no majority of the remaining voters is reachable. Appends then fail
+   * until one is.
    */
   CompletableFuture<Void> removeMemberEvenWithoutMajorityAsync(String id);
 
-  /** Takes a member out even if too few of the remaining voters answer. */
+  /** Blocking form of {@link #removeMemberEvenWithoutMajorityAsync}. */
   void removeMemberEvenWithoutMajority(String id);
 
-  /** Hands leadership to a member that votes. Completes with the id of the node that leads. */
+  /** Transfers leadership to a voter. Completes with the leader's id. */
   CompletableFuture<String> transferLeadershipAsync(String to);
 
-  /** Hands leadership to a member that votes, and returns the id of the node that leads. */
+  /** Blocking form of {@link #transferLeadershipAsync}. */
   String transferLeadership(String to);
 
   /**
-   * Has a node lead no more: the voter that has come furthest takes over. Completes with the id of
-   * the node that leads, which is another one already if this node did not lead.
+   * Transfers leadership from a node to the most up-to-date voter; does nothing if that node is not
+   * the leader. Completes with the leader's id.
    */
   CompletableFuture<String> stepDownAsync(String from);
 
-  /** Has a node lead no more, and returns the id of the node that leads. */
+  /** Blocking form of {@link #stepDownAsync}. */
   String stepDown(String from);
 
   /**
-   * Activates what the newest release of all members brings to the log. There is no way back: older
-   * releases refuse the log from then on. Refused unless every member answers and knows it.
-   * Completes with the format level that is active.
+   * Activates the newest format level. This is irreversible: older releases can no longer open the
+   * log. Rejected unless every member is reachable and supports the level. Completes with the
+   * active level.
    */
   CompletableFuture<Integer> activateAsync();
 
-  /** Activates what the newest release brings to the log, and returns the active format level. */
+  /** Blocking form of {@link #activateAsync}. */
   int activate();
 }

@@ -7,18 +7,18 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The cluster as one of its nodes sees it.
+ * One node's view of the cluster.
  *
- * @param clusterId the cluster's id; empty while it is not founded
- * @param logIdentity the identity of the default log; empty while the cluster is not founded
- * @param nodeId the answering node's id
- * @param leaderId the leader's node id, if the answering node knows one
+ * @param clusterId the cluster id; empty until the cluster is founded (bootstrapped)
+ * @param logIdentity the identity of the default log; empty until the cluster is founded
+ * @param nodeId the responding node's id
+ * @param leaderId the leader's node id, if known
  * @param term the current Raft term
  * @param members all members
- * @param removedMembers ids of those that were removed; empty if the answering node is of a release
- *     that does not tell
- * @param formatLevel what may stand in the log; 1 is what the first release knows. Raised by {@link
- *     ClusterAdmin#activate()}
+ * @param removedMembers the ids of removed members; empty if the node's release does not report
+ *     them
+ * @param formatLevel the active version of the log format; 1 is that of the first release. Raised
+ *     by {@link ClusterAdmin#activate()}
  */
 public record ClusterDescription(
     Optional<UUID> clusterId,
@@ -39,14 +39,14 @@ public record ClusterDescription(
     removedMembers = List.copyOf(removedMembers);
   }
 
-  /** The highest format level that a member knows. */
+  /** Returns the highest format level that any member supports. */
   public int newestFormatLevel() {
     return members.stream().mapToInt(Member::formatLevel).reduce(formatLevel, Math::max);
   }
 
   /**
-   * Ids of the members for which the activation of {@link #newestFormatLevel()} waits: they do not
-   * answer, or do not know it. Nobody once it is active.
+   * Returns the ids of the members that block activating {@link #newestFormatLevel()} because they
+   * are unreachable or do not support it. Empty once it is active.
    */
   public List<String> activationWaitsFor() {
     int newest = newestFormatLevel();
@@ -56,7 +56,7 @@ public record ClusterDescription(
         .toList();
   }
 
-  /** A cluster from which nobody was removed, at the first format level. */
+  /** Creates a description at format level 1 without removed members. */
   public ClusterDescription(
       Optional<UUID> clusterId,
       Optional<UUID> logIdentity,
@@ -68,21 +68,20 @@ public record ClusterDescription(
   }
 
   /**
-   * One node.
+   * A cluster member.
    *
    * @param id its node id
-   * @param clientAddress where clients reach it, HOST:PORT
-   * @param peerAddress where its peers reach it, HOST:PORT
-   * @param role what it does
-   * @param reachable whether it answered the answering node just now
-   * @param head the newest position it has applied; 0 also when it did not answer
-   * @param appliedIndex the newest Raft index it has applied
-   * @param listener whether it is to follow without a vote until it is promoted
-   * @param formatLevel the highest format level that it knows; 0 when it did not answer
-   * @param link how it takes entries from the leader; empty for the leader, and when no leader
-   *     tells
-   * @param diverged why it has stopped taking part: the leader lacks entries that it knew as
-   *     committed. Empty = it has not
+   * @param clientAddress HOST:PORT for clients
+   * @param peerAddress HOST:PORT for peers
+   * @param role its current role
+   * @param reachable whether the responding node could reach it just now
+   * @param head its last applied position; 0 if unreachable
+   * @param appliedIndex its last applied Raft index
+   * @param listener whether it is configured as non-voting until promoted
+   * @param formatLevel the highest format level it supports; 0 if unreachable
+   * @param link its replication state; empty for the leader, or if no leader reports it
+   * @param diverged the explanation, if it stopped participating because the leader lacks entries
+   *     that it knew to be committed
    */
   public record Member(
       String id,
@@ -105,7 +104,7 @@ public record ClusterDescription(
       Objects.requireNonNull(role, "role");
     }
 
-    /** A member of which no leader tells, and that has not diverged. */
+    /** Creates a member with empty {@code link} and {@code diverged}. */
     public Member(
         String id,
         String clientAddress,
@@ -130,7 +129,7 @@ public record ClusterDescription(
           Optional.empty());
     }
 
-    /** A member that is to vote and knows the first format level. */
+    /** Creates a voting member that supports format level 1. */
     public Member(
         String id,
         String clientAddress,
@@ -144,12 +143,12 @@ public record ClusterDescription(
   }
 
   /**
-   * What the leader knows of its sending to a member.
+   * The leader's view of replication to a member.
    *
-   * @param silence how long ago the member last answered the leader's Raft server; under a second
-   *     or two when all is well
-   * @param refillBytes the size of the copy of the store that the member is being sent; 0 = none is
-   * @param refillSentBytes how much of it was sent
+   * @param silence the time since the member last responded to the leader's Raft server; normally
+   *     under a second or two
+   * @param refillBytes the size of the refill (snapshot transfer) in progress; 0 = none
+   * @param refillSentBytes the bytes sent so far
    */
   public record Link(Duration silence, long refillBytes, long refillSentBytes) {
     public Link {
@@ -157,19 +156,19 @@ public record ClusterDescription(
     }
   }
 
-  /** What a member does. */
+  /** A member's current role. */
   public enum Role {
-    /** Not known: the member did not answer. */
+    /** The member is unreachable. */
     UNKNOWN,
-    /** It orders appends. */
+    /** The Raft leader, which orders appends. */
     LEADER,
-    /** It votes and follows. */
+    /** A voting follower. */
     FOLLOWER,
-    /** It votes and seeks to become the leader. */
+    /** A voter that is standing for election. */
     CANDIDATE,
-    /** It follows without a vote: it is catching up. */
+    /** A non-voting follower (learner), for example while catching up. */
     LISTENER,
-    /** Its disk is empty and it waits to be founded or to join. */
+    /** A node with an empty disk, waiting to found or join a cluster. */
     WAITING
   }
 }

@@ -3,13 +3,13 @@ package io.varve.client;
 import java.util.Objects;
 
 /**
- * No event that matches the filter exists at a position greater than {@code after}.
+ * The condition that no event matching the filter exists at a position greater than {@code after}
+ * (a dynamic consistency boundary).
  *
- * @param filter what conflicts; it cannot leave out types or match {@linkplain Filter#anyEvent any
- *     event}
- * @param after a position, 0 to the head; 0 = nothing matching may exist yet. One above the head at
- *     the time of the decision is refused ({@link OutOfRangeException}): it was taken from another
- *     history
+ * @param filter selects the conflicting events; it cannot exclude types, name source prefixes or
+ *     match {@linkplain Filter#anyEvent any event}
+ * @param after a position from 0 to the head; 0 = no matching event may exist. A position beyond
+ *     the head belongs to a different history and fails with {@link OutOfRangeException}
  */
 public record ConcurrencyScope(Filter filter, long after) implements Condition {
 
@@ -30,9 +30,9 @@ public record ConcurrencyScope(Filter filter, long after) implements Condition {
   }
 
   /**
-   * No event that matches the filter exists at all. If the log alone cannot tell that within its
-   * {@link ScopeTooWideException limit}, because the labels named are on very many events, the
-   * client reads first what matches, and the append takes as much longer.
+   * Requires that no matching event exists at all. If the labels are so common that the check
+   * exceeds the log's {@link ScopeTooWideException limit}, the client first reads the matching
+   * events, which delays the append.
    */
   public static ConcurrencyScope never(Filter filter) {
     return new ConcurrencyScope(filter, 0);

@@ -1,7 +1,7 @@
 package io.varve.client;
 
 /**
- * What must hold for an append to land, decided inside the replicated state machine against exactly
- * the state just before the append's own events.
+ * A precondition of an append. The replicated state machine evaluates it against the state
+ * immediately before the append's events.
  */
 public sealed interface Condition permits ExpectedVersion, ConcurrencyScope {}

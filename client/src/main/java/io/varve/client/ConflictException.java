@@ -2,17 +2,14 @@ package io.varve.client;
 
 import java.util.Objects;
 
-/**
- * A condition did not hold, thrown only by {@link AppendResult#orThrow()} for callers who want it
- * as an exception. Nothing was appended.
- */
+/** A condition failed and nothing was appended. Thrown only by {@link AppendResult#orThrow()}. */
 public final class ConflictException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   private final transient AppendResult.Conflict conflict;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
    * @param conflict every condition that failed
    */

@@ -5,15 +5,15 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Events of one source, in order, for one consumer of a group.
+ * A batch of one source's events, in order, for one consumer of a group.
  *
- * @param number greater than that of each earlier delivery of the group, also across leaders and
- *     restores: another system can refuse a consumer that comes with a lower one
+ * @param number increases with every delivery of the group, even across leader changes and
+ *     restores, so it can serve as a fencing token
  * @param group the {@linkplain Group#id id} of the group
  * @param log the name of the events' log
- * @param events at least one. One that {@linkplain Event#isMissing is missing} stands for events
- *     that expired unacknowledged
- * @param attempt 1 more than how often the first event has failed
+ * @param events at least one. A {@linkplain Event#isMissing gap marker} replaces events that
+ *     expired unacknowledged
+ * @param attempt the number of times the first event has failed, plus 1
  */
 public record Delivery(long number, UUID group, String log, List<Event> events, int attempt) {
   public Delivery {
@@ -21,8 +21,8 @@ public record Delivery(long number, UUID group, String log, List<Event> events, 
   }
 
   /**
-   * What makes a reaction to one of its events land once; empty for word of expired events that has
-   * no source.
+   * Returns the key that deduplicates a reaction to the event; empty for a gap marker without a
+   * source.
    */
   public Optional<Reaction> reactionTo(Event event) {
     return event.source().isEmpty()

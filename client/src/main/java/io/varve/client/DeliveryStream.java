@@ -5,42 +5,44 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One call by which a consumer takes deliveries. When it ends, so do its open deliveries; it does
- * not go on with another node. Most programs use {@code GroupConsumer}, which does. Thread-safe.
+ * A streaming call on which a consumer receives deliveries. When the call ends, so do its open
+ * deliveries. It does not fail over to another node; most programs use {@code GroupConsumer}, which
+ * does. Thread-safe.
  */
 public interface DeliveryStream extends AutoCloseable {
   /**
-   * What a node has said.
+   * A message from the node.
    *
-   * @param joined the group, in a call's first news
-   * @param deliveries of different sources
-   * @param receipt what became of earlier answers
-   * @param idle whether all events are acknowledged or parked now
+   * @param joined the group; present in the first message of a call
+   * @param deliveries new deliveries, each of a different source
+   * @param receipt the result of earlier answers
+   * @param idle whether all events are now acknowledged or parked
    */
   record News(
       Optional<Group> joined, List<Delivery> deliveries, Answer.Receipt receipt, boolean idle) {}
 
   /**
-   * The next news; empty if there are none within a time.
+   * Waits for the next message; returns empty on timeout.
    *
-   * @throws VarveException once the call has ended: {@link UnavailableException} and {@link
-   *     OverloadedException} mean that another call may fare better, {@link ClientClosedException}
-   *     that it was left or closed
+   * @throws VarveException once the call has ended: {@link UnavailableException} or {@link
+   *     OverloadedException} if a new call may succeed, {@link ClientClosedException} after {@link
+   *     #leave} or {@link #close}
    */
   Optional<News> poll(Duration patience) throws InterruptedException;
 
-  /** Takes so many deliveries more; at most 4,096 may be unused. Does not wait. */
+  /** Grants credit for more deliveries; at most 4,096 may be unused. Does not block. */
   void grant(int credit);
 
-  /** Answers a delivery. Does not wait. */
+  /** Answers a delivery. Does not block. */
   void answer(Answer answer);
 
   /**
-   * Says no more. The node confirms what it has, takes the open deliveries back and ends the call.
+   * Leaves gracefully. The node confirms the answers it has received, takes back the open
+   * deliveries and ends the call.
    */
   void leave();
 
-  /** Cuts the call. Its open deliveries have failed. */
+  /** Cancels the call. Its open deliveries count as failed. */
   @Override
   void close();
 }

@@ -2,7 +2,7 @@ package io.varve.client;
 
 import java.time.Duration;
 
-/** Checks of durations that callers hand in. */
+/** Validates duration arguments. */
 final class Durations {
 
   private Durations() {}

@@ -10,15 +10,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Tells that events of one source were erased. Whoever keeps something of them must drop it.
+ * Announces that events of one source were erased. Consumers must delete any data they hold from
+ * those events.
  *
- * @param event the notice as it stands in the log, in that source
- * @param versions of the erased events, rising; empty if all had expired before
- * @param positions of the same events
- * @param reason why, as whoever erased them said
- * @param by the name of the token that was used, and for whom; may be empty
- * @param upToVersion all events of the source up to this version are erased or have expired, and
- *     their copies must be deleted too; 0 = the notice covers only {@code versions}
+ * @param event the notice as stored in that source
+ * @param versions the versions of the erased events, ascending; empty if all had already expired
+ * @param positions the positions of those events
+ * @param reason the reason given for the erasure
+ * @param by the name of the token used, and on whose behalf; may be empty
+ * @param upToVersion all events of the source up to this version are erased or expired, and their
+ *     copies must be deleted too; 0 = the notice covers only {@code versions}
  */
 public record ErasureNotice(
     Event event,
@@ -41,7 +42,7 @@ public record ErasureNotice(
     this(event, versions, positions, reason, by, 0);
   }
 
-  /** What an event says, if it is a notice. */
+  /** Parses the event; returns empty if it is not a notice. */
   public static Optional<ErasureNotice> of(Event event) {
     if (!event.isErasureNotice()) {
       return Optional.empty();
@@ -57,7 +58,7 @@ public record ErasureNotice(
               data.path("by").asText(),
               data.path("upToVersion").asLong()));
     } catch (JsonProcessingException e) {
-      // Somebody's own event, from before the type was reserved.
+      // An application event from before the type was reserved.
       return Optional.empty();
     }
   }

@@ -5,26 +5,30 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Destroys what events of one log said. Their positions, versions, recorded times and sources stay.
- * Thread-safe; every call waits, may be repeated, and fails with a {@link VarveException}. It needs
- * format level 4, and the rights {@code erase} and {@code read}.
+ * Erases the content of events in one log. Their positions, versions, recorded times and sources
+ * remain.
+ *
+ * <p>Thread-safe. Every call blocks, is safe to retry, and throws {@link VarveException} on
+ * failure. Requires format level 4 and the rights {@code erase} and {@code read}.
  */
 public interface Erasures {
   /**
-   * Which events. With the newest event of a key go its older ones. Varve's own records are passed
-   * over.
+   * The events to erase. Erasing a key's newest event also erases its older ones. System records
+   * are skipped.
    */
   sealed interface Selection {
-    /** All of one source, including those that have expired. */
+    /** All events of one source, including expired ones. */
     record Source(String name) implements Selection {}
 
-    /** The same for each source whose name begins with this, which is not empty. */
+    /** All events, including expired ones, of the sources with this non-empty prefix. */
     record Prefix(String prefix) implements Selection {}
 
-    /** All that match. */
+    /** All events that match the filter. */
     record Matching(Filter filter) implements Selection {}
 
-    /** Those at some positions. One above the head, or of Varve's own, is refused. */
+    /**
+     * The events at these positions. A position beyond the head or of a system record is rejected.
+     */
     record Positions(List<Long> positions) implements Selection {
       public Positions {
         positions = List.copyOf(positions);
@@ -48,12 +52,12 @@ public interface Erasures {
   }
 
   /**
-   * What was erased, or would be.
+   * The result of an erasure or its preview.
    *
-   * @param unprovable how many of the events are from before format level 4: the chain hash proves
-   *     nothing across them afterwards
-   * @param sources in how many sources they are; an estimate above 100,000
-   * @param examples the first ten of these, by name
+   * @param unprovable the number of events from before format level 4; the chain hash cannot be
+   *     verified across them once erased
+   * @param sources the number of affected sources; an estimate above 100,000
+   * @param examples the first ten of these sources, sorted by name
    */
   record Report(
       long events, long unprovable, long sources, List<String> examples, Expired expired) {
@@ -68,19 +72,19 @@ public interface Erasures {
   }
 
   /**
-   * A member whose files may still have erased bytes.
+   * A member whose files may still contain erased bytes.
    *
-   * @param state what it does or waits for, for people
+   * @param state a human-readable description of its progress
    */
   record Pending(String id, boolean reachable, String state) {}
 
   /**
-   * Where the bytes of all erasures and drops of the cluster may still be. Devices and older
-   * backups are beyond its sight.
+   * Where bytes of the cluster's erased events and dropped logs may remain. Does not cover devices
+   * or older backups.
    *
-   * @param newest when the newest was; empty = there was none
-   * @param removedMembers former members, whose disks the cluster does not reach
-   * @param backedUp whether a backup has recorded the newest, so that a restore repeats it
+   * @param newest the time of the latest erasure or drop, if any
+   * @param removedMembers former members, whose disks the cluster cannot purge
+   * @param backedUp whether a backup has recorded the latest erasure, so that a restore repeats it
    * @param mayMatchExpired whether any erasure had {@link Expired#UNIDENTIFIED} events
    */
   record Status(
@@ -103,32 +107,34 @@ public interface Erasures {
       removedMembers = List.copyOf(removedMembers);
     }
 
-    /** Whether no member has any of them in any file. */
+    /** Returns whether all members have purged the erased bytes from their files. */
     public boolean gone() {
       return pending.isEmpty();
     }
   }
 
-  /** What {@link #erase} would do now. Changes nothing. */
+  /** Reports what {@link #erase} would do now, without changing anything. */
   Report preview(Selection selection);
 
   /**
-   * Erases, until nothing is left. Each step of up to 4,096 events is atomic; after a failure, call
-   * it again.
+   * Erases all selected events, in atomic steps of up to 4,096. After a failure, call it again.
    *
-   * @param reason 1 to 1,000 bytes. It stays in the notices, so it must not be personal
-   * @throws FailedPreconditionException if matching events go on being appended
+   * @param reason 1 to 1,000 bytes. It is kept in the notices, so it must not contain personal data
+   * @throws FailedPreconditionException if matching events keep being appended
    */
   default Report erase(Selection selection, String reason) {
     return erase(selection, reason, "");
   }
 
-  /** The same for somebody else, whom the notices name behind the token. */
+  /** Erases on behalf of {@code by}, which the notices record after the token's name. */
   Report erase(Selection selection, String reason, String by);
 
-  /** Whether the bytes have left the members' files, which they do within a day. */
+  /**
+   * Reports whether the members have purged erased bytes from their files, which they do within a
+   * day.
+   */
   Status status();
 
-  /** The same, after asking the members to rewrite their files now. Does not wait for that. */
+  /** Asks the members to purge now, and returns the status without waiting for them. */
   Status purge();
 }

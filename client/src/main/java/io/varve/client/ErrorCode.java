@@ -1,6 +1,6 @@
 package io.varve.client;
 
-/** Every kind of error, as the log names it and as {@code varve --json} prints it. */
+/** Error codes, as the server reports them and {@code varve --json} prints them. */
 public enum ErrorCode {
   /** The request is malformed or over a limit; nothing was appended. */
   INVALID_ARGUMENT,
@@ -8,41 +8,41 @@ public enum ErrorCode {
   APPEND_ID_REUSED,
   /** The append id may have been used and forgotten; this attempt appended nothing. */
   FATE_UNKNOWN,
-  /** A position above the head: it comes from another history. Nothing was appended. */
+  /** A position is beyond the head, so it belongs to a different history. Nothing was appended. */
   OUT_OF_RANGE,
-  /** Deciding a scope takes more steps than allowed; nothing was appended. */
+  /** Checking a scope exceeds the step limit; nothing was appended. */
   SCOPE_TOO_WIDE,
-  /** A node, or this client, protects itself; nothing was appended. */
+  /** A node or this client is shedding load; nothing was appended. */
   OVERLOADED,
-  /** No node or no majority was reached in time; certainly nothing was appended. */
+  /** No node or no majority was reached in time; nothing was appended. */
   UNAVAILABLE,
   /** The append may have landed, or may land yet. */
   OUTCOME_UNKNOWN,
   /** There is no log of that name. */
   LOG_NOT_FOUND,
-  /** The log has another identity than expected: a restored or replaced cluster. */
+  /** The log's identity is not the expected one: the cluster was restored or replaced. */
   LOG_IDENTITY_MISMATCH,
-  /** A number of this origin was used for another event; nothing was appended. */
+  /** A sequence number of this origin was used for a different event; nothing was appended. */
   ORIGIN_DIVERGED,
-  /** Numbers are missing between what the log remembers and this run; nothing was appended. */
+  /** The run starts after the next expected sequence number; nothing was appended. */
   SEQUENCE_GAP,
   /** The deadline passed before anything was appended. */
   DEADLINE_EXCEEDED,
-  /** The server does not offer that (yet). */
+  /** The server does not support the operation. */
   UNIMPLEMENTED,
   /** The client was closed. */
   CLIENT_CLOSED,
   /** The caller may not do this. */
   PERMISSION_DENIED,
-  /** The caller did not show who it is. */
+  /** The caller has no valid credentials. */
   UNAUTHENTICATED,
   /** A condition did not hold. */
   CONFLICT,
-  /** A fault of Varve's own. */
+  /** An internal error in Varve. */
   INTERNAL,
-  /** No majority of the nodes has room on its disks; nothing was appended. */
+  /** No majority of the nodes has enough disk space; nothing was appended. */
   STORAGE_FULL,
-  /** The cluster, as it is now, cannot do what was asked. */
+  /** The cluster's current state does not allow the operation. */
   FAILED_PRECONDITION,
   /** There is no consumer group of that name. */
   GROUP_NOT_FOUND

@@ -7,28 +7,28 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An event as the log holds it. Labels that were not set are empty strings.
+ * A recorded event. Unset labels are empty strings.
  *
  * @param position its place in the log: 1, 2, 3 … 2^63−1, without gaps until events expire
- * @param source the event source: what the event is about
- * @param version the source's version with this event; a source's first event has version 1
+ * @param source the event source (stream, aggregate): what the event is about
+ * @param version the event's number within its source, from 1
  * @param type the event type
  * @param sourceType the source type label
  * @param streamType the stream type label
  * @param streamId the stream id label
- * @param tags tags, in the order they were handed in
- * @param key the entity within the source that it overwrites; the unit of last write wins
- * @param tombstone whether it removes its key from the latest state
+ * @param tags the tags, in their original order
+ * @param key the entity within the source that the event overwrites (last write wins)
+ * @param tombstone whether the event removes its key from the latest state
  * @param data the payload
- * @param contentType the payload's media type, as handed in
- * @param metadata the application's own metadata
- * @param occurred when it happened, by the appending caller's clock; orders nothing
- * @param recorded when the log recorded it; never runs backwards along the log; microseconds
- * @param id the application's own event id
- * @param clientId who wrote a local-first event: the client
- * @param bufferId who wrote a local-first event: that client's buffer
- * @param clientSequence who wrote a local-first event: its number in that buffer, from 1; 0 = not
- *     local-first
+ * @param contentType the payload's media type, as supplied
+ * @param metadata application metadata
+ * @param occurred when it happened, by the writer's clock; does not affect ordering
+ * @param recorded when the log recorded it, with microsecond precision; never decreases along the
+ *     log
+ * @param id the application's event id
+ * @param clientId the client that wrote a local-first event
+ * @param bufferId that client's buffer
+ * @param clientSequence the sequence number in that buffer, from 1; 0 = not local-first
  */
 public record Event(
     long position,
@@ -71,29 +71,31 @@ public record Event(
   }
 
   /**
-   * Whether this is what is left of an erased event: its position, source, version and recorded
-   * time.
+   * Returns whether this is the stub of an erased event, which keeps only its position, source,
+   * version and recorded time.
    */
   public boolean isErased() {
     return type.equals(OwnType.ERASED.type());
   }
 
   /**
-   * Whether this tells that earlier events of its source were erased: see {@link ErasureNotice#of}.
+   * Returns whether this announces the erasure of earlier events of its source; see {@link
+   * ErasureNotice#of}.
    */
   public boolean isErasureNotice() {
     return type.equals(OwnType.NOTICE.type());
   }
 
   /**
-   * Whether this is no event, but stands for expired ones; its data says which. Only for those who
-   * {@linkplain ReadOptions.Builder#tellMissing ask}. A read goes on behind it as behind any other.
+   * Returns whether this is a gap marker: a placeholder whose data identifies expired events.
+   * Markers are delivered only {@linkplain ReadOptions.Builder#tellMissing on request}. A read
+   * resumes after one as after any event.
    */
   public boolean isMissing() {
     return type.equals(OwnType.MISSING.type());
   }
 
-  /** The event as its writer handed it in, without what the log has added. */
+  /** Returns the event as submitted, without the fields that the log assigned. */
   public NewEvent toNewEvent() {
     return new NewEvent(
         source,

@@ -3,11 +3,11 @@ package io.varve.client;
 import java.util.Objects;
 
 /**
- * What the payloads of one generation of an event type must be.
+ * The payload schema of one generation of an event type.
  *
  * @param type the event type, 1 to 512 bytes of UTF-8
- * @param generation the {@code eventGeneration} of the events' metadata; 1 for events without one
- * @param definition a JSON Schema 2020-12 of at most 64 KiB that refers to nothing outside itself
+ * @param generation the {@code eventGeneration} in the events' metadata; 1 for events without one
+ * @param definition a JSON Schema 2020-12 of at most 64 KiB, without external references
  */
 public record EventSchema(String type, int generation, String definition) {
 

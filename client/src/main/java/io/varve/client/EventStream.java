@@ -4,16 +4,14 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 
 /**
- * The events of one read, in order, fetched as they are consumed: however many there are, only a
- * few batches are in memory.
+ * The events of one read, in order. They are fetched lazily, so only a few batches are in memory.
  *
- * <p>To be consumed once, by one thread at a time, and closed (best by try-with-resources); it
- * closes itself after its last event. If the answering node is lost on the way, the read continues
- * on another one behind the last event consumed, without a gap or a duplicate, and still ends at
- * the same head.
+ * <p>Consume the stream once, from one thread at a time, and close it, preferably with
+ * try-with-resources. It closes itself after the last event. If the node fails, the read resumes on
+ * another node without gaps or duplicates and still ends at the same head.
  *
- * <p>Iterating throws a {@link VarveException} when the read cannot be continued within its
- * deadline or is refused, and {@link IllegalStateException} after {@link #close()}.
+ * <p>Iteration throws {@link VarveException} if the read is rejected or makes no progress within
+ * its deadline, and {@link IllegalStateException} after {@link #close()}.
  */
 public interface EventStream extends Iterable<Event>, AutoCloseable {
 
@@ -33,13 +31,14 @@ public interface EventStream extends Iterable<Event>, AutoCloseable {
   Stream<Event> stream();
 
   /**
-   * The head this read answers from: nothing behind it is included. Waits for the first answer.
+   * Returns the head at which the read is served; later events are excluded. Blocks until the first
+   * response.
    *
-   * @throws VarveException if the read was refused or no node answers within its deadline
+   * @throws VarveException if the read is rejected or times out
    */
   long head();
 
-  /** Ends the read and frees what it holds. Idempotent; may be called from any thread. */
+  /** Ends the read and releases its resources. Idempotent; may be called from any thread. */
   @Override
   void close();
 }

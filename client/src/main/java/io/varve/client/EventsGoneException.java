@@ -3,22 +3,22 @@ package io.varve.client;
 import io.varve.client.text.Printable;
 
 /**
- * Events that were to be read have expired or were erased, and the program has not said what to do
- * about that. Trying again does not help. Its code is {@link ErrorCode#OUT_OF_RANGE}.
+ * A read reached expired or erased events that the caller has not opted to handle. Retrying does
+ * not help. The code is {@link ErrorCode#OUT_OF_RANGE}.
  */
 public final class EventsGoneException extends VarveException {
   private static final long serialVersionUID = 1L;
 
-  /** Tests of applications may make their own. */
+  /** Public for application tests. */
   public EventsGoneException(String message) {
     super(ErrorCode.OUT_OF_RANGE, message, "", null);
   }
 
   /**
-   * For an event that {@linkplain Event#isErased is erased} or {@linkplain Event#isMissing stands
-   * for expired ones}.
+   * Creates the exception for an {@linkplain Event#isErased erased event} or a {@linkplain
+   * Event#isMissing gap marker}.
    *
-   * @param remedy how the program says what to do
+   * @param remedy advice on how to handle such events
    */
   public EventsGoneException(Event gone, String remedy) {
     this(

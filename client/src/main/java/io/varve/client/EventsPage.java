@@ -5,15 +5,15 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The events of a read with a limit, and the head they were read at.
+ * One page of a read with a limit.
  *
- * <p>Where {@code next} is empty, the events are complete up to {@code head}: whoever follows the
- * log after it, or appends on condition that nothing has happened since, misses nothing.
+ * <p>If {@code next} is empty, the events are complete up to {@code head}, so a subscription or
+ * concurrency scope that starts after it misses nothing.
  *
- * @param events in the order asked for
- * @param head the head this page was answered at: nothing behind it is included
- * @param next what to ask for the events that the limit may have left out, answered at this head or
- *     a newer one; empty = it left out none
+ * @param events the events, in the requested order
+ * @param head the head at which the page was read; later events are excluded
+ * @param next the options for the next page, which is read at this head or a newer one; empty if
+ *     this is the last page
  */
 public record EventsPage(List<Event> events, long head, Optional<ReadOptions> next) {
   public EventsPage {

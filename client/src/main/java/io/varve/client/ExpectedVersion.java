@@ -3,10 +3,10 @@ package io.varve.client;
 import java.util.Objects;
 
 /**
- * A source's version must be as stated. The source need not be one that the append writes to.
+ * A condition on a source's version. The append need not write to that source.
  *
  * @param source the source
- * @param expected what must hold of its version
+ * @param expected the expected version or existence
  */
 public record ExpectedVersion(String source, Expected expected) implements Condition {
 
@@ -34,7 +34,7 @@ public record ExpectedVersion(String source, Expected expected) implements Condi
     return new ExpectedVersion(source, Existence.MUST_NOT_EXIST);
   }
 
-  /** What must hold of a source's version. */
+  /** An expectation about a source's version. */
   public sealed interface Expected permits Exactly, Existence {}
 
   /**
@@ -52,9 +52,9 @@ public record ExpectedVersion(String source, Expected expected) implements Condi
 
   /** Whether the source exists, whatever its version. */
   public enum Existence implements Expected {
-    /** It has at least one event. */
+    /** The source has at least one event. */
     MUST_EXIST,
-    /** It has no event. */
+    /** The source has no event. */
     MUST_NOT_EXIST
   }
 }

@@ -1,16 +1,16 @@
 package io.varve.client;
 
 /**
- * The cluster, as it is now, cannot do what was asked, such as to remove a member without which no
- * majority would answer. The message says what is in the way; nothing was changed.
+ * The cluster's current state does not allow the operation, such as removing a member that the
+ * majority depends on. The message gives the reason; nothing was changed.
  */
 public final class FailedPreconditionException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public FailedPreconditionException(String message) {
     super(ErrorCode.FAILED_PRECONDITION, message, "", null);

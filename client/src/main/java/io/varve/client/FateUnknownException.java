@@ -2,16 +2,16 @@ package io.varve.client;
 
 /**
  * The append id may have been used and forgotten, because its known position is older than the
- * window in which ids are remembered. This attempt appended nothing; whether an earlier one landed
- * can only be told by reading.
+ * deduplication window. This attempt appended nothing; read the log to find out whether an earlier
+ * one landed.
  */
 public final class FateUnknownException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public FateUnknownException(String message) {
     super(ErrorCode.FATE_UNKNOWN, message, "", null);

@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Selects events: any of its items may match. A filter without items is refused by the log, never
- * "everything"; {@link #anyEvent()} says that.
+ * Selects the events that match any of its items. The log rejects a filter without items; use
+ * {@link #anyEvent()} to select everything.
  *
- * <p>Reads and subscriptions can also leave out event types, match any event, and keep to the
- * sources of a prefix:
+ * <p>Reads and subscriptions can also exclude event types, match any event, and select sources by
+ * prefix:
  *
  * <pre>{@code
  * Filter.tags("order:42").except("Viewed")
@@ -17,16 +17,15 @@ import java.util.stream.Stream;
  * Filter.types("OrderPlaced").under("order/")
  * }</pre>
  *
- * <p>Nothing else can: such a filter is refused in a {@link ConcurrencyScope}. The nodes must be of
- * a release that knows it; older ones are told apart, and the call fails with {@link
- * UnimplementedException}.
+ * <p>A {@link ConcurrencyScope} rejects such filters. With nodes too old to support them, the call
+ * fails with {@link UnimplementedException}.
  *
- * @param anyOf the alternatives: 1 to 1,024 for reads and conditions, of which an append may have
- *     1,024 in all; 1 to 16 for subscriptions. None, with {@code exceptTypes}: any event
- * @param exceptTypes if present, even without an entry, the filter is for reads and subscriptions
- *     only, and no event of these types matches; at most 64
- * @param sourcePrefixes unless there is none, only events match whose source begins with one of
- *     these; at most 16. {@code exceptTypes} is then present
+ * @param anyOf the alternatives: 1 to 1,024 for reads and conditions (1,024 in total per append), 1
+ *     to 16 for subscriptions. An empty list matches any event if {@code exceptTypes} is present
+ * @param exceptTypes event types to exclude; at most 64. If present, even as an empty list, the
+ *     filter is for reads and subscriptions only
+ * @param sourcePrefixes if not empty, the source must start with one of these, and {@code
+ *     exceptTypes} is present; at most 16
  */
 public record Filter(
     List<FilterItem> anyOf, Optional<List<String>> exceptTypes, List<String> sourcePrefixes) {
@@ -41,7 +40,7 @@ public record Filter(
     }
   }
 
-  /** A filter for any source. */
+  /** Creates a filter without source prefixes. */
   public Filter(List<FilterItem> anyOf, Optional<List<String>> exceptTypes) {
     this(anyOf, exceptTypes, List.of());
   }
@@ -57,10 +56,9 @@ public record Filter(
   }
 
   /**
-   * The same without events of these types, besides those it leaves out already; for reads and
-   * subscriptions.
+   * Returns a copy that also excludes these event types; for reads and subscriptions.
    *
-   * @throws IllegalArgumentException if this filter matches nothing, for want of alternatives
+   * @throws IllegalArgumentException if this filter matches nothing because it has no items
    */
   public Filter except(String... types) {
     if (exceptTypes.isEmpty()) {
@@ -74,10 +72,11 @@ public record Filter(
   }
 
   /**
-   * The same for sources that begin with one of these prefixes; for reads and subscriptions. The
-   * node walks what the rest of the filter selects, which for {@link #anyEvent()} is the whole log.
+   * Returns a copy restricted to sources with one of these prefixes; for reads and subscriptions.
+   * The node scans everything that the rest of the filter selects, which for {@link #anyEvent()} is
+   * the whole log.
    *
-   * @throws IllegalArgumentException if this filter has prefixes already, or matches nothing
+   * @throws IllegalArgumentException if this filter already has prefixes, or matches nothing
    */
   public Filter under(String prefix, String... more) {
     if (!sourcePrefixes.isEmpty()) {
@@ -95,7 +94,7 @@ public record Filter(
     }
   }
 
-  /** Whether this filter selects an event, as the log would decide it. */
+  /** Returns whether the event matches, by the same rules as on the server. */
   public boolean matches(Event event) {
     if (exceptTypes.isPresent() && exceptTypes.get().contains(event.type())) {
       return false;

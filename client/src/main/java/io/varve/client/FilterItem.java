@@ -42,7 +42,7 @@ public record FilterItem(
         && event.tags().containsAll(tags);
   }
 
-  /** Starts an item that names no label yet. */
+  /** Returns an empty builder. */
   public static Builder builder() {
     return new Builder();
   }
@@ -58,36 +58,36 @@ public record FilterItem(
 
     private Builder() {}
 
-    /** The event is about this source. */
+    /** Requires this source. */
     public Builder source(String source) {
       this.source = Objects.requireNonNull(source, "source");
       return this;
     }
 
-    /** The event carries this source type. */
+    /** Requires this source type. */
     public Builder sourceType(String sourceType) {
       this.sourceType = Objects.requireNonNull(sourceType, "sourceType");
       return this;
     }
 
-    /** The event carries this stream type. */
+    /** Requires this stream type. */
     public Builder streamType(String streamType) {
       this.streamType = Objects.requireNonNull(streamType, "streamType");
       return this;
     }
 
-    /** The event carries this stream id. */
+    /** Requires this stream id. */
     public Builder streamId(String streamId) {
       this.streamId = Objects.requireNonNull(streamId, "streamId");
       return this;
     }
 
-    /** Adds event types, any of which will do. */
+    /** Adds event types, one of which must match. */
     public Builder types(String... types) {
       return types(List.of(types));
     }
 
-    /** Adds event types, any of which will do. */
+    /** Adds event types, one of which must match. */
     public Builder types(Collection<String> types) {
       this.types.addAll(types);
       return this;
@@ -104,7 +104,7 @@ public record FilterItem(
       return this;
     }
 
-    /** The item. */
+    /** Builds the item. */
     public FilterItem build() {
       return new FilterItem(source, sourceType, streamType, streamId, types, tags);
     }

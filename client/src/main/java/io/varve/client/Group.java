@@ -5,10 +5,10 @@ import java.util.UUID;
 /**
  * A consumer group.
  *
- * @param name its name among the groups of its logs
- * @param logs the name of its log, or what the names of its logs begin with
- * @param isPrefix which of the two
- * @param id a new group of the same name has another
- * @param settings what it delivers, and how
+ * @param name the group's name, unique for its log or prefix
+ * @param logs a log name, or a prefix of log names
+ * @param isPrefix whether {@code logs} is a prefix
+ * @param id the group's id; a recreated group gets a new one
+ * @param settings the delivery settings
  */
 public record Group(String name, String logs, boolean isPrefix, UUID id, GroupSettings settings) {}

@@ -5,9 +5,9 @@ public final class GroupNotFoundException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public GroupNotFoundException(String message) {
     super(ErrorCode.GROUP_NOT_FOUND, message, "", null);

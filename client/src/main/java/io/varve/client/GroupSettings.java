@@ -5,17 +5,18 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What a consumer group delivers, and how. Begin with {@link #defaults()}. The node checks the
+ * The delivery settings of a consumer group. Start from {@link #defaults()}. The node validates the
  * ranges.
  *
- * @param filter which events; empty = all. Notices of erasures always match, and Varve's own
- *     sources only if the filter names them
- * @param timeToAnswer how long a delivery stays open; 100 ms to a day
- * @param attempts after so many failures of one event its source is parked; 1 to 1,000,000
- * @param backoff the pause after an event's first failure, which doubles with each further one; up
- *     to a day
- * @param maxBackoff the longest such pause; from {@code backoff} to a day
- * @param maxBehind how many sources of one log may be delivered, pausing or parked at a time; 1 to
+ * @param filter the events to deliver; empty = all. Erasure notices always match; system sources
+ *     only if the filter names them
+ * @param timeToAnswer the ack timeout of a delivery; 100 ms to a day
+ * @param attempts the number of failures of one event after which its source is parked
+ *     (dead-lettered); 1 to 1,000,000
+ * @param backoff the delay after an event's first failure, doubled after each further one; up to a
+ *     day
+ * @param maxBackoff the maximum delay; from {@code backoff} to a day
+ * @param maxBehind how many sources per log may be in flight, backing off or parked at once; 1 to
  *     4,096
  */
 public record GroupSettings(
@@ -37,7 +38,8 @@ public record GroupSettings(
   }
 
   /**
-   * All events, 30 s to answer, 10 attempts with pauses from 1 s to a minute, 4,096 sources behind.
+   * Returns the defaults: all events, 30 s to answer, 10 attempts, backoff from 1 s to a minute,
+   * {@code maxBehind} 4,096.
    */
   public static GroupSettings defaults() {
     return new GroupSettings(
@@ -49,28 +51,28 @@ public record GroupSettings(
         4_096);
   }
 
-  /** The same for the events that match. */
+  /** Returns a copy with this filter. */
   public GroupSettings withFilter(Filter only) {
     return new GroupSettings(
         Optional.of(only), timeToAnswer, attempts, backoff, maxBackoff, maxBehind);
   }
 
-  /** The same with another time to answer. */
+  /** Returns a copy with this time to answer. */
   public GroupSettings withTimeToAnswer(Duration time) {
     return new GroupSettings(filter, time, attempts, backoff, maxBackoff, maxBehind);
   }
 
-  /** The same with another number of attempts. */
+  /** Returns a copy with this number of attempts. */
   public GroupSettings withAttempts(int count) {
     return new GroupSettings(filter, timeToAnswer, count, backoff, maxBackoff, maxBehind);
   }
 
-  /** The same with other pauses. */
+  /** Returns a copy with this initial and maximum backoff. */
   public GroupSettings withBackoff(Duration first, Duration longest) {
     return new GroupSettings(filter, timeToAnswer, attempts, first, longest, maxBehind);
   }
 
-  /** The same with another bound. */
+  /** Returns a copy with this {@code maxBehind}. */
   public GroupSettings withMaxBehind(int sources) {
     return new GroupSettings(filter, timeToAnswer, attempts, backoff, maxBackoff, sources);
   }

@@ -2,14 +2,14 @@ package io.varve.client;
 
 import java.time.Instant;
 
-/** Where a consumer group begins, or goes on. */
+/** Where a consumer group starts when it is created or rewound. */
 public sealed interface GroupStart {
-  /** At the first event. */
+  /** Starts at the first event. */
   static GroupStart first() {
     return Edge.FIRST;
   }
 
-  /** With the events that come from now on. */
+  /** Starts after the current head. */
   static GroupStart head() {
     return Edge.HEAD;
   }
@@ -18,19 +18,19 @@ public sealed interface GroupStart {
   enum Edge implements GroupStart {
     /** Before the first event. */
     FIRST,
-    /** After the newest. */
+    /** After the newest event. */
     HEAD
   }
 
   /**
-   * With the event after a position. Only in one log.
+   * Starts after a position. Valid only for a single log.
    *
    * @param position 0 to the head
    */
   record AfterPosition(long position) implements GroupStart {}
 
   /**
-   * With the first event recorded after a time.
+   * Starts at the first event recorded after a time.
    *
    * @param time the time
    */

@@ -6,19 +6,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How a consumer group stands, in the logs that were asked about and that the caller may use.
+ * The status of a consumer group in the requested logs that the caller may access.
  *
  * @param group the group
- * @param waiting matching events that are not acknowledged, without those of parked sources
- * @param atLeast whether counting was given up after two seconds, so that there may be more
- * @param oldest when the oldest of them was recorded
- * @param checkpoint of one log: all matching events up to this position are acknowledged or skipped
- * @param consumers those that are connected, at most 1,000
- * @param parkedSources how many sources are parked
- * @param parkedEvents how many matching events they hold
- * @param parked at most 1,000 of them, by log and source
- * @param stalledLogs logs of which nothing is delivered, because as many sources are parked as may
- *     be behind
+ * @param waiting the number of unacknowledged matching events, excluding parked sources
+ * @param atLeast whether counting stopped after two seconds, so that the count is a lower bound
+ * @param oldest the recorded time of the oldest waiting event
+ * @param checkpoint for a single log, the position up to which all matching events are acknowledged
+ *     or skipped
+ * @param consumers the connected consumers, at most 1,000
+ * @param parkedSources the number of parked sources
+ * @param parkedEvents the number of matching events they hold
+ * @param parked up to 1,000 parked sources, sorted by log and source
+ * @param stalledLogs logs in which delivery has stopped because {@code maxBehind} sources are
+ *     parked
  */
 public record GroupStatus(
     Group group,
@@ -38,24 +39,24 @@ public record GroupStatus(
   }
 
   /**
-   * A worker of the group.
+   * A connected consumer.
    *
-   * @param name what it calls itself
-   * @param open how many deliveries it has not answered
+   * @param name its self-reported name
+   * @param open the number of its unanswered deliveries
    */
   public record Consumer(String name, int open) {}
 
   /**
-   * A source whose event has failed too often.
+   * A source that is parked (dead-lettered) because an event failed too often.
    *
-   * @param log its log
-   * @param source its name; empty for word of expired events
-   * @param version the version of the event that failed
+   * @param log the log name
+   * @param source the source; empty for a gap marker
+   * @param version the version of the failed event
    * @param position its position
-   * @param attempts how often it failed
-   * @param error why it failed the last time
-   * @param since when that was
-   * @param events how many matching events the source holds, with that one
+   * @param attempts the number of failures
+   * @param error the last error
+   * @param since the time of the last failure
+   * @param events the number of matching events held back, including the failed one
    */
   public record Parked(
       String log,

@@ -5,75 +5,78 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The consumer groups of one log, or of a prefix of logs. {@code GroupConsumer} consumes one.
+ * Manages the consumer groups of a log or of a log name prefix. Use {@code GroupConsumer} to
+ * consume one.
  *
- * <p>Thread-safe. Calls wait unless they return a future, may be repeated, and fail with a {@link
- * VarveException}, such as {@link GroupNotFoundException}. They need format level 4. Changing
- * groups takes the right {@code groups}, consuming {@code consume}, and looking either.
+ * <p>Thread-safe. Calls block unless they return a future, are safe to retry, and fail with a
+ * {@link VarveException} such as {@link GroupNotFoundException}. They require format level 4.
+ * Changing groups requires the right {@code groups}, consuming requires {@code consume}, and
+ * inspecting either one.
  */
 public interface Groups {
-  /** The groups that deliver all logs whose names begin with a prefix, later ones too. */
+  /** Returns the groups that span all current and future logs with this name prefix. */
   Groups ofPrefix(String logPrefix);
 
   /**
-   * The same groups of a prefix, with calls that are about one of their logs.
+   * Returns a view of these prefix groups whose calls apply to one of their logs.
    *
    * @throws IllegalStateException if these are not the groups of a prefix
    */
   Groups inLog(String log);
 
   /**
-   * Makes a group.
+   * Creates a group.
    *
    * @param name 1 to 128 characters of A-Za-z0-9._-
-   * @param start in the logs that exist; in later ones it begins at the first event
-   * @return false if it existed with these settings
-   * @throws FailedPreconditionException if it exists with others
+   * @param start where to start in existing logs; future logs start at their first event
+   * @return false if the group already exists with these settings
+   * @throws FailedPreconditionException if it exists with different settings
    */
   boolean create(String name, GroupSettings settings, GroupStart start);
 
-  /** Makes a group that begins at the first event. */
+  /** Creates a group that starts at the first event. */
   default boolean create(String name, GroupSettings settings) {
     return create(name, settings, GroupStart.first());
   }
 
   /**
-   * As {@link #create}, but a group that exists takes these settings. Its filter must be the same.
+   * Like {@link #create}, but updates the settings of an existing group. The filter cannot change.
    */
   boolean createOrUpdate(String name, GroupSettings settings, GroupStart start);
 
   /**
-   * The groups that deliver this log's events, those of prefixes too; or the groups of this prefix.
+   * Lists the groups that deliver this log's events, including prefix groups; for a prefix, the
+   * groups of that prefix.
    */
   List<Group> list();
 
-  /** The groups of all logs that the caller may use. */
+  /** Lists the groups of all logs that the caller may access. */
   List<Group> listAll();
 
-  /** How a group stands. */
+  /** Returns a group's status. */
   default GroupStatus describe(String name) {
     return describe(name, 0);
   }
 
-  /** The same, with so many parked sources left out of the list. */
+  /** Returns a group's status, listing parked sources from the given offset. */
   GroupStatus describe(String name, int parkedOffset);
 
-  /** Lets a group go on from another place. Nothing stays parked; reactions do not land again. */
+  /** Moves a group to a new start and unparks all sources. Reactions do not land a second time. */
   void rewind(String name, GroupStart start);
 
   /**
-   * Delivers a parked source again, from the event that failed; returns in how many logs it was
+   * Redelivers a parked source from the failed event; returns the number of logs in which it was
    * parked.
    */
   long resume(String name, String source);
 
-  /** The same for all parked sources; returns how many. */
+  /** Resumes all parked sources and returns their number. */
   long resumeAll(String name);
 
   /**
-   * Gives up a parked source's events up to a version, and delivers its later ones.
+   * Skips a parked source's events up to a version, and delivers the later ones.
    *
-   * @return false if it is not parked at or below that version
+   * @return false if the source is not parked at or below that version
    */
   boolean skip(String name, String source, long upToVersion);
 
@@ -81,23 +84,26 @@ public interface Groups {
   boolean delete(String name);
 
   /**
-   * Opens a stream of deliveries, without credit. Does not wait: errors come by the stream.
+   * Opens a delivery stream with no credit. Does not block; the stream reports errors.
    *
-   * @param consumer what operators see of this consumer, at most 128 bytes
-   * @param batchEvents how many events one delivery may have, 1 to 1,000
+   * @param consumer the consumer's name as shown to operators, at most 128 bytes
+   * @param batchEvents the maximum number of events per delivery, 1 to 1,000
    */
   DeliveryStream join(String name, String consumer, int batchEvents);
 
   /**
-   * Some deliveries, which stay open until they are answered or too old. Cancelling the future
-   * hands back those that come later.
+   * Fetches deliveries, which stay open until they are answered or time out. Deliveries that arrive
+   * after the future is cancelled are handed back.
    *
-   * @param limit at most so many, 1 to 4,096
-   * @param wait how long to wait for the first; none come if it passes
+   * @param limit the maximum number of deliveries, 1 to 4,096
+   * @param wait how long to wait for the first delivery before returning an empty list
    */
   CompletableFuture<List<Delivery>> fetchAsync(
       String name, String consumer, int limit, int batchEvents, Duration wait);
 
-  /** Answers up to 4,096 deliveries. One whose first answer was lost is told as late. */
+  /**
+   * Answers up to 4,096 deliveries. An answer that is resent after a lost response is reported as
+   * late.
+   */
   CompletableFuture<Answer.Receipt> answerAsync(String name, List<Answer> answers);
 }

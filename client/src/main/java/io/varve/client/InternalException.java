@@ -2,15 +2,15 @@ package io.varve.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** A fault of Varve's own: please report it. For an append, nothing was appended. */
+/** An internal error in Varve; please report it. Nothing was appended. */
 public final class InternalException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param cause what led to it, if anything did
+   * @param message the detail message
+   * @param cause the cause, or null
    */
   public InternalException(String message, @Nullable Throwable cause) {
     super(ErrorCode.INTERNAL, message, "", cause);

@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request is malformed or over a limit; {@link #field()} names what is at fault. Nothing was
+ * The request is malformed or over a limit; {@link #field()} names the offending field. Nothing was
  * appended.
  */
 public final class InvalidArgumentException extends VarveException {
@@ -13,20 +13,20 @@ public final class InvalidArgumentException extends VarveException {
   private final @Nullable SchemaViolation violation;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param field the request's field at fault; empty when no one field is
+   * @param message the detail message
+   * @param field the offending request field, or empty
    */
   public InvalidArgumentException(String message, String field) {
     this(message, field, null);
   }
 
   /**
-   * The same for an event that breaks its schema.
+   * Creates the exception with a schema violation.
    *
    * @param field the event, such as {@code append.events[3]}
-   * @param violation null = the request is at fault in another way
+   * @param violation null if the request is invalid for another reason
    */
   public InvalidArgumentException(
       String message, String field, @Nullable SchemaViolation violation) {
@@ -34,7 +34,9 @@ public final class InvalidArgumentException extends VarveException {
     this.violation = violation;
   }
 
-  /** How the event that {@link #field()} names breaks its schema, if that is what is wrong. */
+  /**
+   * Returns the schema violation of the event that {@link #field()} names, if that is the cause.
+   */
   public Optional<SchemaViolation> violation() {
     return Optional.ofNullable(violation);
   }

@@ -5,20 +5,20 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Which newest events to read: one per key of a source, or of all sources of a prefix. Make one
- * with {@link #ofSource}, {@link #builder} or {@link #under}.
+ * Options for reading the newest event of each key, in one source or in all sources with a prefix.
+ * Create them with {@link #ofSource}, {@link #builder} or {@link #under}.
  *
  * @param source the source; empty if there is a {@code sourcePrefix}
- * @param keyPrefix only keys that begin with this; empty = all
- * @param afterKey only keys greater than this, by their bytes; empty = from the first
- * @param asOf 0 = the state to read is the one at the first answer; otherwise a position that must
- *     have been applied: what {@link LatestPage#asOf()} of the first page said
- * @param pageSize at most this many events a page, 1 to 1,000
- * @param consistency how fresh the first page must be
- * @param deadline how long one page may take, retries included; empty = the client's deadline
- * @param sourcePrefix all sources that begin with this, by name; empty = only {@code source}
- * @param afterSource with a prefix: go on in this source after {@code afterKey}, or behind it if
- *     that is empty; empty = from the first
+ * @param keyPrefix only keys with this prefix; empty = all
+ * @param afterKey only keys greater than this, in byte order; empty = from the first
+ * @param asOf 0 for the first page; then that page's {@link LatestPage#asOf()}, which the node must
+ *     have applied
+ * @param pageSize the maximum number of events per page, 1 to 1,000
+ * @param consistency the consistency of the first page
+ * @param deadline the timeout per page, including retries; empty = the client's deadline
+ * @param sourcePrefix read all sources with this prefix, in name order; empty = only {@code source}
+ * @param afterSource with a prefix, resume in this source after {@code afterKey}, or after this
+ *     source if the key is empty; empty = from the first
  */
 public record LatestOptions(
     String source,
@@ -31,7 +31,7 @@ public record LatestOptions(
     String sourcePrefix,
     String afterSource) {
 
-  /** The largest page. */
+  /** The maximum page size. */
   public static final int MAX_PAGE_SIZE = 1_000;
 
   public LatestOptions {
@@ -48,7 +48,7 @@ public record LatestOptions(
     PageSizes.require(pageSize, MAX_PAGE_SIZE);
   }
 
-  /** For one source. */
+  /** Creates options for one source. */
   public LatestOptions(
       String source,
       String keyPrefix,
@@ -65,14 +65,14 @@ public record LatestOptions(
     return builder(source).build();
   }
 
-  /** Starts with every key of a source, linearizable, in the largest pages. */
+  /** Returns a builder for one source. Defaults: every key, linearizable, maximum page size. */
   public static Builder builder(String source) {
     return new Builder(source, "");
   }
 
   /**
-   * Starts with every key of all sources that begin with a prefix. Nodes of earlier releases refuse
-   * it as invalid.
+   * Returns a builder for all sources with a prefix. Nodes of earlier releases reject such a read
+   * as invalid.
    */
   public static Builder under(String sourcePrefix) {
     return new Builder("", sourcePrefix);
@@ -95,7 +95,10 @@ public record LatestOptions(
       this.sourcePrefix = sourcePrefix;
     }
 
-    /** With a prefix of sources: goes on in this one after {@link #afterKey}, or else behind it. */
+    /**
+     * With a source prefix, resumes in this source after {@link #afterKey}, or after this source if
+     * no key is set.
+     */
     public Builder afterSource(String name) {
       this.afterSource = name;
       return this;
@@ -107,40 +110,40 @@ public record LatestOptions(
       return this;
     }
 
-    /** Only keys greater than this, by their bytes. */
+    /** Only keys greater than this, in byte order. */
     public Builder afterKey(String key) {
       this.afterKey = key;
       return this;
     }
 
-    /** The {@link LatestPage#asOf()} of a first page, to read a later one. */
+    /** Sets the first page's {@link LatestPage#asOf()}, to read a later page. */
     public Builder asOf(long position) {
       this.asOf = position;
       return this;
     }
 
-    /** At most this many events a page, 1 to 1,000. */
+    /** Sets the maximum number of events per page, 1 to 1,000. */
     public Builder pageSize(int events) {
       this.pageSize = events;
       return this;
     }
 
-    /** How fresh the first page must be. */
+    /** Sets the consistency of the first page. */
     public Builder consistency(ReadConsistency consistency) {
       this.consistency = consistency;
       return this;
     }
 
-    /** How long one page may take, retries included. Positive. */
+    /** Sets the timeout per page, including retries. Must be positive. */
     public Builder deadline(Duration deadline) {
       this.deadline = Optional.of(deadline);
       return this;
     }
 
     /**
-     * The options.
+     * Builds the options.
      *
-     * @throws IllegalArgumentException if one of them is out of its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public LatestOptions build() {
       return new LatestOptions(

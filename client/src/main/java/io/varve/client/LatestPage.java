@@ -5,14 +5,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A page of newest events, one per key, by key.
+ * A page of the newest event of each key, sorted by key.
  *
- * <p>Pages need not show one moment, but none is older than {@code asOf}: whoever applies them,
- * newest position winning, and then follows the source after {@code asOf} misses nothing.
+ * <p>The pages do not form a snapshot, but none is older than {@code asOf}. To miss nothing, apply
+ * them so that the highest position wins, then subscribe after {@code asOf}.
  *
- * @param events the newest event of each key; a key that was removed by a tombstone is left out
- * @param asOf the head the first page was answered at: the same in every page
- * @param next what to ask for the next page; empty = this is the last
+ * @param events the newest event of each key, omitting keys removed by a tombstone
+ * @param asOf the head at which the first page was read; the same on every page
+ * @param next the options for the next page; empty on the last page
  */
 public record LatestPage(List<Event> events, long asOf, Optional<LatestOptions> next) {
   public LatestPage {

@@ -5,14 +5,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Which sources to list, by name. Make one with {@link #all}, {@link #withPrefix} or {@link
- * #builder}.
+ * Options for listing sources in name order. Create them with {@link #all}, {@link #withPrefix} or
+ * {@link #builder}.
  *
- * @param prefix only sources whose names begin with this; empty = all
- * @param afterSource only names greater than this, by their bytes; empty = from the first
- * @param pageSize at most this many sources a page, 1 to 1,000
- * @param consistency how fresh the first page must be; later ones are no older
- * @param deadline how long one page may take, retries included; empty = the client's deadline
+ * @param prefix only sources with this prefix; empty = all
+ * @param afterSource only names greater than this, in byte order; empty = from the first
+ * @param pageSize the maximum number of sources per page, 1 to 1,000
+ * @param consistency the consistency of the first page; later pages are no older
+ * @param deadline the timeout per page, including retries; empty = the client's deadline
  * @param expiredFrom see {@link Builder#expiredFrom}; 0 = skip no source
  */
 public record ListSourcesOptions(
@@ -23,7 +23,7 @@ public record ListSourcesOptions(
     Optional<Duration> deadline,
     long expiredFrom) {
 
-  /** The largest page. */
+  /** The maximum page size. */
   public static final int MAX_PAGE_SIZE = 1_000;
 
   public ListSourcesOptions {
@@ -57,7 +57,7 @@ public record ListSourcesOptions(
     return builder().prefix(prefix).build();
   }
 
-  /** Starts with every source, linearizable, in the largest pages. */
+  /** Returns a builder. Defaults: every source, linearizable, maximum page size. */
   public static Builder builder() {
     return new Builder();
   }
@@ -79,7 +79,7 @@ public record ListSourcesOptions(
       return this;
     }
 
-    /** Only names greater than this, by their bytes. */
+    /** Only names greater than this, in byte order. */
     public Builder afterSource(String source) {
       this.afterSource = source;
       return this;
@@ -87,35 +87,36 @@ public record ListSourcesOptions(
 
     /**
      * Lets the node skip a source unless its events up to {@link SourceState#expiredUpToVersion}
-     * include one at or after this position. A holder of copies passes the position of its oldest.
+     * include one at or after this position. A caller that keeps copies of events passes the
+     * position of its oldest copy.
      */
     public Builder expiredFrom(long position) {
       this.expiredFrom = position;
       return this;
     }
 
-    /** At most this many sources a page, 1 to 1,000. */
+    /** Sets the maximum number of sources per page, 1 to 1,000. */
     public Builder pageSize(int sources) {
       this.pageSize = sources;
       return this;
     }
 
-    /** How fresh the first page must be. */
+    /** Sets the consistency of the first page. */
     public Builder consistency(ReadConsistency consistency) {
       this.consistency = consistency;
       return this;
     }
 
-    /** How long one page may take, retries included. Positive. */
+    /** Sets the timeout per page, including retries. Must be positive. */
     public Builder deadline(Duration deadline) {
       this.deadline = Optional.of(deadline);
       return this;
     }
 
     /**
-     * The options.
+     * Builds the options.
      *
-     * @throws IllegalArgumentException if one of them is out of its range
+     * @throws IllegalArgumentException if a value is out of range
      */
     public ListSourcesOptions build() {
       return new ListSourcesOptions(

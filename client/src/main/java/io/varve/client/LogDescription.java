@@ -6,13 +6,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A log and how far it has come.
+ * Describes a log.
  *
  * @param name its name
- * @param identity what tells it from every other log, and from itself before a restore
- * @param head the position of its newest event; 0 = it is empty
- * @param bytes about how much its events take on the node that answered
- * @param created when it was made; empty for the log {@code default}
+ * @param identity its unique id, which changes on restore
+ * @param head the position of its newest event; 0 if it is empty
+ * @param bytes the approximate size of its events on the responding node
+ * @param created its creation time; empty for the log {@code default}
  */
 public record LogDescription(
     String name, UUID identity, long head, long bytes, Optional<Instant> created) {

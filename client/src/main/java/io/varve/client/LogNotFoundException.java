@@ -5,9 +5,9 @@ public final class LogNotFoundException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public LogNotFoundException(String message) {
     super(ErrorCode.LOG_NOT_FOUND, message, "", null);

@@ -3,15 +3,15 @@ package io.varve.client;
 import java.util.List;
 
 /**
- * Tells which logs of a prefix have moved, over one stream, whatever node serves it. Keeps the
- * newest word of each log until it is taken. Thread-safe.
+ * Watches the heads of all logs with a name prefix, over one stream to any node. Keeps only the
+ * latest unread change per log. Thread-safe.
  */
 public interface LogWatch extends AutoCloseable {
   /**
-   * What has happened since the last call.
+   * The changes since the previous call.
    *
-   * @param moved logs that are new to this watch or have another head; at first, all of them
-   * @param dropped names of logs that this watch has known, and that are gone
+   * @param moved logs that are new to this watch or whose head changed; initially all logs
+   * @param dropped the names of previously seen logs that no longer exist
    */
   record Changes(List<LogDescription> moved, List<String> dropped) {
     public Changes {
@@ -21,9 +21,9 @@ public interface LogWatch extends AutoCloseable {
   }
 
   /**
-   * Waits until something has happened. A cluster that is away is waited for.
+   * Blocks until there are changes, also while the cluster is unavailable.
    *
-   * @throws VarveException if the watch has ended: {@link ClientClosedException} once it is closed
+   * @throws VarveException if the watch has ended; {@link ClientClosedException} if it was closed
    */
   Changes next() throws InterruptedException;
 

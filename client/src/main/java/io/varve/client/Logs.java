@@ -6,46 +6,45 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The logs of a cluster. Thread-safe. Every call may be repeated, and fails with a {@link
- * VarveException}. All but {@link #describeAsync} and {@link #watch} wait for their answers.
+ * Manages the logs of a cluster. Thread-safe. Calls are safe to retry and fail with a {@link
+ * VarveException}. All block except {@link #describeAsync} and {@link #watch}.
  */
 public interface Logs {
 
   /**
-   * Makes logs; those that exist stay as they are.
+   * Creates logs, leaving existing ones unchanged.
    *
-   * @param names each 1 to 128 characters of {@code A-Za-z0-9._-}, not beginning with {@code _}
-   * @return those that this call has made; after a lost answer, fewer
-   * @throws FailedPreconditionException if one of them was dropped, or format level 4 is not active
+   * @param names each 1 to 128 characters of {@code A-Za-z0-9._-}, not starting with {@code _}
+   * @return the logs that this call created; may be incomplete if a response was lost
+   * @throws FailedPreconditionException if a name belongs to a dropped log, or format level 4 is
+   *     not active
    */
   List<String> create(Collection<String> names);
 
-  /** Makes one log, and returns whether this call has made it. As {@link #create(Collection)}. */
+  /** Creates one log and returns whether it is new. See {@link #create(Collection)}. */
   default boolean create(String name) {
     return !create(List.of(name)).isEmpty();
   }
 
-  /**
-   * The logs that this client may use and whose names begin with a prefix, by name; empty = all.
-   */
+  /** Lists the accessible logs with this name prefix (empty = all), sorted by name. */
   List<LogDescription> list(String prefix);
 
-  /** One log; empty if there is none of this name, or this client may not use it. */
+  /** Describes a log; empty if it does not exist or this client may not access it. */
   Optional<LogDescription> describe(String name);
 
-  /** The same, without waiting. */
+  /** Asynchronous form of {@link #describe}. */
   CompletableFuture<Optional<LogDescription>> describeAsync(String name);
 
   /**
-   * Ends a log for good. Its events are gone for every reader, and its name is never used again.
+   * Deletes a log permanently. Its events become unreadable and its name cannot be reused.
    *
-   * @throws LogNotFoundException if there never was one of this name
+   * @throws LogNotFoundException if the log never existed
    */
   void drop(String name);
 
   /**
-   * Follows the logs that this client may use and whose names begin with a prefix, later ones too.
-   * The caller closes the watch.
+   * Watches all current and future accessible logs with this name prefix. The caller must close the
+   * watch.
    */
   LogWatch watch(String prefix);
 }

@@ -8,25 +8,26 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * An event to append. Make one with {@link #builder(String, String)}; labels that are not set are
- * empty strings.
+ * An event to append. Create one with {@link #builder(String, String)}. Unset labels are empty
+ * strings.
  *
- * <p>Limits are the log's, not this class's: the server refuses what is over one, naming the field,
- * the limit and the value ({@link InvalidArgumentException}).
+ * <p>The server, not this class, enforces the limits: its {@link InvalidArgumentException} names
+ * the field, the limit and the value.
  *
- * @param source the event source: what the event is about; 1 to 512 bytes of UTF-8
+ * @param source the event source (stream, aggregate): what the event is about; 1 to 512 bytes of
+ *     UTF-8
  * @param type the event type, such as {@code PaymentProcessed}; 1 to 512 bytes
  * @param sourceType the source type label, such as {@code Customer}
  * @param streamType the stream type label, such as {@code Transactions}
  * @param streamId the stream id label, such as {@code 2026-11}
- * @param tags tags, such as {@code order:42}; at most 32, none twice
- * @param key which entity within the source the event overwrites; the unit of last write wins
- * @param tombstone whether the event removes its key from the latest state; needs a key
+ * @param tags up to 32 distinct tags, such as {@code order:42}
+ * @param key the entity within the source that the event overwrites (last write wins)
+ * @param tombstone whether the event removes its key from the latest state; requires a key
  * @param data the payload, opaque to Varve; at most 1 MiB
  * @param contentType the payload's media type
- * @param metadata the application's own metadata, by convention a JSON object; at most 16 KiB
- * @param occurred when it happened, by the caller's clock; orders nothing
- * @param id the application's own event id; not interpreted
+ * @param metadata application metadata, by convention a JSON object; at most 16 KiB
+ * @param occurred when it happened, by the caller's clock; does not affect ordering
+ * @param id the application's event id; not interpreted
  */
 public record NewEvent(
     String source,
@@ -58,12 +59,12 @@ public record NewEvent(
     Objects.requireNonNull(id, "id");
   }
 
-  /** Starts an event of the given source and event type. */
+  /** Returns a builder for an event of this source and type. */
   public static Builder builder(String source, String type) {
     return new Builder(source, type);
   }
 
-  /** The same event, to be built with something changed. */
+  /** Returns a builder initialized from this event. */
   public Builder toBuilder() {
     Builder builder =
         builder(source, type)
@@ -81,12 +82,15 @@ public record NewEvent(
     return builder;
   }
 
-  /** This event as a read gives it once a service has appended it at this position and version. */
+  /** Returns this event as it would be read after being appended at this position and version. */
   public Event recordedAt(long position, long version, Instant recorded) {
     return recordedAt(position, version, recorded, "", "", 0);
   }
 
-  /** The same once a local-first client has pushed it, as this number of its buffer. */
+  /**
+   * Returns this event as it would be read after a local-first client pushed it with this sequence
+   * number.
+   */
   public Event recordedAt(
       long position,
       long version,
@@ -137,7 +141,7 @@ public record NewEvent(
       this.type = Objects.requireNonNull(type, "type");
     }
 
-    /** What the event is about. */
+    /** The event source. */
     public Builder source(String source) {
       this.source = Objects.requireNonNull(source, "source");
       return this;
@@ -190,7 +194,7 @@ public record NewEvent(
       return this;
     }
 
-    /** Which entity within the source the event overwrites. */
+    /** The entity within the source that the event overwrites. */
     public Builder key(String key) {
       this.key = Objects.requireNonNull(key, "key");
       return this;
@@ -247,7 +251,7 @@ public record NewEvent(
       return this;
     }
 
-    /** The event. */
+    /** Builds the event. */
     public NewEvent build() {
       return new NewEvent(
           source,

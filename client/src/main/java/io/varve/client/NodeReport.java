@@ -6,21 +6,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How one node is, as it tells its operators. Nodes of older releases tell their id only: texts are
- * empty then, and sizes 0.
+ * A node's health report. Nodes of older releases report only their id, leaving strings empty and
+ * sizes 0.
  *
- * @param nodeId the node that answered
- * @param version its release; empty when it runs from an unpacked build
- * @param clock what its clock showed when it answered
- * @param started when its process began, by its clock
- * @param processId the id of its process on its machine
- * @param adminAddress where its admin port listens, HOST:PORT; empty = nowhere
- * @param storeBytes what the files of its store take
- * @param diskFreeBytes what the file system of its data directory has left
- * @param diskReservedBytes how much of that it keeps free of appends
+ * @param nodeId the responding node
+ * @param version its release; empty if it runs from an unpacked build
+ * @param clock its clock reading at the time of the response
+ * @param started its process start time, by its clock
+ * @param processId its operating system process id
+ * @param adminAddress HOST:PORT of its admin port; empty = none
+ * @param storeBytes the size of its store files
+ * @param diskFreeBytes the free space on the file system of its data directory
+ * @param diskReservedBytes the reserve that appends may not use
  * @param diskSizeBytes the size of that file system
- * @param notReady why it is not ready, for people; empty = it is
- * @param remarks what its operators should see to though it may be ready, one sentence each
+ * @param notReady a human-readable reason why the node is not ready; empty if it is ready
+ * @param remarks warnings for operators, one sentence each; a ready node may have them too
  */
 public record NodeReport(
     String nodeId,

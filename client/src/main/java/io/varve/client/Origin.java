@@ -4,19 +4,18 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Who wrote a run of local-first events, and which numbers of that buffer the run takes. An append
- * named by it may be repeated however often and cut however one likes: each number lands once and
- * in order.
+ * Identifies a run (batch) of local-first events by writer and sequence numbers. Runs may be resent
+ * and split freely: each number lands once and in order.
  *
- * <p>Numbers are contiguous from 1 per client and buffer, and are never given to another event. The
- * run takes as many, from {@code firstSequence} on, as it has events and voids together, at most
- * 4,096; its events take those that are not voids, in order.
+ * <p>Sequence numbers are contiguous from 1 per client and buffer, and are never reused. Starting
+ * at {@code firstSequence}, a run uses one number per event or void, at most 4,096. Its events get
+ * the numbers that are not voids, in order.
  *
  * @param clientId the client, 1 to 512 bytes of UTF-8
- * @param bufferId the client's buffer, 1 to 512 bytes of UTF-8; a new store has a new one
+ * @param bufferId the client's buffer, 1 to 512 bytes of UTF-8; a new local store gets a new id
  * @param firstSequence the number of the run's first event or void, from 1
- * @param voids numbers of this run that are taken without an event, rising: so that an event that
- *     can never be accepted does not block its buffer for ever
+ * @param voids numbers consumed without an event, ascending, so that a permanently rejected event
+ *     does not block its buffer
  */
 public record Origin(String clientId, String bufferId, long firstSequence, List<Long> voids)
     implements AppendRequest.Identity {

@@ -1,17 +1,16 @@
 package io.varve.client;
 
 /**
- * A number of this origin was used for another event: two buffers share one name, or an event was
- * changed after it was sent. This attempt appended nothing, and repeating it will not fare better.
+ * A sequence number of this origin was used for a different event: two buffers share an id, or an
+ * event changed after it was sent. This attempt appended nothing, and retrying does not help.
  */
 public final class OriginDivergedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param field the first event or void of the request that differs; empty when it is not said
+   * @param field the first event or void of the request that differs; empty if unknown
    */
   public OriginDivergedException(String message, String field) {
     super(ErrorCode.ORIGIN_DIVERGED, message, field, null);

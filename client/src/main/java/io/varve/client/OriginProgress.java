@@ -1,13 +1,13 @@
 package io.varve.client;
 
 /**
- * How far a client's buffer has landed.
+ * The sync progress of a local-first client's buffer.
  *
- * @param lastSequence the highest number that has landed, as an event or a void; 0 = none
- * @param head the head at which this was answered
+ * @param lastSequence the highest sequence number that has landed, as an event or a void; 0 = none
+ * @param head the head at the time of the read
  * @param lostEvents how many numbers since the buffer's newest event were lost in a restore. They
- *     are voids, because a later number was erased and must not be sent again. Counts among the
- *     last 100,000 numbers
+ *     are voids, because a later number was erased and must not be resent. Only the last 100,000
+ *     numbers are counted
  */
 public record OriginProgress(long lastSequence, long head, long lostEvents) {
 
@@ -16,7 +16,7 @@ public record OriginProgress(long lastSequence, long head, long lostEvents) {
     this(lastSequence, head, 0);
   }
 
-  /** The number the log expects next. */
+  /** Returns the next expected sequence number. */
   public long nextSequence() {
     return lastSequence + 1;
   }

@@ -1,14 +1,14 @@
 package io.varve.client;
 
-/** A position above the head: it was taken from another history. Nothing was appended. */
+/** A position is beyond the head, so it belongs to a different history. Nothing was appended. */
 public final class OutOfRangeException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param field the request's field at fault; empty when no one field is
+   * @param message the detail message
+   * @param field the offending request field, or empty
    */
   public OutOfRangeException(String message, String field) {
     super(ErrorCode.OUT_OF_RANGE, message, field, null);

@@ -5,12 +5,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The append was handed to the cluster and its answer was lost: it may have landed, or may land
- * yet.
+ * The append was sent but its response was lost: it may have landed, or may still land.
  *
- * <p>If it had an append id, appending again with {@link AppendRequest.Builder#appendId} and the
- * same events yields the truth without ever writing twice; so does {@link VarveClient#getAppend}
- * once the append can no longer be under way. A run of an {@link Origin} is simply sent again.
+ * <p>If it had an append id, retry with {@link AppendRequest.Builder#appendId} and the same events
+ * to get the result without writing twice, or call {@link VarveClient#getAppend} once the append
+ * can no longer be in flight. An {@link Origin} run can simply be resent.
  */
 public final class OutcomeUnknownException extends VarveException {
   private static final long serialVersionUID = 1L;
@@ -18,11 +17,11 @@ public final class OutcomeUnknownException extends VarveException {
   private final transient @Nullable AppendId appendId;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param appendId the append's id, unless it had none
-   * @param cause what led to it, if anything did
+   * @param message the detail message
+   * @param appendId the append's id, if it had one
+   * @param cause the cause, or null
    */
   public OutcomeUnknownException(
       String message, Optional<AppendId> appendId, @Nullable Throwable cause) {
@@ -30,7 +29,7 @@ public final class OutcomeUnknownException extends VarveException {
     this.appendId = Objects.requireNonNull(appendId, "appendId").orElse(null);
   }
 
-  /** The append's id, unless it had none. */
+  /** Returns the append's id, if it had one. */
   public Optional<AppendId> appendId() {
     return Optional.ofNullable(appendId);
   }

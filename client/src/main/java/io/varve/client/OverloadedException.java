@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * A node, or this client's own bounded queue, is full. Certainly nothing was appended. Try again
- * later, and keep fewer appends outstanding. {@link StorageFullException} is the kind that only
- * more room on the nodes' disks cures.
+ * A node is overloaded, or this client's queue is full. Nothing was appended. Retry later with
+ * fewer outstanding appends. The subclass {@link StorageFullException} persists until the nodes get
+ * more disk space.
  */
 public sealed class OverloadedException extends VarveException permits StorageFullException {
   private static final long serialVersionUID = 1L;
@@ -14,9 +14,9 @@ public sealed class OverloadedException extends VarveException permits StorageFu
   private final Duration retryAfter;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    * @param retryAfter how long to wait before trying again
    */
   public OverloadedException(String message, Duration retryAfter) {
@@ -28,7 +28,7 @@ public sealed class OverloadedException extends VarveException permits StorageFu
     this.retryAfter = Objects.requireNonNull(retryAfter, "retryAfter");
   }
 
-  /** How long to wait before trying again; zero = not said. */
+  /** Returns how long to wait before retrying; zero if unspecified. */
   public final Duration retryAfter() {
     return retryAfter;
   }

@@ -1,6 +1,6 @@
 package io.varve.client;
 
-/** Checks sizes of pages. */
+/** Validates page sizes. */
 final class PageSizes {
 
   private PageSizes() {}

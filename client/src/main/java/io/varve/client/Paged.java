@@ -4,15 +4,13 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 
 /**
- * A listing that is fetched page by page as it is consumed: however long it is, at most two pages
- * are in memory.
+ * A listing that is fetched lazily, with at most two pages in memory.
  *
- * <p>To be consumed once, by one thread at a time, and closed (best by try-with-resources); it
- * closes itself after its last entry. Iterating throws a {@link VarveException} when a page is
- * refused or does not come within its deadline, and {@link IllegalStateException} after {@link
- * #close()}.
+ * <p>Consume it once, from one thread at a time, and close it, preferably with try-with-resources.
+ * It closes itself after the last entry. Iteration throws {@link VarveException} if a page request
+ * is rejected or times out, and {@link IllegalStateException} after {@link #close()}.
  *
- * @param <T> what is listed
+ * @param <T> the entry type
  */
 public interface Paged<T> extends Iterable<T>, AutoCloseable {
 
@@ -32,13 +30,14 @@ public interface Paged<T> extends Iterable<T>, AutoCloseable {
   Stream<T> stream();
 
   /**
-   * The head the first page was answered at; no page is older. Waits for the first page.
+   * Returns the head at which the first page was read; no page is older. Blocks until the first
+   * page arrives.
    *
-   * @throws VarveException if it was refused or does not come within its deadline
+   * @throws VarveException if the request is rejected or times out
    */
   long asOf();
 
-  /** Ends it and frees what it holds. Idempotent; may be called from any thread. */
+  /** Ends the listing and releases its resources. Idempotent; may be called from any thread. */
   @Override
   void close();
 }

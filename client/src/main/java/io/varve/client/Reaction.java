@@ -6,10 +6,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Names a delivered event, so that an append in reaction to it lands once, however often the event
- * is delivered. The log that is appended to remembers, for each group and source, the version that
- * was reacted to last. An append that is not above it is {@linkplain
- * AppendResult.Appended#doneBefore done before}. So one event has one reaction in each log.
+ * Identifies a delivered event, so that an append in reaction to it lands once even if the event is
+ * redelivered. For each group and source, the target log stores the last version reacted to. A
+ * reaction to that version or an earlier one is reported as {@linkplain
+ * AppendResult.Appended#doneBefore done before}, so an event has at most one reaction per log.
  *
  * @param group the {@linkplain Group#id id} of the group
  * @param log the name of the event's log
@@ -32,9 +32,9 @@ public record Reaction(UUID group, String log, String source, long version) {
   }
 
   /**
-   * The reaction that {@link #text} has written.
+   * Parses the output of {@link #text}.
    *
-   * @throws IllegalArgumentException if the text is none
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Reaction parse(String text) {
     Matcher parts = TEXT.matcher(text);
@@ -49,7 +49,7 @@ public record Reaction(UUID group, String log, String source, long version) {
         Long.parseLong(parts.group(3)));
   }
 
-  /** As HTTP and the command line have it. */
+  /** Returns the text form used by HTTP and the command line. */
   public String text() {
     return group + ":" + log + ":" + version + ":" + source;
   }

@@ -1,11 +1,11 @@
 package io.varve.client;
 
 /**
- * How fresh a read must be.
+ * The consistency level of a read.
  *
- * @param answersLocally whether the answering node may answer from what it has applied, without
- *     asking the leader for a read index. A local answer is never wrong, but may be old
- * @param atLeast answer only once this position has been applied there; 0 = none
+ * @param answersLocally whether the node may serve its applied state without asking the leader for
+ *     a read index. Such a result is consistent but may be stale
+ * @param atLeast a position that the node must have applied before it responds; 0 = none
  */
 public record ReadConsistency(boolean answersLocally, long atLeast) {
 
@@ -18,19 +18,19 @@ public record ReadConsistency(boolean answersLocally, long atLeast) {
     }
   }
 
-  /** Everything acknowledged to anyone before the read is seen. The default. */
+  /** Sees every append that was acknowledged before the read began. This is the default. */
   public static ReadConsistency linearizable() {
     return LINEARIZABLE;
   }
 
-  /** Whatever the answering node has applied. */
+  /** Reads the node's applied state, which may be stale. */
   public static ReadConsistency local() {
     return LOCAL;
   }
 
   /**
-   * Whatever the answering node has applied, once that includes this position: read your own
-   * writes, on any node.
+   * Reads the node's applied state once it includes this position. This gives read-your-writes on
+   * any node.
    */
   public static ReadConsistency atLeast(long position) {
     return new ReadConsistency(true, position);

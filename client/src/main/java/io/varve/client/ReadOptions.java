@@ -6,19 +6,19 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What to read. Make one with {@link #builder()}: without further ado it is the whole log, oldest
+ * Options for a read. Create them with {@link #builder()}; the default is the whole log, oldest
  * first.
  *
- * @param source only events of this source; excludes {@code filter}
- * @param filter only events that match; excludes {@code source}
- * @param fromPosition where to start, inclusive; excludes {@code fromVersion}. Empty = the first
- *     event, or backward the last
- * @param fromVersion the version of the selected source to start with, inclusive
- * @param backward newest first
- * @param limit at most this many events; 0 = all there are
- * @param consistency how fresh
- * @param deadline how long the read may go without progress, retries included; empty = the client's
- *     deadline
+ * @param source only events of this source; cannot be combined with {@code filter}
+ * @param filter only matching events
+ * @param fromPosition the start position, inclusive; cannot be combined with {@code fromVersion}.
+ *     Empty = the first event, or the last when reading backward
+ * @param fromVersion the start version in the selected source, inclusive
+ * @param backward whether to read newest first
+ * @param limit the maximum number of events; 0 = unlimited
+ * @param consistency the consistency level
+ * @param deadline how long the read may go without progress, including retries; empty = the
+ *     client's deadline
  * @param tellMissing see {@link Builder#tellMissing}
  * @param tellErasures see {@link Builder#tellErasures}
  */
@@ -55,7 +55,7 @@ public record ReadOptions(
     }
   }
 
-  /** Options that are told of nothing that is gone. */
+  /** Creates options with {@code tellMissing} and {@code tellErasures} off. */
   public ReadOptions(
       Optional<String> source,
       Optional<Filter> filter,
@@ -93,7 +93,7 @@ public record ReadOptions(
     return builder().filter(filter).build();
   }
 
-  /** Starts with the whole log, oldest first, linearizable. */
+  /** Returns a builder. Defaults: the whole log, oldest first, linearizable. */
   public static Builder builder() {
     return new Builder();
   }
@@ -144,13 +144,13 @@ public record ReadOptions(
       return this;
     }
 
-    /** At most this many events; 0 = all there are. */
+    /** Sets the maximum number of events; 0 = unlimited. */
     public Builder limit(long limit) {
       this.limit = limit;
       return this;
     }
 
-    /** How fresh. */
+    /** Sets the consistency level. */
     public Builder consistency(ReadConsistency consistency) {
       this.consistency = Objects.requireNonNull(consistency, "consistency");
       return this;
@@ -163,26 +163,24 @@ public record ReadOptions(
     }
 
     /**
-     * Gives an event that {@linkplain Event#isMissing stands for} expired ones. Without this, they
-     * end it with {@link EventsGoneException}.
+     * Delivers a {@linkplain Event#isMissing gap marker} in place of expired events. Otherwise the
+     * read fails there with {@link EventsGoneException}.
      */
     public Builder tellMissing() {
       this.tellMissing = true;
       return this;
     }
 
-    /**
-     * Lets a filter also select the {@link ErasureNotice}s of all sources that it can select from.
-     */
+    /** Also delivers the {@link ErasureNotice}s of all sources that the filter can match. */
     public Builder tellErasures() {
       this.tellErasures = true;
       return this;
     }
 
     /**
-     * The options.
+     * Builds the options.
      *
-     * @throws IllegalArgumentException if two of them contradict each other
+     * @throws IllegalArgumentException if they conflict or a number is negative
      */
     public ReadOptions build() {
       return new ReadOptions(

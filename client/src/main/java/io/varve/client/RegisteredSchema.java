@@ -1,10 +1,10 @@
 package io.varve.client;
 
 /**
- * A schema, and the logs that it was registered for.
+ * A schema and the logs it is registered for.
  *
- * @param schema its definition has no white space between tokens
- * @param logs a log's name, or a prefix of names
- * @param isPrefix whether it is for all logs that begin with {@code logs}
+ * @param schema the schema, with its definition minified
+ * @param logs a log name, or a prefix of log names
+ * @param isPrefix whether {@code logs} is a prefix
  */
 public record RegisteredSchema(EventSchema schema, String logs, boolean isPrefix) {}

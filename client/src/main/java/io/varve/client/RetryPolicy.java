@@ -3,17 +3,16 @@ package io.varve.client;
 import java.time.Duration;
 
 /**
- * How the client tries again what may be tried again: exponential backoff with full jitter, inside
- * the deadline.
+ * The client's retry policy: exponential backoff with full jitter, within the deadline.
  *
- * <p>Appends are repeated with the same append id and the same events, so that they land once;
- * reads and subscriptions continue where they were.
+ * <p>Appends are retried with the same append id and events, so they land once. Reads and
+ * subscriptions resume where they stopped.
  *
- * @param initialBackoff the longest wait before the second attempt
- * @param maxBackoff the longest wait before any attempt
- * @param multiplier by which the wait grows with each attempt; at least 1
- * @param maxAttempts how many attempts at most, the first included; at least 1. For a subscription
- *     or a read: how many failures in a row, without anything delivered between them
+ * @param initialBackoff the maximum delay before the second attempt
+ * @param maxBackoff the maximum delay before any attempt
+ * @param multiplier the growth factor of the delay; at least 1
+ * @param maxAttempts the maximum number of attempts, including the first; at least 1. For reads and
+ *     subscriptions it counts consecutive failures without progress
  */
 public record RetryPolicy(
     Duration initialBackoff, Duration maxBackoff, double multiplier, int maxAttempts) {
@@ -37,7 +36,7 @@ public record RetryPolicy(
     }
   }
 
-  /** 20 ms doubling to 500 ms, as often as the deadline allows. */
+  /** Backs off from 20 ms, doubling up to 500 ms, until the deadline. */
   public static RetryPolicy defaults() {
     return DEFAULTS;
   }
@@ -47,7 +46,7 @@ public record RetryPolicy(
     return NONE;
   }
 
-  /** The same policy with another number of attempts. */
+  /** Returns a copy with this number of attempts. */
   public RetryPolicy withMaxAttempts(int maxAttempts) {
     return new RetryPolicy(initialBackoff, maxBackoff, multiplier, maxAttempts);
   }

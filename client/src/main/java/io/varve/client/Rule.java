@@ -5,13 +5,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * When events expire: as soon as one of the limits says so, but never within their first minute.
- * Without any limit they stay, which makes an exception from a rule with a shorter prefix.
+ * A retention policy. An event expires as soon as it exceeds any limit, but never within its first
+ * minute. A rule without limits exempts its sources from a rule with a shorter prefix.
  *
- * @param prefix of the sources; the longest counts. Empty = all
- * @param maxAge whole seconds, from a minute to 100 years; empty = any age
- * @param maxCount how many of each source's newest versions stay; 0 = any number
- * @param newestPerKey whether an event expires once its source has a newer one of the same key
+ * @param prefix the source prefix; the longest match applies. Empty = all sources
+ * @param maxAge whole seconds, from a minute to 100 years; empty = unlimited
+ * @param maxCount the number of newest versions to keep per source; 0 = unlimited
+ * @param newestPerKey whether an event expires once its source has a newer one with the same key
  */
 public record Rule(String prefix, Optional<Duration> maxAge, long maxCount, boolean newestPerKey) {
   public Rule {
@@ -22,7 +22,7 @@ public record Rule(String prefix, Optional<Duration> maxAge, long maxCount, bool
     }
   }
 
-  /** One without a limit. */
+  /** Returns a rule without limits. */
   public static Rule under(String prefix) {
     return new Rule(prefix, Optional.empty(), 0, false);
   }

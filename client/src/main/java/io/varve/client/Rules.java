@@ -3,20 +3,22 @@ package io.varve.client;
 import java.util.List;
 
 /**
- * Lets events of one log expire. A scope does not see what has expired, so no rule may cover events
- * that an invariant rests on. Thread-safe; every call waits, may be repeated, and fails with a
- * {@link VarveException}. It needs format level 4, and the right {@code rules}.
+ * Manages the retention rules of one log. Concurrency scopes do not see expired events, so no rule
+ * may cover events that an invariant depends on.
+ *
+ * <p>Thread-safe. Every call blocks, is safe to retry, and throws {@link VarveException} on
+ * failure. Requires format level 4 and the right {@code rules}.
  */
 public interface Rules {
-  /** By prefix. */
+  /** Lists the rules, sorted by prefix. */
   List<Rule> list();
 
-  /** Sets a rule in place of the one with its prefix. A log has at most 256. */
+  /** Sets a rule, replacing any with the same prefix. A log has at most 256 rules. */
   void set(Rule rule);
 
   /**
-   * How many events under its prefix would expire now if a rule were set. Must be counted within
-   * the client's deadline.
+   * Counts the events under the rule's prefix that would expire now if it were set. Counting must
+   * finish within the client's deadline.
    */
   long preview(Rule rule);
 
@@ -24,13 +26,14 @@ public interface Rules {
   void remove(String prefix);
 
   /**
-   * How many events under a prefix would expire now without its rule, by one with a shorter prefix.
+   * Counts the events under a prefix that would expire now if its rule were removed and one with a
+   * shorter prefix applied.
    */
   long previewRemove(String prefix);
 
   /** Removes a source's events up to a version, inclusive, whatever their age; returns how many. */
   long trim(String source, long upToVersion);
 
-  /** How many {@link #trim} would remove. */
+  /** Counts the events that {@link #trim} would remove. */
   long previewTrim(String source, long upToVersion);
 }

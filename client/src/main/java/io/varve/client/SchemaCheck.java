@@ -4,15 +4,15 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How stored events fare against schemas.
+ * The result of validating stored events against schemas.
  *
- * @param checked how many were held against a schema
- * @param invalid how many of those break it
- * @param withoutSchema how many have no schema, and so would be refused in {@link
- *     SchemaMode#CLOSED}; 0 if one schema was tried
- * @param examples the first 100 invalid ones
- * @param nextAfter for {@link Schemas#checkPart}: the position to go on after; empty = the head was
- *     reached
+ * @param checked the number of events validated
+ * @param invalid how many of them are invalid
+ * @param withoutSchema the number of events without a schema, which {@link SchemaMode#CLOSED} would
+ *     reject; 0 when checking a single schema
+ * @param examples the first 100 invalid events
+ * @param nextAfter for {@link Schemas#checkPart}, the position to resume after; empty once the head
+ *     is reached
  */
 public record SchemaCheck(
     long checked,
@@ -25,7 +25,7 @@ public record SchemaCheck(
     examples = List.copyOf(examples);
   }
 
-  /** A stored event, and the first thing that is wrong with it. */
+  /** A stored event and its first violation. */
   public record InvalidEvent(
       long position, String source, String type, SchemaViolation violation) {}
 }

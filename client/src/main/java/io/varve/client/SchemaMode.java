@@ -2,18 +2,18 @@ package io.varve.client;
 
 import java.util.Locale;
 
-/** What becomes of an event that breaks its schema. */
+/** How events that violate their schema are handled. */
 public enum SchemaMode {
   /** Nothing is checked. */
   OFF,
-  /** It lands, and the leader's metrics count it. */
+  /** The event lands and is counted in the leader's metrics. */
   WARN,
-  /** Its append is refused. Holds unless another mode was set. */
+  /** The append is rejected. This is the default. */
   ENFORCE,
-  /** As {@link #ENFORCE}; an event whose type and generation have no schema is refused too. */
+  /** Like {@link #ENFORCE}, but also rejects events whose type and generation have no schema. */
   CLOSED;
 
-  /** As the command line and HTTP spell it. */
+  /** Returns the name used by HTTP and the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -4,73 +4,75 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The JSON Schemas of a log's event types. The leader refuses an append that breaks one with an
- * {@link InvalidArgumentException} that has a {@linkplain InvalidArgumentException#violation
+ * Manages the JSON Schemas of a log's event types. The leader rejects an invalid event with an
+ * {@link InvalidArgumentException} that carries the {@linkplain InvalidArgumentException#violation
  * violation}.
  *
- * <p>Thread-safe. Every method blocks, and may be called again after a failure. Changes need the
- * right {@code schemas}, and throw {@link FailedPreconditionException} below format level 4.
+ * <p>Thread-safe. Every method blocks and is safe to retry. Changes require the right {@code
+ * schemas}, and throw {@link FailedPreconditionException} below format level 4.
  */
 public interface Schemas {
 
   /**
-   * The schemas of all logs whose names begin with a prefix, later ones too. An event must satisfy
-   * those of its log and those of each prefix.
+   * Returns the schemas shared by all current and future logs with this name prefix. An event must
+   * satisfy the schemas of its log and of every matching prefix.
    *
    * @param logPrefix ends in {@code .}, {@code -} or {@code _}
-   * @throws IllegalArgumentException if it is empty
+   * @throws IllegalArgumentException if the prefix is empty
    */
   Schemas ofPrefix(String logPrefix);
 
   /**
-   * Registers a schema, for ever. It holds for every append that is sent after this has returned.
-   * {@code EventSchemas.of} makes one of an event's record.
+   * Registers a schema permanently. It applies to every append sent after this method returns.
+   * {@code EventSchemas.of} derives a schema from an event's record class.
    *
-   * @return false if the same schema was there before
-   * @throws InvalidArgumentException if it is no schema that can be used; the message says why
-   * @throws FailedPreconditionException if that generation has another schema
+   * @return false if the same schema was already registered
+   * @throws InvalidArgumentException if the schema is invalid or unsupported
+   * @throws FailedPreconditionException if that generation has a different schema
    */
   boolean add(EventSchema schema);
 
-  /** The same for the first generation of an event type. */
+  /** Registers a schema for generation 1 of an event type. */
   default boolean add(String type, String definition) {
     return add(new EventSchema(type, 1, definition));
   }
 
   /**
-   * Sets the mode. A log's own mode counts before that of a prefix, a longer prefix before a
-   * shorter.
+   * Sets the mode. A log's mode overrides that of a prefix, and a longer prefix overrides a shorter
+   * one.
    */
   void setMode(SchemaMode mode);
 
-  /** Takes the mode away that was set here: that of a prefix holds again, or else enforcing. */
+  /**
+   * Clears the mode set here, falling back to that of a prefix or to {@link SchemaMode#ENFORCE}.
+   */
   void clearMode();
 
-  /** The mode that holds. */
+  /** Returns the effective mode. */
   SchemaMode mode();
 
-  /** The schemas that hold, those of the shortest prefix first. */
+  /** Lists the effective schemas, shortest prefix first. */
   List<RegisteredSchema> list();
 
   /**
-   * Tries the registered schemas on all stored events, whatever the mode. Needs the right to read
-   * all sources.
+   * Validates all stored events against the registered schemas, regardless of the mode. Requires
+   * the right to read all sources.
    *
-   * @throws IllegalStateException for the schemas of a prefix: check each of its logs
+   * @throws IllegalStateException if called on a prefix; check each log instead
    */
   SchemaCheck check();
 
   /**
-   * The same for one schema, which need not be registered, and the events of its type and
-   * generation.
+   * Validates the stored events of one type and generation against a schema, which need not be
+   * registered.
    */
   SchemaCheck check(EventSchema schema);
 
   /**
-   * One step of a check, which takes about half a second at most.
+   * Runs one step of a check, for about half a second at most.
    *
-   * @param schema empty = the registered ones
-   * @param afterPosition 0, and then {@link SchemaCheck#nextAfter}
+   * @param schema empty = the registered schemas
+   * @param afterPosition 0 at first, then {@link SchemaCheck#nextAfter}
    */
   SchemaCheck checkPart(Optional<EventSchema> schema, long afterPosition);
 }

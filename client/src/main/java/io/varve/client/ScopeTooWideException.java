@@ -1,18 +1,18 @@
 package io.varve.client;
 
 /**
- * Deciding a concurrency scope takes more steps than the log allows, and reading first what it
- * matches was not done within the append's deadline; nothing was appended. Narrow the filter, take
- * a newer {@code after}, or give the append more time.
+ * Checking a concurrency scope exceeded the log's step limit, and the fallback of reading the
+ * matching events did not finish within the deadline. Nothing was appended. Narrow the filter, use
+ * a newer {@code after}, or raise the deadline.
  */
 public final class ScopeTooWideException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param field the request's field at fault; empty when no one field is
+   * @param message the detail message
+   * @param field the offending request field, or empty
    */
   public ScopeTooWideException(String message, String field) {
     super(ErrorCode.SCOPE_TOO_WIDE, message, field, null);

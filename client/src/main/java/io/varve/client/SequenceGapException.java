@@ -1,9 +1,8 @@
 package io.varve.client;
 
 /**
- * Numbers are missing between what the log remembers of a buffer and the run: this attempt appended
- * nothing. Send the buffer again from {@link #expectedSequence()} on; whatever of it landed before
- * is skipped.
+ * The run starts after the buffer's next expected sequence number. This attempt appended nothing.
+ * Resend the buffer from {@link #expectedSequence()}; events that have already landed are skipped.
  */
 public final class SequenceGapException extends VarveException {
   private static final long serialVersionUID = 1L;
@@ -11,17 +10,17 @@ public final class SequenceGapException extends VarveException {
   private final long expectedSequence;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
-   * @param expectedSequence the number the log expects next
+   * @param message the detail message
+   * @param expectedSequence the next expected sequence number
    */
   public SequenceGapException(String message, long expectedSequence) {
     super(ErrorCode.SEQUENCE_GAP, message, "", null);
     this.expectedSequence = expectedSequence;
   }
 
-  /** The number the log expects next, from 1. */
+  /** Returns the next expected sequence number, from 1. */
   public long expectedSequence() {
     return expectedSequence;
   }

@@ -3,13 +3,13 @@ package io.varve.client;
 import java.util.Objects;
 
 /**
- * Where an event source stands.
+ * The state of an event source.
  *
  * @param source the source
- * @param version how many events it has had; 0 = it does not exist
+ * @param version the number of events it has had; 0 = it does not exist
  * @param lastPosition the position of its newest event; 0 = it does not exist
- * @param head the head at which this was answered
- * @param expiredUpToVersion all its events up to this version have expired; 0 = the first has not
+ * @param head the head at the time of the read
+ * @param expiredUpToVersion all its events up to this version have expired; 0 if the first has not
  */
 public record SourceState(
     String source, long version, long lastPosition, long head, long expiredUpToVersion) {

@@ -5,11 +5,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A page of sources, by name.
+ * A page of sources, sorted by name.
  *
- * @param sources where each stands
- * @param head the head this page was answered at
- * @param next what to ask for the next page; empty = this is the last
+ * @param sources the state of each source
+ * @param head the head at which the page was read
+ * @param next the options for the next page; empty on the last page
  */
 public record SourcesPage(List<SourceState> sources, long head, Optional<ListSourcesOptions> next) {
   public SourcesPage {

@@ -3,19 +3,19 @@ package io.varve.client;
 import java.time.Duration;
 
 /**
- * No majority of the nodes has room on its disks, so the cluster takes no appends. Certainly this
- * one was not appended. Reads and subscriptions go on.
+ * No majority of the nodes has enough disk space, so the cluster rejects appends. Nothing was
+ * appended. Reads and subscriptions still work.
  *
- * <p>Told at once, not after the deadline: somebody has to free or add disk space first. From then
- * on appends are taken again without a restart of anything.
+ * <p>The append fails immediately rather than at its deadline, because an operator must free or add
+ * disk space first. Appends then resume without a restart.
  */
 public final class StorageFullException extends OverloadedException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    * @param retryAfter how long to wait before trying again
    */
   public StorageFullException(String message, Duration retryAfter) {

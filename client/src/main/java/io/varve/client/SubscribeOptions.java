@@ -4,11 +4,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * What to subscribe to, and from where. Make one with {@link #builder()}: without further ado it is
- * the whole log from its first event.
+ * Options for a subscription. Create them with {@link #builder()}; the default is the whole log
+ * from its first event.
  *
- * @param source only events of this source; excludes {@code filter}
- * @param filter only events that match; excludes {@code source}
+ * @param source only events of this source; cannot be combined with {@code filter}
+ * @param filter only matching events
  * @param start where to start
  * @param tellMissing see {@link Builder#tellMissing}
  * @param tellErasures see {@link Builder#tellErasures}
@@ -32,7 +32,7 @@ public record SubscribeOptions(
     }
   }
 
-  /** Options that are told of nothing that is gone. */
+  /** Creates options with {@code tellMissing} and {@code tellErasures} off. */
   public SubscribeOptions(Optional<String> source, Optional<Filter> filter, Start start) {
     this(source, filter, start, false, false);
   }
@@ -42,7 +42,7 @@ public record SubscribeOptions(
     return builder().build();
   }
 
-  /** Starts with the whole log from its first event. */
+  /** Returns a builder that defaults to the whole log from its first event. */
   public static Builder builder() {
     return new Builder();
   }
@@ -51,10 +51,10 @@ public record SubscribeOptions(
   public sealed interface Start permits AfterPosition, AfterVersion, AfterHead {}
 
   /**
-   * Events at positions greater than this.
+   * Starts after a position.
    *
-   * @param position the position; 0 = from the first event. One above the head is refused ({@link
-   *     OutOfRangeException}): it comes from another history
+   * @param position 0 = from the first event. A position beyond the head belongs to a different
+   *     history and fails with {@link OutOfRangeException}
    */
   public record AfterPosition(long position) implements Start {
     public AfterPosition {
@@ -79,7 +79,7 @@ public record SubscribeOptions(
 
   /** Only events that come after the head at the time of the call. */
   public enum AfterHead implements Start {
-    /** The only one. */
+    /** The singleton. */
     INSTANCE
   }
 
@@ -125,26 +125,24 @@ public record SubscribeOptions(
     }
 
     /**
-     * Gives an event that {@linkplain Event#isMissing stands for} expired ones. Without this, they
-     * end it with {@link EventsGoneException}.
+     * Delivers a {@linkplain Event#isMissing gap marker} in place of expired events. Otherwise the
+     * subscription fails there with {@link EventsGoneException}.
      */
     public Builder tellMissing() {
       this.tellMissing = true;
       return this;
     }
 
-    /**
-     * Lets a filter also select the {@link ErasureNotice}s of all sources that it can select from.
-     */
+    /** Also delivers the {@link ErasureNotice}s of all sources that the filter can match. */
     public Builder tellErasures() {
       this.tellErasures = true;
       return this;
     }
 
     /**
-     * The options.
+     * Builds the options.
      *
-     * @throws IllegalArgumentException if two of them contradict each other
+     * @throws IllegalArgumentException if they conflict
      */
     public SubscribeOptions build() {
       return new SubscribeOptions(source, filter, start, tellMissing, tellErasures);

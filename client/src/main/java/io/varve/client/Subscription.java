@@ -6,14 +6,14 @@ import java.util.concurrent.CompletableFuture;
 public interface Subscription extends AutoCloseable {
 
   /**
-   * Completes when the subscription is over: normally after {@link #close()}, exceptionally when it
-   * failed for good.
+   * Completes normally after {@link #close()}, or exceptionally if the subscription fails
+   * permanently.
    */
   CompletableFuture<Void> done();
 
   /**
-   * Ends the subscription. Returns at once; a call of the listener that is under way runs to its
-   * end. Idempotent.
+   * Ends the subscription without blocking. A listener call in progress runs to completion.
+   * Idempotent.
    */
   @Override
   void close();

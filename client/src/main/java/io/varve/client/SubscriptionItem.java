@@ -1,20 +1,20 @@
 package io.varve.client;
 
-/** What a subscription delivers, in order. */
+/** An event or progress marker. A subscription delivers them in order. */
 public sealed interface SubscriptionItem
     permits Event, SubscriptionItem.CaughtUp, SubscriptionItem.Checkpoint {
 
   /**
-   * Everything up to a position has been delivered; what follows is live. Said again whenever the
-   * subscription had fallen behind (or moved to another node) and has caught up again.
+   * The subscription has caught up, and later events are live. Sent again whenever it catches up
+   * after falling behind or switching nodes.
    *
    * @param position the position up to which everything has been delivered
    */
   record CaughtUp(long position) implements SubscriptionItem {}
 
   /**
-   * A filter matched nothing more up to a position: a subscriber that remembers it resumes from
-   * there instead of walking the stretch again.
+   * No further events match the filter up to this position. Store it to resume without scanning
+   * that range again.
    *
    * @param position the position to resume after
    */

@@ -3,45 +3,44 @@ package io.varve.client;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives what a subscription delivers, one call at a time, in order. It may block: then the
- * server waits.
+ * Receives a subscription's items, one call at a time, in order. Methods may block, which applies
+ * backpressure to the server.
  */
 @FunctionalInterface
 public interface SubscriptionListener {
 
   /**
-   * The next event. An exception thrown here ends the subscription and is handed to {@link
-   * #onError}.
+   * Called for each event. An exception ends the subscription and is passed to {@link #onError}.
    */
   void onEvent(Event event);
 
   /**
-   * Events were erased: drop what you keep of them. A listener that overrides this gets the notices
-   * of all sources that it can get events of, whatever its filter. Otherwise a notice is an event
-   * like any other.
+   * Called when events were erased; delete any data you hold from them. A listener that overrides
+   * this method gets the notices of all sources that its filter can match. Otherwise notices are
+   * treated as ordinary events.
    */
   default void onErased(ErasureNotice notice) {
     onEvent(notice.event());
   }
 
   /**
-   * Events that would have come here have expired: see {@link Event#isMissing}. Unless this is
-   * overridden, or the options say otherwise, that ends the subscription with {@link
+   * Called with a {@linkplain Event#isMissing gap marker} in place of expired events. Unless this
+   * method is overridden or {@code tellMissing} is set, a gap ends the subscription with {@link
    * EventsGoneException}.
    */
   default void onMissing(Event missing) {
     onEvent(missing);
   }
 
-  /** Everything up to a position has been delivered; what follows is live. */
+  /** Called when everything up to the position has been delivered; later events are live. */
   default void onCaughtUp(long position) {}
 
-  /** Nothing that matches lies up to a position: resume from there. */
+  /** Called when no further events match up to the position, so it is safe to resume after it. */
   default void onCheckpoint(long position) {}
 
   /**
-   * The subscription has failed for good; nothing more comes. Node loss is not that: it resumes by
-   * itself. Unless overridden, it logs the error.
+   * Called when the subscription fails permanently; no more calls follow. After the loss of a node
+   * it resumes automatically instead. The default logs the error.
    *
    * @param error a {@link VarveException}, or what {@link #onEvent} threw
    */

@@ -5,12 +5,11 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * A subscription consumed by blocking iteration: it ends only when it is closed or fails. To be
- * consumed once, by one thread at a time; a slow consumer slows the server, and only a few batches
- * are in memory.
+ * A subscription consumed by blocking iteration. Consume it once, from one thread at a time. A slow
+ * consumer applies backpressure, so only a few batches are in memory.
  *
- * <p>Iteration ends (without an exception) after {@link #close()}, and throws a {@link
- * VarveException} when the subscription fails for good.
+ * <p>Iteration ends normally only after {@link #close()}. It throws {@link VarveException} if the
+ * subscription fails permanently.
  */
 public interface SubscriptionStream extends Iterable<SubscriptionItem>, AutoCloseable {
 
@@ -23,10 +22,9 @@ public interface SubscriptionStream extends Iterable<SubscriptionItem>, AutoClos
   Iterator<SubscriptionItem> iterator();
 
   /**
-   * The next item, or empty if none comes in time or the subscription was closed. May be mixed with
-   * the iterator.
+   * Returns the next item, or empty on timeout or after closing. May be mixed with the iterator.
    *
-   * @throws VarveException when the subscription failed for good
+   * @throws VarveException if the subscription has failed permanently
    */
   Optional<SubscriptionItem> poll(Duration timeout);
 

@@ -5,13 +5,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How connections are encrypted and who is trusted. Files are PEM, read when the client is built,
- * and again for a new connection if they have changed.
+ * TLS settings. The files are in PEM format. They are read when the client is built, and reloaded
+ * for a new connection if they have changed.
  *
- * @param trustedCertificates the authorities that are trusted; empty = the JVM's own
- * @param certificateChain this client's certificate, for servers that ask for one
- * @param privateKey this client's private key (PKCS #8, PKCS #1 or SEC 1, without a password);
- *     given exactly when the certificate is
+ * @param trustedCertificates the trusted CA certificates; empty = the JVM's trust store
+ * @param certificateChain the client certificate, for mutual TLS
+ * @param privateKey the unencrypted private key (PKCS #8, PKCS #1 or SEC 1); present if and only if
+ *     the certificate is
  */
 public record TlsOptions(
     Optional<Path> trustedCertificates,
@@ -27,17 +27,17 @@ public record TlsOptions(
     }
   }
 
-  /** Encrypted, trusting the authorities that the JVM trusts. */
+  /** Uses the JVM's trust store. */
   public static TlsOptions systemTrust() {
     return new TlsOptions(Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Encrypted, trusting only these authorities. */
+  /** Trusts only the CA certificates in this file. */
   public static TlsOptions trusting(Path certificates) {
     return new TlsOptions(Optional.of(certificates), Optional.empty(), Optional.empty());
   }
 
-  /** The same, presenting a client certificate. */
+  /** Returns a copy that presents a client certificate. */
   public TlsOptions withCertificate(Path certificateChain, Path privateKey) {
     return new TlsOptions(
         trustedCertificates, Optional.of(certificateChain), Optional.of(privateKey));

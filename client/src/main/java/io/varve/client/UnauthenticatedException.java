@@ -1,13 +1,13 @@
 package io.varve.client;
 
-/** The caller did not show who it is, or not in a way that is still valid. Nothing was appended. */
+/** The caller's credentials are missing or invalid. Nothing was appended. */
 public final class UnauthenticatedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public UnauthenticatedException(String message) {
     super(ErrorCode.UNAUTHENTICATED, message, "", null);

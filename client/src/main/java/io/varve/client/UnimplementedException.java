@@ -1,13 +1,13 @@
 package io.varve.client;
 
-/** The server does not offer that (yet). */
+/** The server does not support the operation. */
 public final class UnimplementedException extends VarveException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Tests of applications may make their own.
+   * Public for application tests.
    *
-   * @param message for people
+   * @param message the detail message
    */
   public UnimplementedException(String message) {
     super(ErrorCode.UNIMPLEMENTED, message, "", null);

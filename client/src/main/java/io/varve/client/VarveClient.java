@@ -16,32 +16,30 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 
 /**
- * A client of one log of a Varve cluster. Thread-safe and meant to live as long as the process.
+ * A client for one log of a Varve cluster. Thread-safe and meant to live as long as the process.
  *
- * <p><b>Retries.</b> Whatever may be repeated is repeated within the deadline, on another node if
- * need be. Every append carries an append id or an {@link Origin}, so that it lands once however
- * often it is sent; an append without ({@link AppendRequest.Builder#withoutAppendId()}) is never
- * sent twice.
+ * <p><b>Retries.</b> Calls that are safe to retry are retried until the deadline, on another node
+ * if necessary. Appends carry an append id or an {@link Origin}, so they land once however often
+ * they are sent. An append {@linkplain AppendRequest.Builder#withoutAppendId() without one} is
+ * never sent twice.
  *
- * <p><b>Order.</b> Appends are sent in the order in which they were handed in, on one stream to the
- * leader, and land in that order; when answers are lost, they are sent again in that order. Only
- * one that a node turned away (overloaded, unavailable) can land behind some that were handed in
- * after it; runs of one {@link Origin} buffer never change their order. Wait for an append's result
- * before handing in one that must not precede it.
+ * <p><b>Order.</b> Appends are sent in submission order on one stream to the leader, and land in
+ * that order, even when resent after lost responses. Only an append that a node rejected as
+ * overloaded or unavailable can be overtaken; runs of one {@link Origin} buffer never are. If order
+ * matters, wait for an append's result before submitting the next.
  *
- * <p><b>Threads.</b> Futures complete, and {@link java.util.concurrent.Flow} subscribers are
- * called, on the client's own network threads unless the builder was given an executor. Code that
- * runs there must be short and must not block; the blocking methods of this interface throw {@link
- * IllegalStateException} there instead of waiting for themselves for ever.
+ * <p><b>Threads.</b> Futures complete, and {@link java.util.concurrent.Flow} subscribers run, on
+ * the client's network threads unless the builder was given an executor. Code on those threads must
+ * be short and must not block; blocking methods of this interface throw {@link
+ * IllegalStateException} there to avoid a deadlock.
  *
- * <p><b>Errors.</b> Futures complete exceptionally with, and blocking methods throw, {@link
- * VarveException}s. A blocking method that is interrupted stops waiting, keeps the thread's
- * interrupt flag set and throws {@link OutcomeUnknownException} for an append, else {@link
- * UnavailableException}.
+ * <p><b>Errors.</b> Futures and blocking methods fail with {@link VarveException}. An interrupted
+ * blocking method keeps the interrupt flag set and throws {@link OutcomeUnknownException} for an
+ * append, otherwise {@link UnavailableException}.
  */
 public interface VarveClient extends AutoCloseable {
 
-  /** Starts a client with the defaults stated at each setting. */
+  /** Returns a builder with default settings. */
   static Builder builder() {
     return new Builder();
   }
@@ -49,64 +47,64 @@ public interface VarveClient extends AutoCloseable {
   // ---- other logs ----
 
   /**
-   * A client of another log of the same cluster, which shares this one's connections, threads and
-   * settings. The same name gives the same client. It ends when the client that was built is
-   * closed; closing it does nothing. Asks nobody: its calls fail with {@link LogNotFoundException}
-   * while there is no such log.
+   * Returns a client for another log of the cluster that shares this client's connections, threads
+   * and settings. The same name returns the same instance. It closes with the original client; its
+   * own {@code close()} does nothing. No request is sent: later calls fail with {@link
+   * LogNotFoundException} while the log does not exist.
    *
    * @throws IllegalArgumentException if the name is empty
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default VarveClient log(String name) {
     throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
   }
 
   /**
-   * Makes, lists and drops logs.
+   * Returns the API for creating, listing and dropping logs.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default Logs logs() {
     throw new UnsupportedOperationException(getClass().getName() + " has no other logs");
   }
 
-  // ---- letting go ----
+  // ---- erasure and retention ----
 
   /**
-   * Erases events of this client's log.
+   * Returns the erasure API of this client's log.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default Erasures erasures() {
     throw new UnsupportedOperationException(getClass().getName() + " erases nothing");
   }
 
   /**
-   * Lets events of this client's log expire.
+   * Returns the retention rules of this client's log.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default Rules rules() {
     throw new UnsupportedOperationException(getClass().getName() + " has no rules");
   }
 
-  // ---- what events must be ----
+  // ---- schemas ----
 
   /**
-   * The schemas of this client's log.
+   * Returns the schemas of this client's log.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default Schemas schemas() {
     throw new UnsupportedOperationException(getClass().getName() + " has no schemas");
   }
 
-  // ---- sharing the work ----
+  // ---- consumer groups ----
 
   /**
-   * The consumer groups of this client's log.
+   * Returns the consumer groups of this client's log.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()}
+   * @throws UnsupportedOperationException in the default implementation
    */
   default Groups groups() {
     throw new UnsupportedOperationException(getClass().getName() + " has no groups");
@@ -115,9 +113,9 @@ public interface VarveClient extends AutoCloseable {
   // ---- connecting ----
 
   /**
-   * Connects ahead of the first use, to the leader too, so that the first append and the first read
-   * do not wait for it. Completes when a majority of the cluster has answered and appends can be
-   * sent; fails as any call does if that takes longer than the deadline. Nobody has to call this.
+   * Connects eagerly, including to the leader, so that the first append and read are not delayed.
+   * Completes when a majority has responded and appends can be sent, or fails at the deadline.
+   * Calling it is optional.
    */
   default CompletableFuture<Void> connectAsync() {
     return headAsync(ReadConsistency.linearizable()).thenAccept(head -> {});
@@ -126,11 +124,11 @@ public interface VarveClient extends AutoCloseable {
   // ---- appending ----
 
   /**
-   * Appends.
+   * Appends events atomically.
    *
-   * <p>The future completes exceptionally with {@link OverloadedException} at once when too many
-   * appends are outstanding already ({@link Builder#appendQueue}). Cancelling it keeps an append
-   * from being sent that has not been yet; one that has been runs on.
+   * <p>The future fails immediately with {@link OverloadedException} if too many appends are
+   * outstanding ({@link Builder#appendQueue}). Cancelling it stops the append only if it has not
+   * been sent yet.
    */
   CompletableFuture<AppendResult> appendAsync(AppendRequest request);
 
@@ -148,230 +146,225 @@ public interface VarveClient extends AutoCloseable {
   }
 
   /**
-   * A fresh append id, for callers that store it before they append so that they can repeat the
-   * append even after a restart. Asks for the head if this client knows none yet.
+   * Returns a new append id to store before appending, so that the append can be retried even after
+   * a restart. Fetches the head if this client knows none yet.
    */
   AppendId newAppendId();
 
-  /** What became of an append. Linearizable. */
+  /** Looks up an append's result by its id. Linearizable. */
   CompletableFuture<AppendLookup> getAppendAsync(AppendId appendId);
 
-  /** What became of an append; waits for the answer. */
+  /** Blocking form of {@link #getAppendAsync}. */
   AppendLookup getAppend(AppendId appendId);
 
   // ---- reading ----
 
-  /** The head. */
+  /** Reads the head of the log. */
   CompletableFuture<Head> headAsync(ReadConsistency consistency);
 
-  /** The head, linearizable; waits for the answer. */
+  /** Blocking, linearizable form of {@link #headAsync}. */
   default Head head() {
     return head(ReadConsistency.linearizable());
   }
 
-  /** The head; waits for the answer. */
+  /** Blocking form of {@link #headAsync}. */
   Head head(ReadConsistency consistency);
 
   /**
-   * The newest head this client has learned from any answer so far, without asking; empty before
-   * the first answer. It may be old, and is never ahead of the log.
+   * Returns the highest head seen in any response, without sending a request; empty before the
+   * first response. It may be stale, but is never ahead of the log.
    */
   OptionalLong knownHead();
 
   /**
-   * A position the head had a moment ago, asked for together with whoever else asks: the answer to
-   * a linearizable read that may have been under way already when this was called, or {@link
-   * #knownHead()} if that is newer. So it may miss what others appended within the time of one
-   * read; it is never ahead of the log, nor behind what this client knew. For the boundary of a
-   * concurrency scope, where an older position only adds conflicts.
+   * Returns a recent head position. Concurrent callers share one linearizable read, which may
+   * already be in flight, so the result can miss what others appended during that read. It is never
+   * ahead of the log nor behind {@link #knownHead()}. Use it as the boundary of a concurrency
+   * scope, where an older position only adds conflicts.
    */
   CompletableFuture<Long> recentHeadAsync();
 
-  /** A position the head had a moment ago; waits for the answer. */
+  /** Blocking form of {@link #recentHeadAsync}. */
   long recentHead();
 
-  /** Where a source stands. */
+  /** Reads a source's version and last position. */
   CompletableFuture<SourceState> sourceAsync(String source, ReadConsistency consistency);
 
-  /** Where a source stands; waits for the answer. */
+  /** Blocking form of {@link #sourceAsync}. */
   SourceState source(String source, ReadConsistency consistency);
 
-  /** Where a source stands, linearizable; waits for the answer. */
+  /** Blocking, linearizable form of {@link #sourceAsync}. */
   default SourceState source(String source) {
     return source(source, ReadConsistency.linearizable());
   }
 
   /**
-   * How many events a source has had, linearizable; 0 = it does not exist. Waits for the answer.
+   * Returns the number of events a source has had; 0 if it does not exist. Blocking and
+   * linearizable.
    */
   default long version(String source) {
     return source(source).version();
   }
 
   /**
-   * Events that exist now. Returns at once; errors come while iterating. Close it, best by
-   * try-with-resources.
+   * Reads existing events. Returns immediately; errors are thrown during iteration. The caller must
+   * close the stream.
    */
   EventStream read(ReadOptions options);
 
   /**
-   * Events that exist now, all of them in memory: for reads that a limit keeps small.
+   * Reads a limited number of existing events into memory.
    *
    * @throws IllegalArgumentException if the options have no limit, or one above 10,000
    */
   CompletableFuture<List<Event>> readAsync(ReadOptions options);
 
   /**
-   * Events that exist now, all of them in memory, and the head they were read at, in one answer:
-   * for callers that follow the log from there, or append on condition that nothing has happened
-   * since. {@link EventsPage#next()} asks for what the limit left out.
+   * Reads a page of existing events together with the head they were read at, for callers that
+   * subscribe or append conditionally from there. {@link EventsPage#next()} gives the options for
+   * the next page.
    *
    * @throws IllegalArgumentException if the options have no limit, or one above 10,000
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()} but an
-   *     implementation of somebody else's that does not have it
+   * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<EventsPage> readPageAsync(ReadOptions options) {
     throw new UnsupportedOperationException(getClass().getName() + " has no readPageAsync");
   }
 
   /**
-   * The newest event of each of a source's keys, by key; a key that was removed by a tombstone is
-   * left out. Returns at once; errors come while iterating. Close it, best by try-with-resources.
+   * Reads the newest event of each key, sorted by key, omitting keys removed by a tombstone.
+   * Returns immediately; errors are thrown during iteration. The caller must close the result.
    *
-   * <p>To stay up to date, apply these, newest position winning, and follow the source after {@link
-   * Paged#asOf()}.
+   * <p>To stay up to date, apply the events so that the highest position wins, and subscribe after
+   * {@link Paged#asOf()}.
    */
   Paged<Event> readLatest(LatestOptions options);
 
-  /** The newest event of each of a source's keys, linearizable. */
+  /** Reads the newest event of each of a source's keys. Linearizable. */
   default Paged<Event> readLatest(String source) {
     return readLatest(LatestOptions.ofSource(source));
   }
 
-  /** One page of the newest events of a source's keys; {@link LatestPage#next()} asks for more. */
+  /** Reads one page of the newest event of each key; continue with {@link LatestPage#next()}. */
   CompletableFuture<LatestPage> readLatestPageAsync(LatestOptions options);
 
   /**
-   * Sources by name, and where each stands. Returns at once; errors come while iterating. Close it,
-   * best by try-with-resources.
+   * Lists sources and their state, sorted by name. Returns immediately; errors are thrown during
+   * iteration. The caller must close the result.
    */
   Paged<SourceState> listSources(ListSourcesOptions options);
 
-  /** The sources whose names begin with a prefix, linearizable. */
+  /** Lists the sources with this name prefix. Linearizable. */
   default Paged<SourceState> listSources(String prefix) {
     return listSources(ListSourcesOptions.withPrefix(prefix));
   }
 
-  /** One page of sources; {@link SourcesPage#next()} asks for more. */
+  /** Lists one page of sources; continue with {@link SourcesPage#next()}. */
   CompletableFuture<SourcesPage> listSourcesPageAsync(ListSourcesOptions options);
 
-  /** The newest position recorded at or before a time; 0 = there is none. */
+  /** Finds the newest position recorded at or before a time; 0 if there is none. */
   CompletableFuture<Long> positionAtAsync(Instant recorded, ReadConsistency consistency);
 
-  /** The newest position recorded at or before a time, linearizable; waits for the answer. */
+  /** Blocking, linearizable form of {@link #positionAtAsync}. */
   default long positionAt(Instant recorded) {
     return positionAt(recorded, ReadConsistency.linearizable());
   }
 
-  /** The newest position recorded at or before a time; waits for the answer. */
+  /** Blocking form of {@link #positionAtAsync}. */
   long positionAt(Instant recorded, ReadConsistency consistency);
 
-  /** How far a client's buffer has landed. */
+  /** Reads the sync progress of a local-first client's buffer. */
   CompletableFuture<OriginProgress> originProgressAsync(
       String clientId, String bufferId, ReadConsistency consistency);
 
-  /** How far a client's buffer has landed, linearizable; waits for the answer. */
+  /** Blocking, linearizable form of {@link #originProgressAsync}. */
   default OriginProgress originProgress(String clientId, String bufferId) {
     return originProgress(clientId, bufferId, ReadConsistency.linearizable());
   }
 
-  /** How far a client's buffer has landed; waits for the answer. */
+  /** Blocking form of {@link #originProgressAsync}. */
   OriginProgress originProgress(String clientId, String bufferId, ReadConsistency consistency);
 
   /**
-   * The chain hash of one node's own log, at a position once that node has applied it, or at its
-   * head (position 0). To ask a certain node, make a client with only that target and without
-   * {@link Builder#learnAddresses learning addresses}.
+   * Reads the chain hash of one node's replica at a position, once the node has applied it; 0 = its
+   * head. To query a specific node, build a client with only that target and {@link
+   * Builder#learnAddresses} off.
    */
   CompletableFuture<ChainHash> chainHashAsync(long position);
 
-  /** The chain hash of one node's own log; waits for the answer. */
+  /** Blocking form of {@link #chainHashAsync}. */
   ChainHash chainHash(long position);
 
   // ---- subscribing ----
 
   /**
-   * Events that exist and those to come, without a gap or a duplicate, with back-pressure: no more
-   * is fetched than was requested, plus a few batches.
+   * Publishes existing and future events without gaps or duplicates. Fetches at most a few batches
+   * beyond the subscriber's demand.
    *
-   * <p>Every {@code subscribe} on the publisher starts a subscription of its own, from the start
-   * the options name. When a node is lost it goes on with another one; {@code onError} means that
-   * it has failed for good; {@code onComplete} is called only when the client is closed.
+   * <p>Each subscriber gets its own subscription from the start given in the options. It fails over
+   * when a node is lost. {@code onError} signals a permanent failure; {@code onComplete} is called
+   * only when the client is closed.
    */
   Flow.Publisher<SubscriptionItem> subscribe(SubscribeOptions options);
 
   /**
-   * Calls a listener with events that exist and those to come. It is called from a thread of the
-   * subscription's own, so it may block.
+   * Calls a listener with existing and future events. The listener runs on a dedicated thread and
+   * may block.
    */
   Subscription subscribe(SubscribeOptions options, SubscriptionListener listener);
 
-  /** Events that exist and those to come, to be iterated over by a thread of the caller's. */
+  /** Subscribes to existing and future events, for iteration on the caller's thread. */
   SubscriptionStream follow(SubscribeOptions options);
 
   // ---- the cluster ----
 
-  /** The cluster as one of its nodes sees it. Answers without a majority too. */
+  /** Returns one node's view of the cluster. Works without a majority. */
   CompletableFuture<ClusterDescription> describeAsync();
 
-  /** The cluster as one of its nodes sees it; waits for the answer. */
+  /** Blocking form of {@link #describeAsync}. */
   ClusterDescription describe();
 
   /**
-   * Changes who belongs to the cluster.
+   * Returns the cluster administration API.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()} but an
-   *     implementation of somebody else's that does not have it
+   * @throws UnsupportedOperationException in the default implementation
    */
   default ClusterAdmin admin() {
     throw new UnsupportedOperationException(getClass().getName() + " has no admin");
   }
 
   /**
-   * How the node that answers is itself: its disk, its clock, its release. To ask a certain node,
-   * make a client with only that target and without {@link Builder#learnAddresses learning
-   * addresses}.
+   * Reports the responding node's disk usage, clock and release. To query a specific node, build a
+   * client with only that target and {@link Builder#learnAddresses} off.
    *
-   * @throws UnsupportedOperationException if this is not a client of {@link #builder()} but an
-   *     implementation of somebody else's that does not have it
+   * @throws UnsupportedOperationException in the default implementation
    */
   default CompletableFuture<NodeReport> nodeReportAsync() {
     throw new UnsupportedOperationException(getClass().getName() + " has no nodeReport");
   }
 
-  /** How the node that answers is itself; waits for the answer. As {@link #nodeReportAsync}. */
+  /** Blocking form of {@link #nodeReportAsync}. */
   default NodeReport nodeReport() {
     throw new UnsupportedOperationException(getClass().getName() + " has no nodeReport");
   }
 
   /**
-   * The identity of the log this client speaks to: the expected one, or the one of the first
-   * answer. Empty before any answer. From then on every request carries it, so that a restored or
-   * replaced cluster is noticed ({@link LogIdentityMismatchException}) before anything of two
-   * histories is mixed.
+   * Returns the log identity that was configured or learned from the first response; empty until it
+   * is known. Every later request carries it, so a restored or replaced cluster causes {@link
+   * LogIdentityMismatchException} before two histories can be mixed.
    */
   Optional<UUID> logIdentity();
 
   /**
-   * Accepts whatever log answers next, after {@link LogIdentityMismatchException}. The caller must
-   * first have dropped every position, version and append id it took from the old history.
+   * Accepts the log identity of the next response, to recover from {@link
+   * LogIdentityMismatchException}. First discard every position, version and append id from the old
+   * history.
    */
   void forgetLogIdentity();
 
   /**
-   * Ends everything that is under way and closes all connections. Appends that have not been sent
-   * fail with {@link ClientClosedException}, those that have with {@link OutcomeUnknownException}.
-   * Idempotent.
+   * Ends all calls in progress and closes all connections. Unsent appends fail with {@link
+   * ClientClosedException}, in-flight ones with {@link OutcomeUnknownException}. Idempotent.
    */
   @Override
   void close();
@@ -395,14 +388,14 @@ public interface VarveClient extends AutoCloseable {
     private Builder() {}
 
     /**
-     * Adds nodes to speak to, {@code HOST:PORT} separated by commas. At least one is needed; naming
-     * all of them lets the client start while some are down. An IPv6 address stands in brackets.
+     * Adds comma-separated node addresses, each {@code HOST:PORT} with IPv6 addresses in brackets.
+     * At least one is required; listing all nodes lets the client start while some are down.
      */
     public Builder target(String addresses) {
       return targets(List.of(addresses.split(",", -1)));
     }
 
-    /** Adds nodes to speak to, each {@code HOST:PORT}. */
+    /** Adds node addresses, each {@code HOST:PORT}. */
     public Builder targets(Collection<String> addresses) {
       for (String address : addresses) {
         targets.add(address.strip());
@@ -416,7 +409,7 @@ public interface VarveClient extends AutoCloseable {
       return this;
     }
 
-    /** The log identity to insist on. Default: the one of the first answer. */
+    /** The required log identity. Default: that of the first response. */
     public Builder logIdentity(UUID identity) {
       this.logIdentity = Optional.of(identity);
       return this;
@@ -437,15 +430,15 @@ public interface VarveClient extends AutoCloseable {
       return this;
     }
 
-    /** How the client tries again. Default {@link RetryPolicy#defaults()}. */
+    /** The retry policy. Default {@link RetryPolicy#defaults()}. */
     public Builder retry(RetryPolicy policy) {
       this.retry = Objects.requireNonNull(policy, "policy");
       return this;
     }
 
     /**
-     * How many appends may be sent and not yet answered, 1 to 65,536 (and at most 16 MiB of them,
-     * or one). Default 1,024.
+     * The maximum number of in-flight appends, 1 to 65,536. They are also limited to 16 MiB, but
+     * one is always allowed. Default 1,024.
      */
     public Builder appendWindow(int appends) {
       this.appendWindow = requireRange(appends, 1, 65_536, "appendWindow");
@@ -453,8 +446,9 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
-     * How many more appends may wait to be sent, 0 to 1,048,576 (and at most 64 MiB of them, or
-     * one); beyond that they fail with {@link OverloadedException}. Default 16,384.
+     * The maximum number of appends waiting to be sent, 0 to 1,048,576. They are also limited to 64
+     * MiB, unless there is only one. Further appends fail with {@link OverloadedException}. Default
+     * 16,384.
      */
     public Builder appendQueue(int appends) {
       this.appendQueue = requireRange(appends, 0, 1_048_576, "appendQueue");
@@ -462,8 +456,8 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
-     * Where futures complete and {@link java.util.concurrent.Flow} subscribers are called. With
-     * more than one thread, two futures may complete in any order; a subscriber is always called in
+     * The executor that completes futures and calls {@link java.util.concurrent.Flow} subscribers.
+     * With several threads, futures may complete in any order; a subscriber is always called in
      * order. Default: the client's network threads.
      */
     public Builder executor(Executor executor) {
@@ -478,10 +472,10 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
-     * Sends {@code authorization: Bearer TOKEN} with every call. Without {@link #tls} whoever is on
-     * the line can read it. Default: none.
+     * Sends {@code authorization: Bearer TOKEN} with every call. Without {@link #tls} it is sent in
+     * plaintext. Default: none.
      *
-     * @param token 1 or more printable ASCII characters without blanks
+     * @param token 1 or more printable ASCII characters without spaces
      */
     public Builder token(String token) {
       if (token.isEmpty() || !token.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
@@ -492,23 +486,25 @@ public interface VarveClient extends AutoCloseable {
     }
 
     /**
-     * Whether to go to the leader, and to nodes that joined later, under the addresses the cluster
-     * itself names. Switch it off where those cannot be reached from here (a tunnel, a proxy);
-     * nodes forward to the leader then. Default true.
+     * Whether to connect to the leader and to new nodes at the addresses that the cluster
+     * advertises. Disable it if those are unreachable, as behind a tunnel or proxy; nodes then
+     * forward to the leader. Default true.
      */
     public Builder learnAddresses(boolean learn) {
       this.learnAddresses = learn;
       return this;
     }
 
-    /** For tests: when a silent subscription makes sure that its node is not cut off. */
+    /**
+     * For tests: the idle time after which a subscription checks that its node is not partitioned.
+     */
     Builder subscriptionSilence(Duration silence) {
       this.subscriptionSilence = Durations.requirePositive(silence, "silence");
       return this;
     }
 
     /**
-     * The client. Connects when it is first used.
+     * Builds the client, which connects on first use.
      *
      * @throws IllegalArgumentException if there is no target, or one is not {@code HOST:PORT}
      */

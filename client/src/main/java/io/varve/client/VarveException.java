@@ -4,13 +4,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What can go wrong, apart from conflicts, which are results. Unchecked; every kind has its own
- * class and {@link #code()}.
+ * The base class of the client's errors. Conflicts are returned as results instead. Each kind of
+ * error has its own subclass and {@link #code()}.
  *
- * <p>For appends: {@link OutcomeUnknownException} means that the append may have landed. {@link
- * FateUnknownException}, {@link SequenceGapException}, {@link OriginDivergedException} and {@link
- * LogIdentityMismatchException} say nothing of earlier attempts. Every other kind means that
- * nothing was appended.
+ * <p>For appends, {@link OutcomeUnknownException} means that the append may have landed. With
+ * {@link FateUnknownException}, {@link SequenceGapException}, {@link OriginDivergedException} and
+ * {@link LogIdentityMismatchException}, an earlier attempt may have landed. Every other kind means
+ * that nothing was appended.
  */
 public abstract class VarveException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -24,14 +24,14 @@ public abstract class VarveException extends RuntimeException {
     this.field = Objects.requireNonNull(field, "field");
   }
 
-  /** What kind of error. */
+  /** Returns the error code. */
   public final ErrorCode code() {
     return code;
   }
 
   /**
-   * The request's field at fault, such as {@code append.events[3].source}; empty when no one field
-   * is.
+   * Returns the offending request field, such as {@code append.events[3].source}; empty if there is
+   * no single one.
    */
   public final String field() {
     return field;

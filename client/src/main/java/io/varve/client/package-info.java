@@ -1,8 +1,8 @@
 /**
- * The Java client of Varve: appends, reads, subscriptions.
+ * Varve's Java client for appends, reads and subscriptions.
  *
- * <p>Everything starts with {@link io.varve.client.VarveClient#builder()}. One client serves a
- * whole process; it is thread-safe.
+ * <p>Start with {@link io.varve.client.VarveClient#builder()}. One thread-safe client serves a
+ * whole process.
  *
  * <pre>{@code
  * try (VarveClient client = VarveClient.builder().target("localhost:9101,localhost:9102").build()) {
@@ -21,9 +21,9 @@
  * }
  * }</pre>
  *
- * <p>Values are records, outcomes are sealed, failures are unchecked {@link
- * io.varve.client.VarveException}s, and no method takes or returns null. What lies in {@code
- * io.varve.client.internal} is no part of the interface and changes without notice.
+ * <p>Values are records, outcomes are sealed types, failures are unchecked {@link
+ * io.varve.client.VarveException}s, and no method takes or returns null. {@code
+ * io.varve.client.internal} is not part of the API and changes without notice.
  */
 @NullMarked
 package io.varve.client;
