@@ -6,10 +6,10 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 
 /**
- * How the events of one source become a state. Its methods are pure: the same for the same
- * arguments, without side effects. Thread-safe.
+ * Folds the events of one source into a state. Implementations must be pure (deterministic, without
+ * side effects) and thread-safe.
  *
- * @param <S> the state; immutable, since it is shared by whoever asks for it
+ * @param <S> the state type; must be immutable, because callers share instances
  */
 public interface Aggregate<S> {
 
@@ -17,28 +17,29 @@ public interface Aggregate<S> {
   S initial();
 
   /**
-   * The state after an event.
+   * Returns the state after an event.
    *
-   * @param event an object of a registered event type, of its newest generation
+   * @param event an instance of a registered event type, in its newest generation
    */
   S apply(S state, Object event);
 
   /**
-   * The state after an event that this program has no class for. The same, unless overridden.
+   * Returns the state after an event that has no registered class. The default leaves the state
+   * unchanged.
    *
-   * <p>An event of a known type that cannot be read, such as one of a generation that this program
-   * does not know, comes here only if this is overridden. Otherwise the state without it would be
-   * wrong, and {@link Aggregates} throws an {@link
-   * io.varve.client.serialization.EventSerializationException}.
+   * <p>If overridden, this also receives undecodable events of known types, such as those of an
+   * unknown generation. Otherwise {@link Aggregates} throws {@link
+   * io.varve.client.serialization.EventSerializationException} for them, because skipping them
+   * would give a wrong state.
    */
   default S applyUnknown(S state, Event event) {
     return state;
   }
 
   /**
-   * The state after an event that {@linkplain Event#isErased was erased}, or one that {@linkplain
-   * Event#isMissing stands for expired events}. Unless this is overridden, such a source cannot be
-   * loaded: its state would be wrong.
+   * Returns the state after an {@linkplain Event#isErased erased event} or a {@linkplain
+   * Event#isMissing gap marker}. By default such a source cannot be loaded, because its state would
+   * be wrong.
    *
    * @throws EventsGoneException unless overridden
    */
@@ -53,14 +54,14 @@ public interface Aggregate<S> {
   }
 
   /**
-   * Which version of the fold this is. Raise it whenever the same events give another state:
-   * snapshots of another version are not used.
+   * The version of the fold logic. Increase it whenever the same events would give a different
+   * state; snapshots of other versions are ignored.
    */
   default int foldVersion() {
     return 1;
   }
 
-  /** A fold given as a function. */
+  /** Creates an aggregate from an initial state and a fold function. */
   static <S> Aggregate<S> of(S initial, BiFunction<? super S, Object, ? extends S> apply) {
     Objects.requireNonNull(initial, "initial");
     Objects.requireNonNull(apply, "apply");

@@ -24,21 +24,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The states of sources of one kind, and updates of them. Thread-safe; its methods block.
+ * Loads and updates aggregates of one type, with optimistic concurrency. Thread-safe; methods
+ * block.
  *
- * <p>States of the sources used last are cached. {@link #load} reads what was appended since, and
- * no more; {@link #update} decides on the cached state without asking the log, appends under the
- * condition that the source still has that version, and only after a conflict reads what was
- * appended since and decides again. A decision that appends nothing, or throws, is taken on a state
- * read from the log.
+ * <p>Recently used states are cached, so {@link #load} reads only newer events. {@link #update}
+ * decides on the cached state and appends with its version as the expected version; it catches up
+ * and decides again only after a conflict. A decision that yields no events or throws is repeated
+ * on a state read from the log.
  *
- * @param <S> the state
+ * @param <S> the state type
  */
 public final class Aggregates<S> {
 
   private static final Logger LOG = LoggerFactory.getLogger(Aggregates.class);
 
-  /** More events than any log takes in one append; ends an endless decision. */
+  /** Above any log's limit per append; guards against an infinite iterable. */
   private static final int MAX_EVENTS = 65_536;
 
   private final VarveClient client;
@@ -61,7 +61,7 @@ public final class Aggregates<S> {
     this.appliesUnknown = appliesUnknown(aggregate);
   }
 
-  /** Whether an aggregate says itself what becomes of events that have no class here. */
+  /** Whether the aggregate overrides {@link Aggregate#applyUnknown}. */
   private static boolean appliesUnknown(Aggregate<?> aggregate) {
     try {
       return aggregate
@@ -74,16 +74,16 @@ public final class Aggregates<S> {
     }
   }
 
-  /** Aggregates of a client's log, with the defaults stated at each setting of the builder. */
+  /** Creates an instance for the client's log with the builder's defaults. */
   public static <S> Aggregates<S> of(VarveClient client, EventTypes types, Aggregate<S> aggregate) {
     return builder(client, types, aggregate).build();
   }
 
   /**
-   * Starts with the defaults.
+   * Returns a builder with default settings.
    *
-   * @param types the event types that the aggregate folds; others are {@link Aggregate#applyUnknown
-   *     unknown} to it
+   * @param types the event types that the aggregate folds; others go to {@link
+   *     Aggregate#applyUnknown}
    */
   public static <S> Builder<S> builder(
       VarveClient client, EventTypes types, Aggregate<S> aggregate) {
@@ -91,19 +91,21 @@ public final class Aggregates<S> {
   }
 
   /**
-   * A source's state, with everything that was acknowledged before this call.
+   * Loads a source's state, including every append acknowledged before this call.
    *
-   * @throws io.varve.client.VarveException as a read
-   * @throws io.varve.client.serialization.EventSerializationException if an event cannot be read; a
-   *     {@link io.varve.client.serialization.NewerEventException} if a newer program has written it
+   * @throws io.varve.client.VarveException if the read fails
+   * @throws io.varve.client.serialization.EventSerializationException if an event cannot be
+   *     decoded; a {@link io.varve.client.serialization.NewerEventException} if a newer program
+   *     wrote it
    */
   public AggregateState<S> load(String source) {
     return caughtUp(Objects.requireNonNull(source, "source")).state();
   }
 
   /**
-   * Drops a source's cached state and its snapshot. A load does so by itself when it meets an
-   * erasure; call this from {@code onErased} for sources that may never be loaded again.
+   * Evicts a source's cached state and deletes its snapshot. Loading does this automatically when
+   * it finds an erasure; call this from {@code onErased} for sources that may never be loaded
+   * again.
    */
   public void forget(String source) {
     cache.remove(source);
@@ -120,13 +122,13 @@ public final class Aggregates<S> {
   }
 
   /**
-   * Reads, decides, folds the new events, appends; after a conflict, all of it again.
+   * Decides on a source's state and appends the resulting events, retrying after a conflict.
    *
-   * @param decide the events to append, given the state, each an object or an {@link EventWith};
-   *     none = leave it. May be called several times, so it must not have side effects. What it or
-   *     the fold throws reaches the caller, and nothing is appended
-   * @throws io.varve.client.VarveException as an append or a read
-   * @throws io.varve.client.serialization.EventSerializationException as {@link #load}
+   * @param decide returns the events to append, each an object or an {@link EventWith}; none = no
+   *     change. It may be called several times, so it must not have side effects. If it or the fold
+   *     throws, the exception propagates and nothing is appended
+   * @throws io.varve.client.VarveException if a read or the append fails
+   * @throws io.varve.client.serialization.EventSerializationException as for {@link #load}
    */
   public UpdateResult<S> update(String source, Function<? super S, ? extends Iterable<?>> decide) {
     Objects.requireNonNull(decide, "decide");
@@ -137,7 +139,7 @@ public final class Aggregates<S> {
     for (int attempt = 1; ; attempt++) {
       Optional<Decided<S>> found = decide(entry.state(), decide, asked);
       if (found.isEmpty()) {
-        // On what the log has now, before anything is concluded from what may be old.
+        // The cached state may be stale, so catch up and decide again.
         entry = caughtUp(source);
         found = decide(entry.state(), decide, true);
       }
@@ -159,7 +161,7 @@ public final class Aggregates<S> {
       }
       if (attempt > 1) {
         retries.pause(
-            "the update was decided again"); // the first time it was most likely the cache
+            "the update was decided again"); // a first conflict usually means a stale cache
       }
       entry = caughtUp(source);
       asked = true;
@@ -169,7 +171,7 @@ public final class Aggregates<S> {
   /** New events, and the state after them. */
   private record Decided<S>(List<NewEvent> events, S after) {}
 
-  /** Empty = this must be decided on a state asked for. */
+  /** Returns empty if the decision must be repeated on a state read from the log. */
   private Optional<Decided<S>> decide(
       AggregateState<S> before, Function<? super S, ? extends Iterable<?>> decide, boolean asked) {
     List<NewEvent> events = new ArrayList<>();
@@ -193,7 +195,7 @@ public final class Aggregates<S> {
         if (!appliesUnknown && !codec.types().knows(encoded.type())) {
           requireIgnored(state, EventWith.of(event).event());
         }
-        // As a later load will: an event that cannot be folded would make its source unloadable.
+        // Fold before appending: an event that cannot be folded would make its source unloadable.
         state = fold(state, encoded.recordedAt(0, before.version() + events.size(), Instant.now()));
       }
     } catch (RuntimeException refused) {
@@ -207,7 +209,7 @@ public final class Aggregates<S> {
         : Optional.of(new Decided<>(events, state));
   }
 
-  /** A load leaves out events of classes that are not registered, which must make no difference. */
+  /** Loading skips events of unregistered classes, so they must not change the state. */
   private void requireIgnored(S state, Object event) {
     if (!Objects.equals(aggregate.apply(state, event), state)) {
       throw new IllegalArgumentException(
@@ -223,7 +225,7 @@ public final class Aggregates<S> {
     String source = before.state().source();
     S state = decided.after();
     if (appliesUnknown) {
-      // Raw events show their position and time, which were not known before.
+      // Fold again: raw events expose their position and time, which were unknown before.
       state = before.state().state();
       long position = appended.firstPosition();
       long version = before.state().version();
@@ -268,8 +270,8 @@ public final class Aggregates<S> {
         ReadOptions.builder().source(source).fromVersion(version + 1).tellMissing().build();
     try (EventStream events = client.read(rest)) {
       for (Event event : events) {
-        // Not only at the notice: that may have expired, and applyGone may throw at a stub before
-        // it.
+        // Do not wait for the notice: it may have expired, and applyGone may throw at an earlier
+        // stub.
         if (!metGone && (event.isErased() || event.isMissing() || event.isErasureNotice())) {
           metGone = true;
           if (start.version() > 0) {
@@ -386,16 +388,13 @@ public final class Aggregates<S> {
       return this;
     }
 
-    /**
-     * How an update is tried again after a conflict; at most 1,000 attempts, whatever it says.
-     * Default: 10 attempts.
-     */
+    /** The retry policy for conflicts, capped at 1,000 attempts. Default: 10 attempts. */
     public Builder<S> retry(RetryPolicy retry) {
       this.retry = Objects.requireNonNull(retry, "retry");
       return this;
     }
 
-    /** How many states are cached, 1 to 10,000,000; the ones used last. Default 1,000. */
+    /** The number of states in the LRU cache, 1 to 10,000,000. Default 1,000. */
     public Builder<S> cacheSize(int states) {
       if (states < 1 || states > 10_000_000) {
         throw new IllegalArgumentException("cacheSize must be 1 to 10000000: " + states);
@@ -405,9 +404,9 @@ public final class Aggregates<S> {
     }
 
     /**
-     * Keeps snapshots. Default: none.
+     * Enables snapshots. Default: none.
      *
-     * @param every after how many further events a source's snapshot is replaced; 1 or more
+     * @param every the number of new events after which a source's snapshot is replaced; 1 or more
      */
     public Builder<S> snapshots(SnapshotStore<S> store, int every) {
       if (every < 1) {
@@ -418,7 +417,7 @@ public final class Aggregates<S> {
       return this;
     }
 
-    /** The aggregates. */
+    /** Builds the instance. */
     public Aggregates<S> build() {
       return new Aggregates<>(this);
     }

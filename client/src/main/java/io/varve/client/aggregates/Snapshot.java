@@ -4,14 +4,14 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * A state that was stored, so that not all events need to be folded again.
+ * A stored state that saves folding a source's earlier events.
  *
  * @param state the state
- * @param version the source's version it stands for; 1 or more
- * @param position the position of the newest event folded in
- * @param logIdentity of which log; a snapshot of another history is not used
- * @param foldVersion by which {@link Aggregate#foldVersion}; one of another is not used
- * @param <S> the state
+ * @param version the source version it reflects; 1 or more
+ * @param position the position of the last folded event
+ * @param logIdentity the log's identity; the snapshot is ignored if it differs
+ * @param foldVersion the {@link Aggregate#foldVersion}; the snapshot is ignored if it differs
+ * @param <S> the state type
  */
 public record Snapshot<S>(S state, long version, long position, UUID logIdentity, int foldVersion) {
   public Snapshot {

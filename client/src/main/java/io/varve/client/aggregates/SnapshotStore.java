@@ -3,17 +3,17 @@ package io.varve.client.aggregates;
 import java.util.Optional;
 
 /**
- * Where snapshots are kept: a table, a file, memory. It need not be reliable: what is lost is
- * folded again, and what it throws is logged and otherwise ignored. Thread-safe; may block.
+ * Stores snapshots, for example in a table, a file or memory. It need not be reliable: lost
+ * snapshots are rebuilt, and exceptions are logged and ignored. Must be thread-safe; may block.
  *
- * @param <S> the state
+ * @param <S> the state type
  */
 public interface SnapshotStore<S> {
 
   /** The newest snapshot of a source, if there is one. */
   Optional<Snapshot<S>> load(String source) throws Exception;
 
-  /** Keeps a snapshot of a source instead of the one before. */
+  /** Saves a source's snapshot, replacing the previous one. */
   void save(String source, Snapshot<S> snapshot) throws Exception;
 
   /**

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** States of the sources used last. Bounded by their number; thread-safe. */
+/** An LRU cache of aggregate states, bounded by count. Thread-safe. */
 final class StateCache<S> {
 
   /**
-   * A state.
+   * A cached state.
    *
-   * @param identity of which log
-   * @param snapshotVersion up to which version there is a snapshot
+   * @param identity the identity of its log
+   * @param snapshotVersion the version of the last snapshot
    */
   record Entry<S>(AggregateState<S> state, Optional<UUID> identity, long snapshotVersion) {}
 
@@ -33,7 +33,7 @@ final class StateCache<S> {
         };
   }
 
-  /** What is known of a source in this log. */
+  /** Returns the cached entry if it has this log identity. */
   synchronized Optional<Entry<S>> get(String source, Optional<UUID> identity) {
     @Nullable Entry<S> entry = entries.get(source);
     if (entry == null || !entry.identity().equals(identity)) {
@@ -42,7 +42,7 @@ final class StateCache<S> {
     return Optional.of(entry);
   }
 
-  /** Keeps a state unless a newer one of the same log is there. */
+  /** Caches a state unless a newer one from the same log is cached. */
   synchronized void put(Entry<S> entry) {
     entries.merge(
         entry.state().source(),

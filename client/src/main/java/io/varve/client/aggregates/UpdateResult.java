@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What became of an update. Everything else is an exception.
+ * The result of an update. Other failures are thrown.
  *
- * @param <S> the state
+ * @param <S> the state type
  */
 public sealed interface UpdateResult<S> {
 
   /**
-   * The events landed, right behind the state that was decided on.
+   * The events landed directly after the state that was decided on.
    *
-   * @param after the state with them
-   * @param appended the log's answer
-   * @param attempts how often it was decided; 1 or more
-   * @param <S> the state
+   * @param after the state including the new events
+   * @param appended the append result
+   * @param attempts the number of attempts; 1 or more
+   * @param <S> the state type
    */
   record Updated<S>(AggregateState<S> after, AppendResult.Appended appended, int attempts)
       implements UpdateResult<S> {
@@ -41,11 +41,11 @@ public sealed interface UpdateResult<S> {
   }
 
   /**
-   * Others were faster, as often as it was tried. Nothing was appended.
+   * Every attempt conflicted with a concurrent append. Nothing was appended.
    *
-   * @param failed what was expected and found the last time
-   * @param attempts how often it was decided
-   * @param <S> the state
+   * @param failed the failed conditions of the last attempt
+   * @param attempts the number of attempts
+   * @param <S> the state type
    */
   record Conflict<S>(List<FailedCondition> failed, int attempts) implements UpdateResult<S> {
     public Conflict {

@@ -1,6 +1,6 @@
 /**
- * Aggregates: one source's events folded into a state, and decisions on that state appended under
- * the condition that nobody else appended meanwhile.
+ * Aggregates: fold one source's events into a state, decide on it, and append with optimistic
+ * concurrency.
  */
 @NullMarked
 package io.varve.client.aggregates;

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Executes commands without waiting, {@code handle()} on the executor; otherwise as {@link
- * CommandExecution}. Thread-safe.
+ * The non-blocking form of {@link CommandExecution}; runs {@code handle()} on the executor.
+ * Thread-safe.
  */
 final class AsyncCommandExecution {
 
@@ -41,7 +41,7 @@ final class AsyncCommandExecution {
     this.retry = retry;
   }
 
-  /** Fails with what {@link CommandExecution#execute} throws, never with something around it. */
+  /** Fails with the exceptions of {@link CommandExecution#execute}, unwrapped. */
   CompletableFuture<CommandResult> execute(
       CommandModel model, Object command, Optional<AppendId> appendId) {
     Optional<CommandResult> joined = decisions.join(model, command, appendId.isPresent());
@@ -119,7 +119,7 @@ final class AsyncCommandExecution {
         () -> {}, CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, Runnable::run));
   }
 
-  /** The same, failing with the failure itself instead of a {@link CompletionException}. */
+  /** Returns a future that fails with the cause instead of a {@link CompletionException}. */
   private static CompletableFuture<CommandResult> unwrapped(CompletableFuture<CommandResult> from) {
     CompletableFuture<CommandResult> result = new CompletableFuture<>();
     CompletableFuture<CommandResult> unused =

@@ -4,55 +4,55 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 
 /**
- * Where the position comes from after which no conflicting event may exist. It is taken before
- * {@code handle()} runs, and only for commands that have a flagged tag.
+ * Chooses the {@code after} position of a command's concurrency scope. It is taken before {@code
+ * handle()} runs, and only for commands that declare a scope.
  *
- * <p>Safe is any position that is no newer than the state {@code handle()} decides by. An older one
- * only adds conflicts.
+ * <p>Any position that is no newer than the state {@code handle()} uses is safe. An older one only
+ * adds conflicts.
  */
 public sealed interface Boundary {
 
   /**
-   * The head, asked for before every {@code handle()}, together with other commands that ask at the
-   * time ({@link io.varve.client.VarveClient#recentHead}); after a conflict, asked for anew. The
-   * default. Right for a {@code handle()} that needs nothing but the command, or reads the log.
+   * Reads the head before every {@code handle()}. Concurrent commands share the read ({@link
+   * io.varve.client.VarveClient#recentHead}), except after a conflict. This is the default, and
+   * suits a {@code handle()} that uses only the command or reads the log.
    */
   static Boundary fresh() {
     return FromLog.FRESH;
   }
 
   /**
-   * The newest head the client has learned from any answer, without asking; asked for only if there
-   * is none yet, and when a decision is made again after a conflict. As safe as {@link #fresh()}
-   * and saves a round trip; a client that has been idle sees more conflicts.
+   * Uses the highest head that the client has seen, and reads it only if there is none yet or after
+   * a conflict. As safe as {@link #fresh()} and saves a round trip, but a client that has been idle
+   * sees more conflicts.
    */
   static Boundary known() {
     return FromLog.KNOWN;
   }
 
   /**
-   * A position of the application's own: for a {@code handle()} that reads state of its own, such
-   * as a projection, which may be behind the log.
+   * Uses a position from the application, for a {@code handle()} that reads state that may lag the
+   * log, such as a projection.
    *
-   * @param position gives, before every {@code handle()}, a position up to which that state has
-   *     come; 0 or more
+   * @param position called before every {@code handle()}; returns the position that the state has
+   *     reached, 0 or more
    */
   static Boundary of(LongSupplier position) {
     return new Given(position);
   }
 
-  /** A head. */
+  /** A boundary at the log's head. */
   enum FromLog implements Boundary {
-    /** Asked for. */
+    /** See {@link Boundary#fresh()}. */
     FRESH,
-    /** Already known. */
+    /** See {@link Boundary#known()}. */
     KNOWN
   }
 
   /**
-   * A position of the application's own.
+   * A boundary supplied by the application.
    *
-   * @param position gives it
+   * @param position supplies the position
    */
   record Given(LongSupplier position) implements Boundary {
     public Given {

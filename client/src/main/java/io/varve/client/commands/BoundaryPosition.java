@@ -21,15 +21,15 @@ final class BoundaryPosition {
     this.threads = threads;
   }
 
-  /** Whether it is the application's own, and not the log's head. */
+  /** Whether the application supplies the position. */
   boolean isGiven() {
     return boundary instanceof Boundary.Given;
   }
 
   /**
-   * Waits for it.
+   * Blocks until the position is known.
    *
-   * @param again whether the decision is made again after a conflict
+   * @param again whether this is a retry after a conflict
    */
   OptionalLong get(CommandModel model, boolean again) {
     if (!model.scoped()) {
@@ -41,7 +41,7 @@ final class BoundaryPosition {
         : OptionalLong.of(again ? client.head().position() : client.recentHead());
   }
 
-  /** Like {@link #get}, without waiting; the application's own is asked for on the executor. */
+  /** Asynchronous form of {@link #get}. An application's supplier runs on the executor. */
   CompletableFuture<OptionalLong> getAsync(CommandModel model, boolean again) {
     if (!model.scoped()) {
       return CompletableFuture.completedFuture(OptionalLong.empty());
@@ -60,7 +60,7 @@ final class BoundaryPosition {
         : client.recentHeadAsync().thenApply(OptionalLong::of);
   }
 
-  /** The position, if the log need not be asked for it. */
+  /** Returns the position if it is available without a request. */
   private OptionalLong known(CommandModel model, boolean again) {
     if (boundary instanceof Boundary.Given given) {
       long position = given.position().getAsLong();

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The conditions one append collects. Of several on the same thing the oldest is kept: it holds
- * only if the newer ones do. Not thread-safe.
+ * Collects the conditions of one append. Of several conditions on the same filter or source it
+ * keeps the oldest, which implies the newer ones. Not thread-safe.
  */
 final class Checks {
 
-  /** What the log takes. */
+  /** The server's limit on conditions per append. */
   static final int MAX = 64;
 
   private final Map<Filter, Long> scopes = new LinkedHashMap<>();

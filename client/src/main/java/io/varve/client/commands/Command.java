@@ -17,8 +17,8 @@ import java.lang.annotation.Target;
 public @interface Command {
 
   /**
-   * Whether the event source joins the concurrency scope: then the scope names, besides the flagged
-   * tags, the source the events are appended to (each of them, if there are several).
+   * Whether the concurrency scope also names the event source, besides the flagged labels. If the
+   * events go to several sources, it covers each of them.
    */
   boolean sourceConcurrency() default false;
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Turns a decision into an append, and the log's answer into a command's result. */
+/** Converts a decision to an append request, and an append result to a command result. */
 final class CommandAppend {
 
   private CommandAppend() {}
@@ -29,9 +29,9 @@ final class CommandAppend {
   }
 
   /**
-   * What to ask of the log.
+   * Builds the append request.
    *
-   * @throws CommandFailedException if the decision makes more checks than the log takes
+   * @throws CommandFailedException if the decision has too many conditions
    */
   static AppendRequest request(
       CommandModel model,
@@ -60,7 +60,6 @@ final class CommandAppend {
         reaction);
   }
 
-  /** What the log's answer means. */
   static CommandResult result(
       Decided decided, AppendRequest request, AppendResult answer, int attempt) {
     if (answer instanceof AppendResult.Conflict conflict) {

@@ -1,7 +1,7 @@
 package io.varve.client.commands;
 
 /**
- * A command type is declared wrongly. Thrown when the type is first seen, before anything is done;
+ * A command type's declaration is invalid. Thrown on first use of the type, before anything runs;
  * the message names the class and the fix.
  */
 public class CommandDeclarationException extends RuntimeException {

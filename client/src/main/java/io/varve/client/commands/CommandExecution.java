@@ -11,9 +11,8 @@ import io.varve.client.retry.DecisionRetry;
 import java.util.Optional;
 
 /**
- * Executes commands on the caller's thread: gets the boundary, decides, appends, and after a
- * conflict all of it again. {@link AsyncCommandExecution} does the same without waiting.
- * Thread-safe.
+ * Executes commands on the caller's thread: gets the boundary, decides and appends, retrying after
+ * a conflict. {@link AsyncCommandExecution} is the non-blocking form. Thread-safe.
  */
 final class CommandExecution {
 
@@ -70,7 +69,7 @@ final class CommandExecution {
     return CommandAppend.landed(client.getAppend(appendId));
   }
 
-  /** Whether the decision is made again: only after a concurrency violation. */
+  /** Only concurrency violations are retried. */
   static boolean isTriedAgain(CommandResult result, DecisionRetry retries) {
     return result instanceof CommandResult.ConcurrencyViolation violation
         && retries.mayFollow(violation.attempts());

@@ -3,10 +3,10 @@ package io.varve.client.commands;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One execution of a command failed before anything was appended: a flagged tag or the event source
- * resolved to nothing, {@code handle()} returned what cannot be appended, or it threw a checked
- * exception (which is the cause). The message names the command's class. An unchecked exception of
- * {@code handle()} reaches the caller as it is.
+ * A command failed before anything was appended: a flagged label or the event source was missing,
+ * or {@code handle()} returned an invalid value or threw a checked exception (the cause). The
+ * message names the command's class. Unchecked exceptions from {@code handle()} propagate
+ * unwrapped.
  */
 public final class CommandFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -20,15 +20,14 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a command's declaration says, read once per type: from then on it is called through method
- * handles. Immutable.
+ * A command type's declaration, inspected once and then invoked through method handles. Immutable.
  */
 final class CommandModel {
 
-  /** What the log takes for a label, in bytes of UTF-8. */
+  /** The server's limit on a label, in bytes of UTF-8. */
   private static final int MAX_LABEL_BYTES = 512;
 
-  /** What the log takes in one filter. */
+  /** The server's limit on items per filter. */
   private static final int MAX_FILTER_ITEMS = 16;
 
   private static final Set<Class<?>> KEY_TYPES =
@@ -73,9 +72,9 @@ final class CommandModel {
   private record Component(String name, MethodHandle accessor) {}
 
   /**
-   * Reads a declaration.
+   * Inspects a command type.
    *
-   * @throws CommandDeclarationException if there is a mistake in it
+   * @throws CommandDeclarationException if its declaration is invalid
    */
   CommandModel(Class<?> type, EventTypes types) {
     this.type = type;
@@ -306,9 +305,9 @@ final class CommandModel {
   }
 
   /**
-   * The event source as the command names it; empty = it does not.
+   * Returns the event source that the command declares, if any.
    *
-   * @throws CommandFailedException if it should and gives null or an empty id
+   * @throws CommandFailedException if the declared source is null or empty
    */
   Optional<EventSourceId> source(Object command) {
     if (providesSource) {
@@ -343,7 +342,7 @@ final class CommandModel {
     return Optional.of(EventSourceId.of(text));
   }
 
-  /** Calls {@code handle()}. Unchecked exceptions come through; null is what void gives. */
+  /** Calls {@code handle()}; returns null if it is void. Unchecked exceptions propagate. */
   @Nullable Object handle(Object command, Decision decision) {
     try {
       return takesDecision

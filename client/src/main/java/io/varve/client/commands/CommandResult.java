@@ -10,13 +10,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** What became of a command. Everything else is an exception. */
+/** The result of a command. Other failures are thrown. */
 public sealed interface CommandResult {
 
   /**
-   * What the log checked, all of it at once and against exactly the state just before the command's
-   * own events: the declared scope first, then what {@code handle()} read. Empty = no concurrency
-   * check was made.
+   * The conditions of the append: the declared scope and the reads of {@code handle()}. They were
+   * checked atomically against the state immediately before the command's events. Empty = no
+   * concurrency check.
    */
   List<Condition> checks();
 
@@ -26,18 +26,16 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The events landed, adjacent and in order; or there were none, and then nothing was checked
-   * either.
+   * The events landed, adjacent and in order. If there were no events, nothing was checked.
    *
-   * @param checks what the log checked. Empty also if this is the original answer to an append id
-   *     that was found to have landed before {@code handle()} was asked
-   * @param eventSourceId the event source of the first event; empty = there were no events
-   * @param firstPosition position of the first event; 0 = there were none
-   * @param lastPosition position of the last event; 0 = there were none
-   * @param versions each touched source's new version, in the order first touched
-   * @param recorded when the log recorded them; empty = there were none
-   * @param replayed whether an earlier attempt of the same append id had landed already, or a
-   *     reaction to the same event
+   * @param checks the conditions checked. Also empty if the append id had already landed, so that
+   *     {@code handle()} was not called
+   * @param eventSourceId the source of the first event; empty without events
+   * @param firstPosition the position of the first event; 0 without events
+   * @param lastPosition the position of the last event; 0 without events
+   * @param versions the new version of each source written to, in order of first appearance
+   * @param recorded the recorded time; empty without events
+   * @param replayed whether the same append id, or a reaction to the same event, had already landed
    */
   record Appended(
       List<Condition> checks,
@@ -57,12 +55,11 @@ public sealed interface CommandResult {
   }
 
   /**
-   * Something the decision rests on changed before it could land. Nothing was appended.
+   * State that the decision depends on changed before the append. Nothing was appended.
    *
-   * @param checks what the log checked
-   * @param failed each check that failed, with what was expected and what was found, in the order
-   *     of {@code checks}; never empty
-   * @param attempts how often the decision was made; 1 or more
+   * @param checks the conditions checked
+   * @param failed the failed conditions, in the order of {@code checks}; never empty
+   * @param attempts the number of attempts; 1 or more
    */
   record ConcurrencyViolation(List<Condition> checks, List<FailedCondition> failed, int attempts)
       implements CommandResult {
@@ -73,9 +70,9 @@ public sealed interface CommandResult {
   }
 
   /**
-   * {@code handle()} decided against. Nothing was appended, and nothing was checked.
+   * {@code handle()} rejected the command. Nothing was appended or checked.
    *
-   * @param rejection what it returned
+   * @param rejection the returned rejection
    */
   record Rejected(Rejection rejection) implements CommandResult {
     public Rejected {
@@ -89,13 +86,13 @@ public sealed interface CommandResult {
   }
 
   /**
-   * The command was executed by another one's {@code handle()} and joined its append: its events
-   * will land together with the outer command's, or not at all, which only the outer command's
-   * result can say. Never the result of a command that is executed by itself.
+   * The command ran inside another command's {@code handle()} and joined its append. Its events
+   * land with the outer command's or not at all; see the outer result. A top-level command never
+   * has this result.
    *
-   * @param checks what this command adds to what the outer append checks
-   * @param eventSourceId the event source of its first event; empty = it has none
-   * @param events how many events it adds
+   * @param checks the conditions it adds to the outer append
+   * @param eventSourceId the source of its first event; empty without events
+   * @param events the number of events it adds
    */
   record Joined(List<Condition> checks, Optional<EventSourceId> eventSourceId, int events)
       implements CommandResult {

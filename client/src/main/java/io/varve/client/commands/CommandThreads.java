@@ -16,34 +16,31 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * On which threads {@code handle()} runs: those of an application's executor, or of a pool that the
- * whole process shares. Handlers may block on reads and so must not take a client's network
- * threads. Thread-safe.
+ * Runs {@code handle()} on the application's executor or a process-wide pool. Handlers may block on
+ * reads, so they must not run on the client's network threads. Thread-safe.
  */
 final class CommandThreads {
 
   /**
-   * How many handlers run at once. More would serve handlers that wait, and cost those that do not:
-   * with 64, a command took a tenth longer on two cores.
+   * More threads would help blocking handlers but slow the others: with 64, a command took 10%
+   * longer on two cores.
    */
   static final int MAX_THREADS = 16;
 
-  /** How many more wait; beyond that commands are turned away. */
+  /** The queue capacity; further commands are rejected. */
   static final int MAX_WAITING = 16_384;
 
   private static final AtomicInteger NUMBERS = new AtomicInteger();
 
   private final Executor executor;
 
-  /**
-   * @param executor the application's; empty = the shared pool, which starts when it is first used
-   */
+  /** Without an executor, uses the shared pool, which starts on first use. */
   CommandThreads(Optional<Executor> executor) {
     this.executor = executor.orElseGet(CommandThreads::shared);
   }
 
   /**
-   * Runs something on the executor. Fails with {@link OverloadedException} if that takes no more.
+   * Runs work on the executor. Fails with {@link OverloadedException} if the executor rejects it.
    */
   <T> CompletableFuture<T> submit(Supplier<T> work) {
     try {
@@ -56,17 +53,17 @@ final class CommandThreads {
   }
 
   /**
-   * Runs something on this thread; if that is a worker of a {@code ForkJoinPool}, on the shared
-   * pool instead, and waits for it. What it throws comes through.
+   * Runs work on this thread, or, from a {@code ForkJoinPool} worker, on the shared pool while
+   * waiting for it. Exceptions propagate.
    *
-   * @throws OverloadedException if the shared pool takes no more
+   * @throws OverloadedException if the shared pool is full
    */
   static <T> T call(Supplier<T> work) {
     if (!(Thread.currentThread() instanceof ForkJoinWorkerThread)) {
       return work.get();
     }
-    // A worker that waits within handle() may be given other tasks to run meanwhile, and a command
-    // among them would join this one, with which it has nothing to do.
+    // A worker that blocks in handle() may run other tasks meanwhile, and an unrelated command
+    // among them would join this one's append.
     try {
       return await(submit(shared(), work));
     } catch (RejectedExecutionException full) {
@@ -108,7 +105,7 @@ final class CommandThreads {
     return Holder.SHARED;
   }
 
-  /** Idle threads end. */
+  /** Creates the shared pool lazily. Idle threads exit. */
   private static final class Holder {
     static final Executor SHARED = start();
 

@@ -14,43 +14,39 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Executes commands: asks a command's {@code handle()} for events and appends them, all or none,
- * under the concurrency scope that the command declares. Immutable and thread-safe; the {@code
- * with…} methods give another one that shares everything but that setting.
+ * Executes commands: calls a command's {@code handle()} and atomically appends the returned events
+ * under the command's concurrency scope. Immutable and thread-safe; the {@code with…} methods
+ * return a copy with one setting changed.
  *
- * <p><b>What {@code handle()} may return</b>: nothing ({@code void}); an event; an {@code
- * Optional}, {@code Iterable}, {@code Stream} or array of what it may return; {@link
- * EventForEventSourceId}, to name an event's source; {@link Handled}, to name the source of
- * several; {@link io.varve.client.serialization.EventWith}, to give an event a key, tags or
- * metadata; a {@link Rejection}. All events of one command are one atomic append, in the order
- * returned.
+ * <p><b>Return values.</b> {@code handle()} may return nothing ({@code void}); an event; {@link
+ * EventForEventSourceId}, to set an event's source; {@link Handled}, to set the source of several;
+ * {@link io.varve.client.serialization.EventWith}, to add a key, tags or metadata; a {@link
+ * Rejection}; or an {@code Optional}, {@code Iterable}, {@code Stream} or array of these. Events
+ * are appended in the order returned.
  *
  * <p><b>The event source</b> is the first of these that applies: the one returned with the event;
  * {@link CanProvideEventSourceId}; the component that is an {@link EventSourceId} (of several, the
- * one annotated with {@link Key}); the component annotated with {@link Key}; a new one.
+ * one annotated with {@link Key}); the component annotated with {@link Key}; a generated one.
  *
- * <p><b>The check.</b> Tags flagged with {@code concurrency = true} make one scope: no event that
- * carries all of them may have landed since a position that was taken before {@code handle()} ran
- * ({@link Boundary}). The source is not part of it, unless {@link Command#sourceConcurrency}. What
- * {@code handle(Decision)} reads through its {@link Decision} is checked too. Without flags and
- * reads nothing is checked.
+ * <p><b>Concurrency.</b> Labels flagged with {@code concurrency = true} form one scope: no event
+ * that carries all of them may have landed since the {@link Boundary}, which is taken before {@code
+ * handle()} runs. The scope includes the source only with {@link Command#sourceConcurrency}. Reads
+ * through a {@link Decision} are checked too. Without flags or reads, nothing is checked.
  *
- * <p><b>Commands in commands.</b> A command that is executed by the {@code handle()} of another, on
- * the same thread, joins its append ({@link CommandResult.Joined}): its events come before the
- * outer one's, its checks are made too, and later reads through a {@link Decision} see its events.
- * If it is rejected or fails, its events are left out (what it checks stays), and the outer one
- * decides. At most 32 deep.
+ * <p><b>Nested commands.</b> A command executed inside another's {@code handle()}, on the same
+ * thread, joins its append ({@link CommandResult.Joined}). Its events precede the outer command's
+ * and are visible to later {@link Decision} reads, and its conditions are added. If it is rejected
+ * or fails, its events are discarded, its conditions remain, and the outer command decides how to
+ * proceed. The maximum depth is 32.
  *
  * <p><b>Threads.</b> {@link #execute} runs {@code handle()} on the caller's thread, {@link
- * #executeAsync} on the executor; where that is a worker of a {@link
- * java.util.concurrent.ForkJoinPool}, on one of the threads that are the builder's default executor
- * instead, while it waits. The thread's work is that of the command while it runs: what {@code
- * handle()} does on other threads does not join.
+ * #executeAsync} on the executor. If that thread is a {@link java.util.concurrent.ForkJoinPool}
+ * worker, it waits while {@code handle()} runs on the builder's default executor. Commands that
+ * {@code handle()} executes on other threads do not join.
  *
- * <p><b>Errors.</b> A wrong declaration is a {@link CommandDeclarationException}, always before
- * anything is done; {@link CommandFailedException} and whatever {@code handle()} throws mean that
- * nothing was appended; else {@link io.varve.client.VarveException}s, as of the client's appends
- * and reads.
+ * <p><b>Errors.</b> An invalid declaration throws {@link CommandDeclarationException} before
+ * anything runs. After {@link CommandFailedException} or an exception from {@code handle()},
+ * nothing was appended. Failed appends and reads throw {@link io.varve.client.VarveException}.
  */
 public final class Commands {
 
@@ -108,27 +104,27 @@ public final class Commands {
         new AsyncCommandExecution(core.client, position, decisions, core.threads, retry, reaction);
   }
 
-  /** Commands of a client's log, with the defaults stated at each setting of the builder. */
+  /** Creates an instance for the client's log with the builder's defaults. */
   public static Commands of(VarveClient client) {
     return builder(client).build();
   }
 
-  /** Starts with the defaults. */
+  /** Returns a builder with default settings. */
   public static Builder builder(VarveClient client) {
     return new Builder(client);
   }
 
-  /** The same, with another boundary. */
+  /** Returns a copy with this boundary. */
   public Commands withBoundary(Boundary boundary) {
     return new Commands(
         core, Objects.requireNonNull(boundary, "boundary"), retry, reaction, conclusion);
   }
 
   /**
-   * The same, making the decision again on a concurrency violation: takes the boundary anew, calls
-   * {@code handle()} again, on the same command.
+   * Returns a copy that retries after a concurrency violation by taking a new boundary and calling
+   * {@code handle()} again.
    *
-   * @param retry how often and how soon; at most 1,000 attempts, whatever it says
+   * @param retry the retry policy, capped at 1,000 attempts
    */
   public Commands withRetry(RetryPolicy retry) {
     return new Commands(
@@ -136,16 +132,17 @@ public final class Commands {
   }
 
   /**
-   * The same for one command that reacts to a delivered event, and so lands once. If a reaction has
-   * landed before, the result is {@link CommandResult.Appended#replayed} and has no positions.
+   * Returns a copy for one command that reacts to a delivered event and must land once. If a
+   * reaction has already landed, the result is {@link CommandResult.Appended#replayed} and has no
+   * positions.
    */
   public Commands reactingTo(Reaction to) {
     return new Commands(core, boundary, retry, Optional.of(to), conclusion);
   }
 
   /**
-   * The same, appending what a conclusion makes of each decision, also of one that rejects. So the
-   * result is never {@link CommandResult.Rejected}.
+   * Returns a copy that passes every decision, including rejections, to a conclusion and appends
+   * what it returns. The result is therefore never {@link CommandResult.Rejected}.
    */
   public Commands concluding(Conclusion last) {
     return new Commands(core, boundary, retry, reaction, Optional.of(last));
@@ -157,10 +154,10 @@ public final class Commands {
   }
 
   /**
-   * Looks at command types now rather than when they are first executed: for a program's start, or
-   * a test.
+   * Validates command types now rather than on first execution, for example at startup or in a
+   * test.
    *
-   * @throws CommandDeclarationException if one of them is declared wrongly
+   * @throws CommandDeclarationException if a declaration is invalid
    */
   public Commands declare(Class<?>... commands) {
     for (Class<?> command : commands) {
@@ -169,15 +166,15 @@ public final class Commands {
     return this;
   }
 
-  /** Executes a command, {@code handle()} on this thread, and waits for the result. */
+  /** Executes a command on this thread and waits for the result. */
   public CommandResult execute(Object command) {
     return blocking.execute(model(command), command, Optional.empty());
   }
 
   /**
-   * Executes a command at most once, however often it is called with this append id: if the append
-   * has landed before, that is the result, and {@code handle()} is not asked. The log remembers an
-   * append id for a million positions, unless founded otherwise.
+   * Executes a command idempotently. If this append id has already landed, returns that result
+   * without calling {@code handle()}. The log remembers an append id for a million positions,
+   * unless it was founded with a different window.
    *
    * @param appendId from {@link VarveClient#newAppendId()}, stored before the first attempt
    */
@@ -186,15 +183,15 @@ public final class Commands {
   }
 
   /**
-   * Executes a command, {@code handle()} on the executor. Within a {@code handle()} it is run at
-   * once, on this thread, and joins. Fails with {@link OverloadedException} if the executor takes
-   * no more.
+   * Executes a command on the executor. Inside a {@code handle()}, it runs immediately on this
+   * thread and joins the outer append. Fails with {@link OverloadedException} if the executor
+   * rejects it.
    */
   public CompletableFuture<CommandResult> executeAsync(Object command) {
     return executeAsync(command, Optional.empty());
   }
 
-  /** Executes a command at most once, as {@link #execute(Object, AppendId)} does. */
+  /** Asynchronous form of {@link #execute(Object, AppendId)}. */
   public CompletableFuture<CommandResult> executeAsync(Object command, AppendId appendId) {
     return executeAsync(command, Optional.of(appendId));
   }
@@ -235,7 +232,7 @@ public final class Commands {
       return this;
     }
 
-    /** The event types that {@link Decision} reads as objects; as JSON. */
+    /** The event types that {@link Decision} decodes from JSON. */
     public Builder eventTypes(EventTypes types) {
       return codec(EventCodec.json(types));
     }
@@ -247,8 +244,8 @@ public final class Commands {
     }
 
     /**
-     * Whether and how a decision is made again after a concurrency violation. Default {@link
-     * RetryPolicy#none()}: not. See {@link Commands#withRetry}.
+     * The retry policy for concurrency violations. Default {@link RetryPolicy#none()}. See {@link
+     * Commands#withRetry}.
      */
     public Builder retry(RetryPolicy retry) {
       this.retry = Objects.requireNonNull(retry, "retry");
@@ -256,30 +253,30 @@ public final class Commands {
     }
 
     /**
-     * Where {@link Commands#executeAsync} runs {@code handle()}, which may block there. Default: 16
-     * daemon threads shared by the process, with room for 16,384 more commands to wait.
+     * The executor on which {@link Commands#executeAsync} runs {@code handle()}, which may block.
+     * Default: a process-wide pool of 16 daemon threads with a queue of 16,384 commands.
      */
     public Builder executor(Executor executor) {
       this.executor = Optional.of(executor);
       return this;
     }
 
-    /** Makes a new event source where a command names none. Default: random UUIDs. */
+    /** Generates the event source for commands that declare none. Default: random UUIDs. */
     public Builder newEventSourceIds(Supplier<? extends EventSourceId> supplier) {
       this.newSource = Objects.requireNonNull(supplier, "supplier");
       return this;
     }
 
     /**
-     * Whether a {@link Decision} sees only what is in the log, and not what earlier commands of the
-     * same append have decided: for commands that keep account of that themselves. Default false.
+     * Whether a {@link Decision} sees only committed events, not the pending events of earlier
+     * commands in the same append. Use it for commands that track those themselves. Default false.
      */
     public Builder readCommittedOnly(boolean committedOnly) {
       this.committedOnly = committedOnly;
       return this;
     }
 
-    /** The commands. */
+    /** Builds the instance. */
     public Commands build() {
       return new Commands(new Core(this), boundary, retry, Optional.empty(), Optional.empty());
     }

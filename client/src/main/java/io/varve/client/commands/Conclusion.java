@@ -4,7 +4,10 @@ import io.varve.client.NewEvent;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes what is appended of what a command has decided. It lands under that decision's checks. */
+/**
+ * Maps a command's decision to the events to append. They are appended under the decision's
+ * conditions.
+ */
 @FunctionalInterface
 public interface Conclusion {
   /**

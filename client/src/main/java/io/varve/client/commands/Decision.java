@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * What a command decides by: reads of the log whose results are checked when its events are
- * appended. If anything that was read has changed by then, the append is refused. The declared
- * scope is checked besides; reads never narrow it.
+ * Reads the log on behalf of a command. Each read becomes a condition of the append, which is
+ * rejected if the result has changed by then. The declared scope is checked as well; reads never
+ * narrow it.
  *
- * <p>Reads are linearizable. After what was committed they see what commands that joined the same
- * append have decided so far. Those events have the position 0, the present as their recorded time,
- * and, if they are read by a filter, the version 0.
+ * <p>Reads are linearizable. After the committed events, they return the pending events of commands
+ * that joined the same append. Those have position 0, the current time as their recorded time and,
+ * when read by a filter, version 0.
  *
- * <p>To be used by the thread that runs {@code handle()}, until it returns: later, its methods
- * throw {@link IllegalStateException}. They throw {@link io.varve.client.VarveException}s like the
- * client's reads. Those that read events throw {@link
- * io.varve.client.serialization.EventSerializationException} if one cannot be read, and so {@link
- * io.varve.client.serialization.NewerEventException} if a newer program has written it. All reads
- * of one command, those of commands that joined it included, may make at most 64 different checks;
- * a filter counts once for every 16 of its items.
+ * <p>Use it only on the thread that runs {@code handle()}, until that returns; otherwise its
+ * methods throw {@link IllegalStateException}. Failed reads throw {@link
+ * io.varve.client.VarveException}. An undecodable event throws {@link
+ * io.varve.client.serialization.EventSerializationException}, or its subclass {@link
+ * io.varve.client.serialization.NewerEventException} if a newer program wrote it. A command and its
+ * nested commands may create at most 64 distinct conditions; a filter counts once for every 16
+ * items.
  */
 public interface Decision {
 
-  /** The most events {@link #events} returns. */
+  /** The maximum number of events that {@link #events} returns. */
   int MAX_EVENTS = 10_000;
 
   /**
@@ -69,10 +69,9 @@ public interface Decision {
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step);
 
   /**
-   * The same reads, for a command that can do without events that are gone: an {@linkplain
-   * io.varve.client.Event#isErased erased} event, or one that {@linkplain
-   * io.varve.client.Event#isMissing stands for} expired ones, comes to it raw. Otherwise a read
-   * that meets one throws {@link io.varve.client.EventsGoneException}.
+   * Returns a view whose reads pass {@linkplain io.varve.client.Event#isErased erased events} and
+   * {@linkplain io.varve.client.Event#isMissing gap markers} through undecoded. By default a read
+   * throws {@link io.varve.client.EventsGoneException} when it reaches one.
    */
   default Decision includingGone() {
     return this;

@@ -9,17 +9,12 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Runs the {@code handle()} of commands and gathers the events and checks that come of it. Appends
- * nothing. Thread-safe.
+ * Runs a command's {@code handle()} and collects its events and conditions, without appending.
+ * Thread-safe.
  */
 final class DecisionMaker {
 
-  /**
-   * One decision.
-   *
-   * @param unit the events and checks
-   * @param rejection empty = there are events, or nothing
-   */
+  /** The events and conditions of one decision, and its rejection, if any. */
   record Decided(UnitOfWork unit, Optional<Rejection> rejection) {}
 
   private final VarveClient client;
@@ -44,7 +39,7 @@ final class DecisionMaker {
     this.boundary = boundary;
   }
 
-  /** Has a command decide by itself, on this thread or instead of it on another. */
+  /** Runs a top-level command; see {@link CommandThreads#call} for the thread used. */
   Decided decide(CommandModel model, Object command, OptionalLong position) {
     return CommandThreads.call(
         () -> {
@@ -66,10 +61,11 @@ final class DecisionMaker {
   }
 
   /**
-   * Has a command decide as part of the one whose {@code handle()} this thread is running; empty if
-   * it runs none.
+   * Runs a command nested in the {@code handle()} that this thread is executing; returns empty if
+   * there is none.
    *
-   * @param ownAppendId whether the command is to have an append id of its own, which it then cannot
+   * @param ownAppendId whether the caller supplied an append id, which a nested command may not
+   *     have
    */
   Optional<CommandResult> join(CommandModel model, Object command, boolean ownAppendId) {
     Optional<UnitOfWork> outer = UnitOfWork.current();
@@ -111,7 +107,7 @@ final class DecisionMaker {
               : Optional.empty(),
           events.size() - before);
     } finally {
-      // What it read, and what its scope covers, the outer decision may rest on in any case.
+      // Even after a rejection, the outer decision may depend on the nested reads and scope.
       unit.checks().addAll(checks);
       if (!joined) {
         unit.truncate(before);
@@ -119,7 +115,7 @@ final class DecisionMaker {
     }
   }
 
-  /** Runs one {@code handle()} and adds what comes of it to the append in the making. */
+  /** Runs one {@code handle()} and adds its events and conditions to the pending append. */
   private Optional<Rejection> contribute(
       UnitOfWork unit, CommandModel model, Object command, Checks checks, OptionalLong position) {
     String streamId = model.streamId(command);
@@ -147,7 +143,7 @@ final class DecisionMaker {
     UnitOfWork before = unit.enter(model);
     try {
       Object value = model.handle(command, decision);
-      // Within: what is computed lazily is part of the decision.
+      // Inside the try block, because lazily computed events are part of the decision.
       return model.returnsNothing() ? Returned.nothing(model) : Returned.of(model, value);
     } finally {
       unit.leave(before);

@@ -3,7 +3,7 @@ package io.varve.client.commands;
 import java.util.Objects;
 
 /**
- * An event for an event source of its own, whatever the command's is.
+ * An event with an explicit source, which overrides the command's.
  *
  * @param eventSourceId the event source
  * @param event the event

@@ -4,15 +4,15 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * Identifies an event source: an opaque string. Applications may have subtypes of their own, best a
- * record with that one component:
+ * Identifies an event source by an opaque string. Applications may define subtypes, preferably
+ * records with that one component:
  *
  * <pre>{@code
  * record AccountId(String value) implements EventSourceId {}
  * }</pre>
  *
- * <p>In events it is written as a plain JSON string. A subtype is read back by its constructor, or
- * its static method {@code of}, that takes one {@link String}.
+ * <p>In events it is serialized as a plain JSON string. A subtype is deserialized through a
+ * constructor or static {@code of} method that takes one {@link String}.
  */
 public interface EventSourceId {
 
@@ -33,7 +33,7 @@ public interface EventSourceId {
     return of(UUID.randomUUID().toString());
   }
 
-  /** An id without a subtype of its own. */
+  /** The default implementation. */
   record PlainEventSourceId(String value) implements EventSourceId {
     /** Checks that the value is not empty. */
     public PlainEventSourceId {

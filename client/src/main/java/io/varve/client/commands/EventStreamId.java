@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Labels every event of a command with a stream id. One that is known only at run time is given by
- * {@link CanProvideEventStreamId}; the value is left empty then.
+ * Labels every event of a command with a stream id. For an id known only at run time, leave the
+ * value empty and implement {@link CanProvideEventStreamId}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -16,8 +16,8 @@ import java.lang.annotation.Target;
 public @interface EventStreamId {
 
   /**
-   * The stream id, 1 to 512 bytes of UTF-8; empty = {@link CanProvideEventStreamId} gives it. Both
-   * is an {@link AmbiguousEventStreamIdException}.
+   * The stream id, 1 to 512 bytes of UTF-8; empty if {@link CanProvideEventStreamId} supplies it.
+   * Using both throws {@link AmbiguousEventStreamIdException}.
    */
   String value() default "";
 

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What {@code handle()} returns to decide the event source together with the events.
+ * A return value of {@code handle()} that sets the source of its events.
  *
  * @param eventSourceId the event source of these events
  * @param events anything that {@code handle()} may return

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 
-/** Reads the log and what is decided but not appended yet, and notes what was read of the log. */
+/** Reads committed and pending events, and records each read as a condition. */
 final class LogDecision implements Decision {
 
   private final Class<?> command;
@@ -30,9 +30,9 @@ final class LogDecision implements Decision {
   private final boolean includesGone;
 
   /**
-   * Nothing is read yet.
+   * Creates a decision for one {@code handle()} call.
    *
-   * @param decided the events of the append in the making; grows as commands join it
+   * @param decided the pending append's events; grows as nested commands join
    */
   LogDecision(
       Class<?> command,
@@ -156,7 +156,7 @@ final class LogDecision implements Decision {
     }
     checks.scope(filter, head);
     for (NewEvent next : List.copyOf(decided)) {
-      // The version stays unknown: to ask for it would make the whole source a condition.
+      // Leave the version 0: reading it would make the whole source a condition.
       Event event = next.recordedAt(0, 0, Instant.now());
       if (filter.matches(event)) {
         state = step.apply(state, codec.decodeOrThrow(event));
@@ -169,7 +169,7 @@ final class LogDecision implements Decision {
     return decided.stream().filter(event -> event.source().equals(source)).toList();
   }
 
-  /** {@code handle()} has returned: what is read from now on could not be checked. */
+  /** Called when {@code handle()} returns, since later reads could not be checked. */
   void end() {
     over.set(true);
   }

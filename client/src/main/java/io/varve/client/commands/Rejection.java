@@ -3,9 +3,9 @@ package io.varve.client.commands;
 import java.util.Objects;
 
 /**
- * A decision against: returned by {@code handle()}, it appends nothing, and the result is {@link
- * CommandResult.Rejected}. Best implemented by records of a sealed type that {@code handle()}
- * declares:
+ * Rejects a command. When {@code handle()} returns one, nothing is appended and the result is
+ * {@link CommandResult.Rejected}. Preferably implement it with records of the sealed return type of
+ * {@code handle()}:
  *
  * <pre>{@code
  * sealed interface Outcome permits MoneyWithdrawn, NotEnoughMoney {}
@@ -16,17 +16,17 @@ import java.util.Objects;
  * record NotEnoughMoney(BigDecimal missing) implements Outcome, Rejection {}
  * }</pre>
  *
- * <p>One rejection among events rejects all of them.
+ * <p>A rejection returned together with events rejects them all.
  */
 public interface Rejection {
 
-  /** A rejection that is nothing but a reason for people. */
+  /** Creates a rejection with a human-readable reason. */
   static Rejection because(String reason) {
     return new Because(reason);
   }
 
   /**
-   * A reason for people.
+   * A rejection with a human-readable reason.
    *
    * @param reason the reason
    */

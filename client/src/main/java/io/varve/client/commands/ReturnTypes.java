@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 
-/** What a {@code handle()} method's declared return type tells before it is ever called. */
+/** Analyzes the declared return type of a {@code handle()} method. */
 final class ReturnTypes {
 
   private final Class<?> command;
@@ -23,7 +23,7 @@ final class ReturnTypes {
   }
 
   /**
-   * Refuses a type of which no value can be appended.
+   * Rejects a type whose values can never be appended.
    *
    * @throws CommandDeclarationException naming the type and the fix
    */
@@ -68,7 +68,7 @@ final class ReturnTypes {
             || type.isArray()
             || !(type.isInterface() || Modifier.isAbstract(type.getModifiers()));
     if (!concrete || isUnannotatedBaseClass(type)) {
-      return; // its values' own classes decide
+      return; // depends on each value's runtime class
     }
     try {
       types.idOf(type);
@@ -82,7 +82,7 @@ final class ReturnTypes {
     return !Modifier.isFinal(type.getModifiers()) && !type.isAnnotationPresent(EventType.class);
   }
 
-  /** Whether every value says of itself to which source it goes. */
+  /** Whether every value of the type specifies its own source. */
   boolean namesSources(Type type) {
     if (type instanceof Class<?> plain) {
       return plain == Handled.class
@@ -100,7 +100,7 @@ final class ReturnTypes {
         && namesSources(parameterized.getActualTypeArguments()[0]);
   }
 
-  /** An event may be iterable, too; then it is an event. */
+  /** An iterable event class counts as an event, not as a container. */
   private static boolean isContainer(Class<?> type) {
     return !type.isAnnotationPresent(EventType.class)
         && (Iterable.class.isAssignableFrom(type)

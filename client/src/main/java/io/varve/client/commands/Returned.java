@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 
-/** What one {@code handle()} returned, taken apart. Not thread-safe. */
+/** The flattened return value of one {@code handle()} call. Not thread-safe. */
 final class Returned {
 
-  /** More than any log takes in one append; ends an endless stream. */
+  /** Above any log's limit per append; guards against an infinite stream. */
   static final int MAX_EVENTS = 65_536;
 
   /**
@@ -28,9 +28,9 @@ final class Returned {
   }
 
   /**
-   * Takes a value apart.
+   * Flattens a return value.
    *
-   * @throws CommandFailedException if it has a null, or too many events, in it
+   * @throws CommandFailedException if it contains null or too many events
    */
   static Returned of(CommandModel model, Object value) {
     Returned returned = new Returned(model);
@@ -38,7 +38,6 @@ final class Returned {
     return returned;
   }
 
-  /** Nothing was returned. */
   static Returned nothing(CommandModel model) {
     return new Returned(model);
   }

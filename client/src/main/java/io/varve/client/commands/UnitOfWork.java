@@ -9,12 +9,12 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append in the making: what a command, and those that join it, add to it. While {@code
- * handle()} runs, it belongs to its thread.
+ * The pending append of a command and its nested commands. Bound to the thread while {@code
+ * handle()} runs.
  */
 final class UnitOfWork {
 
-  /** How deep commands may execute commands. */
+  /** The maximum nesting depth of commands. */
   static final int MAX_DEPTH = 32;
 
   private static final ThreadLocal<UnitOfWork> CURRENT = new ThreadLocal<>();
@@ -31,12 +31,15 @@ final class UnitOfWork {
     this.boundary = boundary;
   }
 
-  /** The one whose {@code handle()} this thread is running, if it is. */
+  /** Returns the unit bound to this thread, if any. */
   static Optional<UnitOfWork> current() {
     return Optional.ofNullable(CURRENT.get());
   }
 
-  /** Makes this the thread's own; the returned one was, and must be put back. */
+  /**
+   * Binds this unit to the thread. Returns the previous one, which must be passed to {@link
+   * #leave}.
+   */
   @Nullable UnitOfWork enter(CommandModel model) {
     if (depth == MAX_DEPTH) {
       throw model.failed(
@@ -69,7 +72,7 @@ final class UnitOfWork {
     return boundary;
   }
 
-  /** The first one stays: it is the oldest. */
+  /** Keeps the first boundary, which is the oldest. */
   void boundary(long position) {
     if (boundary.isEmpty()) {
       boundary = OptionalLong.of(position);
@@ -91,7 +94,7 @@ final class UnitOfWork {
     events.addAll(more);
   }
 
-  /** Takes back the events that were added since there were only so many. */
+  /** Discards all but the first {@code size} events. */
   void truncate(int size) {
     events.subList(size, events.size()).clear();
     if (events.isEmpty()) {

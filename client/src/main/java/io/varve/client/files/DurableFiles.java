@@ -10,21 +10,21 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
 
-/** Writes small files so that a crash leaves the old content or the new one, and never a part. */
+/** Writes small files atomically: a crash leaves either the old or the new content. */
 public final class DurableFiles {
 
-  /** What is being written has the file's name and this; a crash may leave it there. */
+  /** The suffix of the temporary file, which a crash may leave behind. */
   private static final String SUCCESSOR = ".next";
 
   private DurableFiles() {}
 
   /**
-   * Makes a file, or replaces all that is in it. When this returns it is on disk. Nobody else may
-   * write the same file meanwhile.
+   * Creates or replaces a file and syncs it to disk. Not safe for concurrent writers of the same
+   * file.
    *
-   * @param attributes the file's, from its beginning on
-   * @throws IOException if it cannot be written: the old content is still there, unless only the
-   *     directory could not be written to disk
+   * @param attributes set when the file is created
+   * @throws IOException if writing fails. The old content remains, unless only the directory sync
+   *     failed
    */
   public static void replace(Path file, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
@@ -32,15 +32,14 @@ public final class DurableFiles {
   }
 
   /**
-   * The same, for a file that several may write at once.
+   * Replaces a file that may have concurrent writers.
    *
-   * @param next where the content is until it is whole: on the same file system, and this writer's
-   *     own
+   * @param next the temporary file; on the same file system and unique to this writer
    */
   public static void replace(Path file, Path next, byte[] content, FileAttribute<?>... attributes)
       throws IOException {
     if (attributes.length > 0) {
-      // One that a crash has left may have others, and would keep them.
+      // A file left by a crash would keep its old attributes.
       Files.deleteIfExists(next);
     }
     try (FileChannel out =
@@ -61,7 +60,7 @@ public final class DurableFiles {
     syncName(file);
   }
 
-  /** Makes a file's name as durable as its content. */
+  /** Syncs the parent directory, making the file's directory entry durable. */
   public static void syncName(Path file) throws IOException {
     Path directory = file.toAbsolutePath().getParent();
     if (directory == null || !hasPosixModes(file)) {
@@ -72,7 +71,7 @@ public final class DurableFiles {
     }
   }
 
-  /** Whether a file's system has modes such as 600; Windows has none. */
+  /** Whether the file system supports POSIX permissions; Windows does not. */
   public static boolean hasPosixModes(Path file) {
     return file.getFileSystem().supportedFileAttributeViews().contains("posix");
   }

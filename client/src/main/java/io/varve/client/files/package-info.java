@@ -1,7 +1,4 @@
-/**
- * Small files that outlive a crash. For the client's own packages: no part of the interface, and
- * changes without notice.
- */
+/** Crash-safe writes of small files. Internal: not part of the API, and changes without notice. */
 @NullMarked
 package io.varve.client.files;
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * One event of a delivery, for its handler. Not thread-safe, and of no use once the handler has
- * returned.
+ * A delivered event and its context, passed to a handler. Not thread-safe, and valid only until the
+ * handler returns.
  */
 public final class Delivered {
   private final VarveClient client;
@@ -36,12 +36,12 @@ public final class Delivered {
     this.moreTime = moreTime;
   }
 
-  /** The event as its log holds it. */
+  /** The raw event. */
   public Event event() {
     return event;
   }
 
-  /** The delivery that it is part of: its log, its number, which attempt it is. */
+  /** The delivery that contains the event, with its log, number and attempt. */
   public Delivery delivery() {
     return delivery;
   }
@@ -51,7 +51,7 @@ public final class Delivered {
     return client;
   }
 
-  /** Keeps the delivery open for the group's time to answer from now. Does not wait. */
+  /** Restarts the delivery's time to answer (ack timeout). Does not block. */
   public void moreTime() {
     moreTime.run();
   }
@@ -62,13 +62,13 @@ public final class Delivered {
   }
 
   /**
-   * Appends in reaction to the event: it lands once, however often the event is delivered.
+   * Appends in reaction to the event. The append lands once, even if the event is redelivered.
    *
-   * @param log a client of the log to append to
-   * @return {@link AppendResult.Appended#doneBefore} if a reaction had landed
-   * @throws ConflictException if a condition does not hold; unless it is caught, the event comes
-   *     again
-   * @throws IllegalStateException if the handler has reacted in that log already: put all events
+   * @param log a client of the target log
+   * @return the result, with {@link AppendResult.Appended#doneBefore} set if a reaction had already
+   *     landed
+   * @throws ConflictException if a condition fails; unless it is caught, the event is redelivered
+   * @throws IllegalStateException if the handler has already reacted in that log; put all events
    *     into one append
    */
   public AppendResult.Appended append(VarveClient log, AppendRequest request) {
@@ -80,13 +80,13 @@ public final class Delivered {
   }
 
   /**
-   * Executes a command in reaction to the event: its events land once, however often the event is
-   * delivered. If a reaction had landed, the result is {@link CommandResult.Appended#replayed},
-   * also if the command would reject now.
+   * Executes a command in reaction to the event. Its events land once, even if the event is
+   * redelivered. If a reaction had already landed, the result is {@link
+   * CommandResult.Appended#replayed}, even if the command would now be rejected.
    *
-   * @throws ConflictException after a concurrency violation; unless it is caught, the event comes
-   *     again
-   * @throws IllegalStateException if the handler has reacted in that log already
+   * @throws ConflictException after a concurrency violation; unless it is caught, the event is
+   *     redelivered
+   * @throws IllegalStateException if the handler has already reacted in that log
    */
   public CommandResult execute(Commands commands, Object command) {
     VarveClient log = commands.client();
@@ -94,7 +94,7 @@ public final class Delivered {
     if (result instanceof CommandResult.ConcurrencyViolation violation) {
       throw new ConflictException(new AppendResult.Conflict(violation.failed()));
     }
-    // It may have rejected because of what it appended at an earlier delivery.
+    // The rejection may be caused by the command's own events from an earlier delivery.
     if (result instanceof CommandResult.Rejected
         && append(log, AppendRequest.of(List.of(), List.of())).doneBefore()) {
       result =

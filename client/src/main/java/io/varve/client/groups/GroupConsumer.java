@@ -32,12 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker of a consumer group. It takes deliveries, gives their events to handlers on threads of
- * its own, and goes on through lost nodes and changes of leader.
+ * A member of a consumer group. It passes delivered events to handlers on its own threads, and
+ * reconnects after node failures and leader changes.
  *
- * <p>A handler that returns has acknowledged its event; one that throws has refused it. Events of
- * one source are handled one after the other, in order. An event can come more than once: react by
- * {@link Delivered#append} or {@link Delivered#execute}, which land once. Thread-safe.
+ * <p>A handler acknowledges an event by returning and refuses it by throwing. Events of one source
+ * are handled sequentially, in order. Delivery is at least once, so react with {@link
+ * Delivered#append} or {@link Delivered#execute}, which land once. Thread-safe.
  */
 public final class GroupConsumer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
@@ -55,12 +55,13 @@ public final class GroupConsumer implements AutoCloseable {
     /**
      * Handles an event.
      *
-     * @throws Exception to refuse it: it comes again after a pause, and then its source is parked
+     * @throws Exception to refuse the event. It is redelivered after a backoff; after the last
+     *     attempt its source is parked
      */
     void handle(E event, Delivered delivered) throws Exception;
   }
 
-  /** Handles events as the log holds them. */
+  /** Handles undecoded events. */
   @FunctionalInterface
   public interface RawHandler {
     /**
@@ -85,14 +86,14 @@ public final class GroupConsumer implements AutoCloseable {
 
   private volatile boolean joined;
 
-  // The reader's own.
+  // Accessed only by the reader thread.
   private final Backoff backoff = new Backoff(RetryPolicy.defaults());
   private Optional<GroupSettings> toCreate;
   private long inTouchNanos = System.nanoTime();
   private long warnedNanos = inTouchNanos;
   private long answerNanos;
 
-  /** Until when handlers may go on after the consumer was closed. */
+  /** The deadline for running handlers to finish after closing. */
   private OptionalLong drainsUntil = OptionalLong.empty();
 
   private GroupConsumer(Builder builder, RawHandler handler) {
@@ -123,22 +124,22 @@ public final class GroupConsumer implements AutoCloseable {
     return new Builder(client, group);
   }
 
-  /** Whether it is in touch with its group now. */
+  /** Returns whether the consumer is currently connected to its group. */
   public boolean isJoined() {
     return joined;
   }
 
   /**
-   * Completes when it has ended; exceptionally if that was for an error that trying again does not
-   * cure, such as {@link GroupNotFoundException}. The error is logged too.
+   * Completes when the consumer stops; exceptionally after a non-retryable error such as {@link
+   * GroupNotFoundException}, which is also logged.
    */
   public CompletableFuture<Void> done() {
     return done.copy();
   }
 
   /**
-   * Begins no further event, and leaves the group. Waits for the handlers that run, at most for the
-   * group's time to answer, unless it is called by one of them.
+   * Stops handling new events and leaves the group. Unless called from a handler, waits for running
+   * handlers for up to the group's time to answer.
    */
   @Override
   public void close() {
@@ -165,7 +166,7 @@ public final class GroupConsumer implements AutoCloseable {
     }
   }
 
-  /** Takes part for as long as one call lasts. */
+  /** Joins the group and consumes until the stream ends. */
   private void attend() throws InterruptedException {
     try {
       try (DeliveryStream stream = groups.join(group, name, batchEvents)) {
@@ -197,7 +198,7 @@ public final class GroupConsumer implements AutoCloseable {
     toCreate = Optional.empty();
   }
 
-  /** Ends by the exception with which the stream does. */
+  /** Loops until the stream throws. */
   private void read(DeliveryStream stream) throws InterruptedException {
     while (true) {
       Optional<DeliveryStream.News> news = stream.poll(LOOK);
@@ -217,7 +218,7 @@ public final class GroupConsumer implements AutoCloseable {
   }
 
   private void joined(DeliveryStream stream, Group definition) {
-    // A group that an operator deletes is not made again.
+    // Do not recreate a group that an operator deletes.
     toCreate = Optional.empty();
     answerNanos = definition.settings().timeToAnswer().toNanos();
     backoff.reset();
@@ -268,24 +269,27 @@ public final class GroupConsumer implements AutoCloseable {
       this.group = Objects.requireNonNull(group, "group");
     }
 
-    /** Looks for the group among these, such as {@code client.groups().ofPrefix("tenant-")}. */
+    /** Sets the namespace of the group, such as {@code client.groups().ofPrefix("tenant-")}. */
     public Builder among(Groups those) {
       this.groups = Optional.of(those);
       return this;
     }
 
-    /** How events become objects. Default: JSON, with no class registered. */
+    /** The codec that decodes events. Default: JSON, with no class registered. */
     public Builder codec(EventCodec codec) {
       this.codec = Objects.requireNonNull(codec, "codec");
       return this;
     }
 
-    /** The event types that handlers take; as JSON. */
+    /** The event types to decode from JSON. */
     public Builder eventTypes(EventTypes types) {
       return codec(EventCodec.json(types));
     }
 
-    /** What handles events of a class. An event of its type that cannot be read is refused. */
+    /**
+     * Registers the handler of an event class. Events of that type that cannot be decoded are
+     * refused.
+     */
     public <E> Builder on(Class<E> type, Handler<? super E> handler) {
       Objects.requireNonNull(handler, "handler");
       typed.add(
@@ -295,7 +299,7 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * What handles every event that has no other handler. Default: those are acknowledged unseen.
+     * Registers the handler of all other events. By default they are acknowledged without handling.
      */
     public Builder otherwise(RawHandler handler) {
       Objects.requireNonNull(handler, "handler");
@@ -303,30 +307,33 @@ public final class GroupConsumer implements AutoCloseable {
       return this;
     }
 
-    /** What handles notices of erasures, which reach every group whatever its filter. */
+    /**
+     * Registers the handler of erasure notices, which every group receives regardless of its
+     * filter.
+     */
     public Builder onErased(Handler<ErasureNotice> handler) {
       this.onErased = Optional.of(handler);
       return this;
     }
 
     /**
-     * What handles word of events that expired unacknowledged. Default: a warning is logged, and
-     * {@link #otherwise} gets it.
+     * Registers the handler of gap markers, which replace events that expired unacknowledged. By
+     * default they are logged as a warning and passed to {@link #otherwise}.
      */
     public Builder onMissing(RawHandler handler) {
       this.onMissing = Optional.of(handler);
       return this;
     }
 
-    /** How many sources are handled at a time, each on a thread; 1 to 1,024. Default 1. */
+    /** The number of sources handled in parallel, one per thread; 1 to 1,024. Default 1. */
     public Builder concurrency(int sources) {
       this.concurrency = requireRange(sources, 1_024, "concurrency");
       return this;
     }
 
     /**
-     * How many waiting events of one source come in one delivery; 1 to 1,000. They are acknowledged
-     * together, so as many can come again after a crash. Default 64.
+     * The maximum number of events per delivery; 1 to 1,000. They are acknowledged together, so a
+     * crash can cause all of them to be redelivered. Default 64.
      */
     public Builder batchEvents(int events) {
       this.batchEvents = requireRange(events, 1_000, "batchEvents");
@@ -334,7 +341,8 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * What operators see of this consumer; at most 128 bytes. Default: the process and its host.
+     * The consumer's name as shown to operators; at most 128 bytes. Default: the process id and
+     * host.
      */
     public Builder name(String consumer) {
       this.name = Objects.requireNonNull(consumer, "consumer");
@@ -342,40 +350,38 @@ public final class GroupConsumer implements AutoCloseable {
     }
 
     /**
-     * Makes the group, from the first event, if it does not exist at the start. Needs the right
-     * {@code groups} then.
+     * Creates the group, starting at the first event, if it does not exist at startup. Creating
+     * requires the right {@code groups}.
      */
     public Builder createIfMissing(GroupSettings settings) {
       this.toCreate = Optional.of(settings);
       return this;
     }
 
-    /** Ends once all events are acknowledged or parked. Default: it waits for more. */
+    /** Stops once all events are acknowledged or parked. By default the consumer waits for more. */
     public Builder untilIdle() {
       this.untilIdle = true;
       return this;
     }
 
-    /** Ends with an error after it has been out of touch for so long. Default: it keeps trying. */
+    /** Fails after being disconnected for this long. By default the consumer keeps retrying. */
     public Builder giveUpAfter(Duration outOfTouch) {
       this.patience = Optional.of(outOfTouch);
       return this;
     }
 
-    /**
-     * Is told which answers were confirmed, and which came too late. Must be quick and not throw.
-     */
+    /** Registers a callback for confirmed and late answers. It must be fast and must not throw. */
     public Builder onReceipt(Consumer<Answer.Receipt> listener) {
       this.onReceipt = Objects.requireNonNull(listener, "listener");
       return this;
     }
 
     /**
-     * Starts it, without waiting for the cluster. Its threads are daemons: to keep a program
-     * running, wait for {@link GroupConsumer#done()}.
+     * Starts the consumer without waiting for the cluster. It uses daemon threads; to keep a
+     * program running, wait for {@link GroupConsumer#done()}.
      *
-     * @throws IllegalArgumentException if there is no handler, a class has two, or the codec does
-     *     not know it
+     * @throws IllegalArgumentException if there is no handler, or a class has two handlers or is
+     *     unknown to the codec
      */
     public GroupConsumer start() {
       if (typed.isEmpty() && onErased.isEmpty()) {

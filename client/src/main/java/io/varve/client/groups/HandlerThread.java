@@ -18,7 +18,9 @@ final class HandlerThread extends Thread {
   private final Function<String, VarveClient> logs;
   private final GroupConsumer.RawHandler handler;
 
-  /** Since when the open delivery's time runs. A handler may ask for more from any thread. */
+  /**
+   * When the open delivery's ack timeout last started. A handler may restart it from any thread.
+   */
   private volatile long sinceNanos;
 
   HandlerThread(

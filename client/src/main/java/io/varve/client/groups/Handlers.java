@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the handler of an event. Immutable. */
+/** Dispatches an event to its handler. Immutable. */
 record Handlers(
     TypedHandlers<Delivered> typed,
     Optional<GroupConsumer.RawHandler> onMissing,

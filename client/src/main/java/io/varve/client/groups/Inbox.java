@@ -11,11 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The deliveries that wait for a consumer's handlers, and the credit that brings more. Thread-safe.
- */
+/** Queues deliveries for a consumer's handlers and grants flow control credit. Thread-safe. */
 final class Inbox {
-  /** A delivery that no handler has begun within this time is better off with another consumer. */
+  /** A delivery queued for longer than this is handed back for another consumer. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** A delivery, with the stream by which it is answered. */
@@ -45,7 +43,7 @@ final class Inbox {
     grant();
   }
 
-  /** The stream has ended, and its deliveries with it. */
+  /** Discards the queued deliveries, which ended with the stream. */
   synchronized void ended() {
     current = null;
     waiting.clear();
@@ -83,7 +81,7 @@ final class Inbox {
     return Optional.of(waiting.remove());
   }
 
-  /** A delivery that was taken is handled. The next {@link #take} grants credit for it. */
+  /** Answers a handled delivery. The next {@link #take} grants credit for it. */
   synchronized void finished(Item item, Answer answer, long tookNanos) {
     item.stream().answer(answer);
     running--;
@@ -99,12 +97,11 @@ final class Inbox {
     }
   }
 
-  /** Whether further events of a delivery may be begun. */
+  /** Whether the handler may continue with the delivery's remaining events. */
   boolean isWanted(Item item) {
     return !closed && item.stream().equals(current);
   }
 
-  /** Hands out no more. */
   synchronized void close() {
     closed = true;
     notifyAll();
@@ -114,7 +111,6 @@ final class Inbox {
     return closed;
   }
 
-  /** Whether it is closed, and no handler runs. */
   synchronized boolean isDrained() {
     return closed && running == 0;
   }

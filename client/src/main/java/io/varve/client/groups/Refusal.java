@@ -1,16 +1,16 @@
 package io.varve.client.groups;
 
 /**
- * Thrown by a handler to refuse an event with just these words. Unlike other exceptions, it is not
- * logged.
+ * Thrown by a handler to refuse an event with exactly this message. Unlike other exceptions, it is
+ * not logged.
  */
 public final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * Makes one.
+   * Creates a refusal.
    *
-   * @param why what operators see if the source is parked. No erasure reaches it
+   * @param why shown to operators if the source is parked; cannot be erased
    */
   public Refusal(String why) {
     super(why, null, false, false);

@@ -3,9 +3,9 @@ package io.varve.client.groups;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many deliveries a consumer holds: one for each handler, and as many more as they get through
- * while an answer travels. Slow handlers get none in advance, so that work goes where there is
- * room. Not thread-safe.
+ * Sizes a consumer's prefetch window: one delivery per handler, plus as many as the handlers finish
+ * during a round trip. Slow handlers get no prefetch, so work goes to consumers with capacity. Not
+ * thread-safe.
  */
 final class Window {
   private static final double AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -13,7 +13,7 @@ final class Window {
 
   private final int concurrency;
 
-  /** A moving average of what a delivery takes. */
+  /** The moving average of the time to handle a delivery. */
   private double handlingNanos = 2 * AHEAD_NANOS;
 
   Window(int concurrency) {
@@ -30,7 +30,7 @@ final class Window {
     handlingNanos += (Math.min((double) Math.max(nanos, 1), 2 * AHEAD_NANOS) - handlingNanos) / 8;
   }
 
-  /** The handlers have not come to what was fetched in advance. */
+  /** Resets the prefetch to zero after a prefetched delivery waited too long. */
   void shrink() {
     handlingNanos = 2 * AHEAD_NANOS;
   }

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a device wants, and who asked. A gateway has written {@code client}, {@code user} and {@code
- * rights}, so the device cannot forge them. It has chosen everything else.
+ * A device's request for a service to decide. The gateway sets {@code client}, {@code user} and
+ * {@code rights}, so the device cannot forge them. Everything else is untrusted input.
  *
- * @param id the device's name for it
+ * @param id the id that the device assigned
  * @param client the id of the client that wrote it
- * @param user who had logged in there; empty for a client that has only its key
- * @param rights what the client was granted when the intent landed
- * @param buildsOn the id of an earlier intent of that client, which was accepted
- * @param log the name of its log
- * @param event the intent as the log holds it
+ * @param user the logged-in user; empty for a client authenticated only by its key
+ * @param rights the client's grants when the intent landed
+ * @param buildsOn the id of an earlier, accepted intent of the same client
+ * @param log the log name
+ * @param event the raw event
  */
 public record Intent(
     String id,
@@ -48,7 +48,7 @@ public record Intent(
       return covers(read, source);
     }
 
-    /** Whether it may append to one by itself. */
+    /** Whether the client may append to a source directly. */
     public boolean mayAppend(String source) {
       return covers(append, source);
     }

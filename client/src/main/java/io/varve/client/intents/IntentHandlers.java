@@ -28,12 +28,12 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * Decides intents by commands. A command's events and the verdict land in one append, under the
- * command's checks, and once. Thread-safe.
+ * Decides intents by executing commands. A command's events and the verdict land once, in one
+ * append, under the command's conditions. Thread-safe.
  *
- * <p>An intent is refused without a command if its data cannot be read, if it was erased, or if it
- * builds on one that was not accepted. One whose handler throws, or whose type has none, comes
- * again, and then parks its device: a service that can decide it may be deployed yet.
+ * <p>An intent is refused without running a command if it cannot be decoded, was erased, or builds
+ * on one that was not accepted. If its handler throws or is missing, it is redelivered and finally
+ * its device's source is parked, because a later deployment may be able to decide it.
  */
 public final class IntentHandlers implements GroupConsumer.RawHandler {
   private static final RetryPolicy RETRY = RetryPolicy.defaults().withMaxAttempts(20);
@@ -51,12 +51,12 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     this.handlers = Map.copyOf(builder.handlers);
   }
 
-  /** Starts with the classes of the intents and of the events that decisions read; as JSON. */
+  /** Returns a JSON builder for these classes: the intents, and the events that decisions read. */
   public static Builder builder(EventTypes types) {
     return builder(EventCodec.json(types));
   }
 
-  /** The same with a codec. */
+  /** Returns a builder that uses a custom codec. */
   public static Builder builder(EventCodec codec) {
     return new Builder(codec);
   }
@@ -66,9 +66,12 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     return GroupSettings.defaults().withFilter(Filter.anyEvent().under(Intents.SOURCES));
   }
 
-  /** A consumer that decides the intents of a group, which it makes if need be. Start it. */
+  /**
+   * Returns a builder for a consumer that decides the group's intents and creates the group if
+   * necessary.
+   */
   public GroupConsumer.Builder consumer(VarveClient client, String group) {
-    // What has expired had its verdict.
+    // An intent expires only after its verdict, so gaps can be ignored.
     return GroupConsumer.builder(client, group)
         .createIfMissing(settings())
         .onMissing(delivered -> {})
@@ -85,7 +88,7 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     if (event.isErased()) {
       nameless.refuse("erased");
     } else if (nameless.find(event.id()).isPresent()) {
-      // Either its own verdict, and then this does not land; or the device has sent it twice.
+      // Either this is a redelivery and the refusal is deduplicated, or the device reused the id.
       nameless.refuse("repeats an earlier intent");
     } else {
       decide(delivered.client(), Intent.of(delivered.delivery().log(), event));
@@ -138,11 +141,12 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     }
 
     /**
-     * Which command decides the intents of a class. If it returns a {@link Rejection}, the device
-     * is told its reason; or its class's simple name, with its fields as details.
+     * Registers the command that decides intents of a class. After a {@link Rejection}, the device
+     * receives its reason, or else its simple class name with its fields as details.
      *
-     * @param command makes the command of the intent's data and of who asked
-     * @throws IllegalArgumentException if the codec does not know the class, or it has a handler
+     * @param command creates the command from the intent's data and its {@link Intent}
+     * @throws IllegalArgumentException if the class is unknown to the codec or already has a
+     *     handler
      */
     public <W> Builder on(Class<W> type, BiFunction<? super W, Intent, Object> command) {
       if (codec.types().classOf(codec.types().idOf(type)).isEmpty()) {
@@ -157,14 +161,15 @@ public final class IntentHandlers implements GroupConsumer.RawHandler {
     }
 
     /**
-     * How commands are executed in a log. Default: with the codec, and 20 attempts after conflicts.
+     * Supplies the {@link Commands} for each log. Default: this codec, and up to 20 attempts on
+     * conflicts.
      */
     public Builder commands(Function<VarveClient, Commands> ofLog) {
       this.commands = Optional.of(ofLog);
       return this;
     }
 
-    /** The handlers. */
+    /** Builds the handlers. */
     public IntentHandlers build() {
       return new IntentHandlers(this);
     }

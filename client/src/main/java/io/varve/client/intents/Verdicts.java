@@ -18,16 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads and makes the verdicts of one intent's client. */
+/** Looks up a client's verdicts and creates the verdict for one intent. */
 final class Verdicts {
   private final VarveClient log;
   private final Event intent;
   private final String key;
 
   /**
-   * For an intent.
+   * Creates an instance for one intent.
    *
-   * @param key that of its verdict
+   * @param key the key of its verdict
    */
   Verdicts(VarveClient log, Event intent, String key) {
     this.log = log;
@@ -35,7 +35,7 @@ final class Verdicts {
     this.key = key;
   }
 
-  /** The verdict of the client's intent with an id, unless there is none or it is gone. */
+  /** Finds the verdict for one of the client's intent ids; empty if absent, erased or expired. */
   Optional<Event> find(String id) {
     return log
         .readLatestPageAsync(
@@ -50,12 +50,12 @@ final class Verdicts {
         .findFirst();
   }
 
-  /** What makes the verdict land once. */
+  /** The reaction that deduplicates the verdict. */
   Reaction reaction() {
     return new Reaction(Intents.MARK, LogNames.DEFAULT, intent.source(), intent.version());
   }
 
-  /** Appends a refusal that rests on nothing else. */
+  /** Appends a refusal without conditions. */
   void refuse(String reason) {
     AppendResult unused =
         log.append(
@@ -63,7 +63,7 @@ final class Verdicts {
                 .reactingTo(reaction()));
   }
 
-  /** The decided events, each tagged with the intent, and the verdict behind them. */
+  /** Returns the decided events, each tagged with the intent, followed by the verdict. */
   List<NewEvent> conclude(List<NewEvent> decided, Optional<Rejection> rejection) {
     List<NewEvent> events = new ArrayList<>();
     decided.forEach(event -> events.add(event.toBuilder().tags(Intents.TAG + intent.id()).build()));

@@ -1,5 +1,5 @@
 /**
- * Handlers of intents: services that decide, once, what devices have wanted while they were
+ * Intent handlers: services that decide, exactly once, the requests that devices made while
  * offline.
  */
 @NullMarked

@@ -5,11 +5,11 @@ import io.varve.client.Erasures;
 import java.io.IOException;
 import java.util.Locale;
 
-/** What erasing comes to, as the command line and the gateway say it. */
+/** The JSON form of erasure results, shared by the command line and the gateway. */
 public final class ErasureJson {
   private ErasureJson() {}
 
-  /** Writes a report's fields into an object that is open. */
+  /** Writes a report's fields into the current object. */
   public static void writeFields(JsonGenerator out, Erasures.Report report, boolean dryRun)
       throws IOException {
     out.writeStringField("outcome", dryRun ? "would-erase" : "erased");
@@ -23,7 +23,7 @@ public final class ErasureJson {
     }
   }
 
-  /** The same for a status. */
+  /** Writes a status's fields into the current object. */
   public static void writeFields(JsonGenerator out, Erasures.Status status) throws IOException {
     out.writeBooleanField("gone", status.gone());
     if (status.newest().isPresent()) {

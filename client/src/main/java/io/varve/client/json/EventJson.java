@@ -20,34 +20,34 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Events in JSON.
+ * The JSON form of events.
  *
- * <p>Labels that are not set are left out. A payload that is JSON (by its content type, or by its
- * text when it has none) is {@code data}, without blanks but otherwise as it was; any other is
- * {@code dataBase64}. Metadata likewise.
+ * <p>Unset labels are omitted. A JSON payload (judged by its content type, or by its text if it has
+ * none) is written minified as {@code data}; any other as {@code dataBase64}. Metadata is treated
+ * the same way.
  */
 public final class EventJson {
 
-  /** What only the log can say about an event: read over when an event comes in. */
+  /** Fields that the log assigns; ignored when parsing an event to append. */
   private static final Set<String> THE_LOGS_OWN =
       Set.of("position", "version", "recorded", "clientId", "bufferId", "clientSeq");
 
   /** Jackson reads 1,000 levels; the event, and an array around it, take some of them. */
   private static final int MAX_EXPORTED_DEPTH = 990;
 
-  /** More than any log takes; bounds the memory of a line. */
+  /** Above any log's limit; bounds the memory used per line. */
   private static final int MAX_TAGS = 65_536;
 
   private EventJson() {}
 
-  /** One recorded event on one line; blanks within JSON payloads are lost. */
+  /** Writes a recorded event on one line. JSON payloads lose their whitespace. */
   public static String write(Event event) {
     return write(event, false);
   }
 
   /**
-   * One recorded event on one line, from which {@link #read} makes the same payload and metadata,
-   * byte for byte: JSON that would be read otherwise than it stands (blanks, escapes) is base64.
+   * Writes a recorded event on one line so that {@link #read} restores its payload and metadata
+   * byte for byte. JSON that would not round-trip (whitespace, escapes) is written as base64.
    */
   public static String writeExactly(Event event) {
     return write(event, true);
@@ -72,9 +72,7 @@ public final class EventJson {
     }
   }
 
-  /**
-   * One event to append on one line, from which {@link #read} makes the same event, byte for byte.
-   */
+  /** Writes a new event on one line so that {@link #read} restores it byte for byte. */
   public static String writeExactly(NewEvent event) {
     return Json.object(
         out -> {
@@ -103,25 +101,26 @@ public final class EventJson {
     }
   }
 
-  /** The payload as JSON without blanks; empty when it is something else. */
+  /** Returns the payload as minified JSON; empty if it is not JSON. */
   public static Optional<String> json(Bytes bytes, String contentType) {
     return isJson(contentType) ? Json.compact(bytes.asByteBuffer()) : Optional.empty();
   }
 
   /**
-   * An event to append. What only the log can say (its position and the like) is read over, so that
-   * what was read can be appended again.
+   * Parses an event to append. Fields that the log assigns, such as the position, are ignored, so
+   * the output of a read can be appended again.
    *
-   * @throws JsonSyntaxException if the text is not one event; the message names the field
+   * @throws JsonSyntaxException if the text is not exactly one event; the message names the field
    */
   public static NewEvent read(String json) {
     return read(json, false).event();
   }
 
   /**
-   * A recorded event, as {@link #write} and {@link #writeExactly(Event)} write it.
+   * Parses the output of {@link #write} or {@link #writeExactly(Event)}.
    *
-   * @throws JsonSyntaxException if the text is not one recorded event; the message names the field
+   * @throws JsonSyntaxException if the text is not exactly one recorded event; the message names
+   *     the field
    */
   public static Event readRecorded(String json) {
     return read(json, true).recorded();
@@ -141,15 +140,15 @@ public final class EventJson {
     } catch (JsonProcessingException e) {
       throw new JsonSyntaxException(Json.mistake(e));
     } catch (IOException e) {
-      // A String does not fail.
+      // Reading a String cannot fail.
       throw new UncheckedIOException(e);
     }
   }
 
   /**
-   * The position of an event that was written on one line.
+   * Extracts the position from a serialized event.
    *
-   * @throws JsonSyntaxException if the text is not one
+   * @throws JsonSyntaxException if the text is malformed or has no position
    */
   public static long position(String json) {
     try (JsonParser in = Json.FACTORY.createParser(json)) {
@@ -166,12 +165,12 @@ public final class EventJson {
     } catch (JsonProcessingException e) {
       throw new JsonSyntaxException(Json.mistake(e));
     } catch (IOException e) {
-      // A String does not fail.
+      // Reading a String cannot fail.
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Whether a payload of that media type is JSON; one without a type may be. */
+  /** Returns whether the media type is JSON or empty, in which case the payload may be JSON. */
   public static boolean isJson(String contentType) {
     String type = contentType.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
     return type.isEmpty() || type.equals("application/json") || type.endsWith("+json");
@@ -194,7 +193,10 @@ public final class EventJson {
     }
   }
 
-  /** Metadata of {@code null} would be taken for none, and parsers refuse deep nesting. */
+  /**
+   * Whether the JSON round-trips. Metadata of {@code null} reads as absent, and parsers reject deep
+   * nesting.
+   */
   private static boolean isReadBack(String name, String json, Bytes bytes) {
     return Bytes.utf8(json).equals(bytes)
         && !(name.equals("metadata") && json.equals("null"))
@@ -214,7 +216,7 @@ public final class EventJson {
     private String bufferId = "";
     private long clientSequence;
 
-    /** Reads what only the log can say when {@code ofTheLog}, and else reads over it. */
+    /** Parses the log-assigned fields if {@code ofTheLog} is set, and skips them otherwise. */
     Reader(JsonParser in, boolean ofTheLog) {
       this.in = in;
       this.ofTheLog = ofTheLog;

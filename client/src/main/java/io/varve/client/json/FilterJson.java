@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Filters and scopes in JSON. A field that is not known is an error, never read over: a mistyped
- * label would silently widen a filter.
+ * The JSON form of filters and scopes. Unknown fields are errors, because a mistyped label would
+ * silently widen a filter.
  */
 public final class FilterJson {
   private static final String EXCEPT_TYPES = "exceptTypes";
@@ -24,11 +24,11 @@ public final class FilterJson {
   private FilterJson() {}
 
   /**
-   * A filter: {@code {"anyOf":[{"types":["OrderPlaced"]}]}}. With {@code "exceptTypes"} it leaves
-   * out events of these types, and matches any other if there is no {@code "anyOf"}. With {@code
-   * "sourcePrefixes"} it keeps to the sources that begin with one of these, likewise.
+   * Parses a filter, such as {@code {"anyOf":[{"types":["OrderPlaced"]}]}}. {@code "exceptTypes"}
+   * excludes event types, and {@code "sourcePrefixes"} restricts the sources. With either, omitting
+   * {@code "anyOf"} matches any event.
    *
-   * @throws JsonSyntaxException if the text is anything else
+   * @throws JsonSyntaxException if the text is not a filter
    */
   public static Filter readFilter(String json) {
     JsonNode node = Json.parse(json);
@@ -37,9 +37,9 @@ public final class FilterJson {
   }
 
   /**
-   * A concurrency scope: a filter with {@code "after"}.
+   * Parses a concurrency scope: a filter with {@code "after"}.
    *
-   * @throws JsonSyntaxException if the text is anything else
+   * @throws JsonSyntaxException if the text is not a scope
    */
   public static ConcurrencyScope readScope(String json) {
     JsonNode node = Json.parse(json);
@@ -171,7 +171,7 @@ public final class FilterJson {
     }
     String text = value.textValue();
     if (Json.halfSurrogate(text, 0) >= 0) {
-      // Written on, it would become another text, with a question mark in it.
+      // Encoding would replace the unpaired surrogate with a question mark.
       throw new JsonSyntaxException(
           "\"" + name + "\" holds half of a surrogate pair: it is not Unicode text");
     }

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Consumer groups as the gateway and the command line write them, into objects that are open. */
+/**
+ * The JSON form of consumer groups, for the gateway and the command line. Methods write into the
+ * current object.
+ */
 public final class GroupJson {
   private GroupJson() {}
 
@@ -31,7 +34,7 @@ public final class GroupJson {
     out.writeNumberField("maxBehind", settings.maxBehind());
   }
 
-  /** Writes a group, and how it stands at a time. */
+  /** Writes a group and its status, with ages relative to {@code now}. */
   public static void writeFields(JsonGenerator out, GroupStatus status, Instant now)
       throws IOException {
     writeFields(out, status.group());

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What the mappings of this package share. Thread-safe. */
+/** JSON helpers shared by this package. Thread-safe. */
 public final class Json {
 
   static final JsonFactory FACTORY = new JsonFactory();
@@ -42,13 +42,13 @@ public final class Json {
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
-  /** What the parser's messages end with that speaks of its options and its input. */
+  /** Matches the suffixes of Jackson's messages that describe its options and input source. */
   private static final Pattern PARSERS_OWN =
       Pattern.compile("(: enable `|, from `| \\(start marker at ).*", Pattern.DOTALL);
 
   private Json() {}
 
-  /** One JSON object on one line, written by {@code fields}. */
+  /** Returns a single-line JSON object with the fields that {@code fields} writes. */
   public static String object(Writing fields) {
     return text(
         out -> {
@@ -58,14 +58,14 @@ public final class Json {
         });
   }
 
-  /** A recorded time: UTC, with microseconds. */
+  /** Formats a time in UTC with microseconds. */
   public static String time(Instant time) {
     return MICROS.format(time);
   }
 
   /**
-   * The same JSON value without blanks, its numbers and strings as they were; empty when the bytes
-   * are not exactly one JSON value in UTF-8.
+   * Minifies JSON, preserving numbers and strings. Returns empty unless the bytes are exactly one
+   * JSON value in UTF-8.
    */
   public static Optional<String> compact(ByteBuffer utf8) {
     try {
@@ -77,7 +77,7 @@ public final class Json {
   }
 
   /**
-   * The same JSON value without blanks, its numbers and strings as they were.
+   * Minifies JSON, preserving numbers and strings.
    *
    * @throws JsonSyntaxException if the text is not exactly one JSON value
    */
@@ -101,7 +101,7 @@ public final class Json {
     return encodable(text.toString());
   }
 
-  /** Copies the value the parser stands at, and leaves it at its end; numbers keep their digits. */
+  /** Copies the current value, leaving the parser at its last token. Numbers keep their digits. */
   static void copyValue(JsonParser in, JsonGenerator out) throws IOException {
     int depth = 0;
     while (true) {
@@ -127,9 +127,9 @@ public final class Json {
   }
 
   /**
-   * One JSON value.
+   * Parses exactly one JSON value.
    *
-   * @throws JsonSyntaxException if the text is anything else, or names a field twice
+   * @throws JsonSyntaxException if the text is malformed or has a duplicate field
    */
   static JsonNode parse(String json) {
     try {
@@ -143,7 +143,7 @@ public final class Json {
     }
   }
 
-  /** What is wrong with some JSON, and where, for people. */
+  /** Describes a parse error and its location. */
   static String mistake(JsonProcessingException mistake) {
     String what = PARSERS_OWN.matcher(mistake.getOriginalMessage()).replaceFirst("");
     return what + place(mistake.getLocation());
@@ -160,9 +160,9 @@ public final class Json {
   }
 
   /**
-   * What is written.
+   * Returns the output of {@code writing}.
    *
-   * @throws JsonSyntaxException if it is copied from something that is not JSON
+   * @throws JsonSyntaxException if it copies malformed JSON
    */
   static String text(Writing writing) {
     StringWriter text = new StringWriter();
@@ -177,7 +177,7 @@ public final class Json {
     return encodable(text.toString());
   }
 
-  /** Half of a surrogate pair can stand in JSON as an escape, and would become '?' in UTF-8. */
+  /** Escapes unpaired surrogates, which UTF-8 encoding would turn into '?'. */
   private static String encodable(String json) {
     int half = halfSurrogate(json, 0);
     if (half < 0) {
@@ -195,7 +195,7 @@ public final class Json {
     return escaped.append(json, copied, json.length()).toString();
   }
 
-  /** Where the next surrogate stands that is not part of a pair; -1 = nowhere. */
+  /** Returns the index of the next unpaired surrogate, or -1. */
   public static int halfSurrogate(String text, int from) {
     for (int i = from; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -208,7 +208,7 @@ public final class Json {
     return -1;
   }
 
-  /** Whether valid JSON is nested more than so many levels deep. */
+  /** Whether valid JSON is nested deeper than {@code levels}. */
   static boolean isDeeperThan(String json, int levels) {
     if (json.length() <= 2 * levels) {
       return false;
@@ -241,10 +241,10 @@ public final class Json {
     }
   }
 
-  /** Writes some JSON. */
+  /** A callback that writes JSON. */
   @FunctionalInterface
   public interface Writing {
-    /** Writes it. */
+    /** Writes to the generator. */
     void to(JsonGenerator out) throws IOException;
   }
 

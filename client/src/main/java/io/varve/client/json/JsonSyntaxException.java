@@ -1,6 +1,6 @@
 package io.varve.client.json;
 
-/** Text that is not the JSON it should be. The message says what is wrong, for people. */
+/** The text is malformed JSON or has the wrong structure. The message is suitable for users. */
 public final class JsonSyntaxException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -10,8 +10,8 @@ import java.io.Reader;
 import java.io.Writer;
 
 /**
- * Reads JSON values one at a time that stand in an array or one after the other, so that a text of
- * any length takes little memory. Not thread-safe.
+ * Streams JSON values from an array or a plain sequence, using little memory for input of any
+ * length. Not thread-safe.
  */
 public final class JsonValueReader {
   private static final JsonFactory JSON = new JsonFactory();
@@ -28,11 +28,11 @@ public final class JsonValueReader {
   }
 
   /**
-   * Goes to the next value.
+   * Advances to the next value.
    *
    * @return whether there is one
-   * @throws JsonSyntaxException if something else follows; names the place
-   * @throws IOException if the text cannot be read
+   * @throws JsonSyntaxException if the input is malformed; the message gives the location
+   * @throws IOException if reading fails
    */
   public boolean next() throws IOException {
     try {
@@ -53,10 +53,10 @@ public final class JsonValueReader {
   }
 
   /**
-   * Writes the value on one line; numbers keep their digits. Call it once for each value.
+   * Writes the current value on one line; numbers keep their digits. Call it once per value.
    *
-   * @throws JsonSyntaxException if the value is not JSON; names the place
-   * @throws IOException if the text cannot be read, or {@code to} not written
+   * @throws JsonSyntaxException if the value is malformed; the message gives the location
+   * @throws IOException if reading or writing fails
    */
   public void copyTo(Writer to) throws IOException {
     try (JsonGenerator out = JSON.createGenerator(to)) {

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.varve.client.LogDescription;
 import java.io.IOException;
 
-/** A log as the gateway and the command line write it. */
+/** The JSON form of a log description, for the gateway and the command line. */
 public final class LogJson {
   private LogJson() {}
 
-  /** Writes its fields into an object that is open. */
+  /** Writes the log's fields into the current object. */
   public static void writeFields(JsonGenerator out, LogDescription log) throws IOException {
     out.writeStringField("log", log.name());
     out.writeNumberField("head", log.head());

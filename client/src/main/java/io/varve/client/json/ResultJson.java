@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
-/** What became of an append, and errors, in JSON. */
+/** The JSON form of append results and errors. */
 public final class ResultJson {
   private ResultJson() {}
 
@@ -60,7 +60,7 @@ public final class ResultJson {
     writeFailed(out, conflict);
   }
 
-  /** A conflict's conditions, as the field {@code failed} of an object that was begun. */
+  /** Writes the failed conditions as the field {@code failed} of the current object. */
   public static void writeFailed(JsonGenerator out, Conflict conflict) throws IOException {
     out.writeArrayFieldStart("failed");
     for (FailedCondition failed : conflict.failed()) {
@@ -76,7 +76,9 @@ public final class ResultJson {
     out.writeEndArray();
   }
 
-  /** {@code expected} in the words of {@code --expected-version}; {@code found} is the version. */
+  /**
+   * {@code expected} uses the syntax of {@code --expected-version}; {@code found} is the version.
+   */
   private static void failedVersion(
       JsonGenerator out, FailedCondition failed, ExpectedVersion expected) throws IOException {
     if (expected.expected() instanceof ExpectedVersion.Exactly exactly) {
@@ -97,7 +99,7 @@ public final class ResultJson {
     }
   }
 
-  /** {@code expected} is the scope; {@code found} is where the newest conflicting event stands. */
+  /** {@code expected} is the scope; {@code found} is the newest conflicting position. */
   private static void failedScope(
       JsonGenerator out, FailedCondition failed, ConcurrencyScope expected) throws IOException {
     out.writeFieldName("expected");

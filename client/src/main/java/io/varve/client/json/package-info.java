@@ -1,7 +1,4 @@
-/**
- * The JSON that Varve speaks on the command line and over HTTP: events, filters, scopes, results
- * and errors.
- */
+/** The JSON formats of the command line and HTTP: events, filters, scopes, results and errors. */
 @NullMarked
 package io.varve.client.json;
 

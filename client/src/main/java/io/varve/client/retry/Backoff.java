@@ -7,51 +7,50 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** How long to wait before the next attempt: exponential, with jitter. Not thread-safe. */
+/** Exponential backoff with jitter. Not thread-safe. */
 public final class Backoff {
 
   private final RetryPolicy policy;
   private final Supplier<? extends Random> random;
   private int failures;
 
-  /** Starts before the first attempt. */
   public Backoff(RetryPolicy policy) {
     this(policy, ThreadLocalRandom::current);
   }
 
-  /** The same, with chance as the calling thread has it. */
+  /** Uses a custom source of randomness, which is obtained on the calling thread. */
   public Backoff(RetryPolicy policy, Supplier<? extends Random> random) {
     this.policy = policy;
     this.random = random;
   }
 
-  /** Something succeeded: the next failure is the first again. */
+  /** Resets the delay after a success. */
   public void reset() {
     failures = 0;
   }
 
-  /** How many failures there were in a row. */
+  /** The number of consecutive failures. */
   public int failures() {
     return failures;
   }
 
-  /** Counts a failure and says how long to wait, in nanoseconds, at least {@code atLeastNanos}. */
+  /** Counts a failure and returns the delay in nanoseconds, at least {@code atLeastNanos}. */
   public long nextNanos(long atLeastNanos) {
     long capped = longestNanos(policy, failures++);
-    // What a node asks for is a floor; the jitter goes on top, so that callers do not return at
-    // once.
+    // Add jitter to the node's retry-after, so that callers do not all retry together.
     return atLeastNanos + random.get().nextLong(capped + 1);
   }
 
-  /** Counts a failure and says how long to wait, as {@link #spacedMillis} does. */
+  /** Counts a failure and returns the delay of {@link #spacedMillis}. */
   public Duration nextSpaced() {
     return Duration.ofMillis(spacedMillis(policy, failures++));
   }
 
   /**
-   * A wait of which chance decides only half, so that attempts never follow each other at once.
+   * Returns a delay of which only half is random (equal jitter), so that a retry is never
+   * immediate.
    *
-   * @param earlier how many failures there were in a row before this one
+   * @param earlier the number of consecutive failures before this one
    */
   public static long spacedMillis(RetryPolicy policy, int earlier) {
     long longest = Math.max(1, TimeUnit.NANOSECONDS.toMillis(longestNanos(policy, earlier)));

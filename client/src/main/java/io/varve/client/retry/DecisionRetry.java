@@ -4,19 +4,15 @@ import io.varve.client.RetryPolicy;
 import io.varve.client.UnavailableException;
 import java.util.concurrent.TimeUnit;
 
-/**
- * How often one decision is made again after a conflict, and how soon. One for each decision; not
- * thread-safe.
- */
+/** Tracks the retries of one decision after conflicts. Not thread-safe. */
 public final class DecisionRetry {
 
-  /** How many attempts there are at most, whatever the policy allows. */
+  /** Caps the policy's number of attempts. */
   static final int MAX_ATTEMPTS = 1_000;
 
   private final RetryPolicy policy;
   private final Backoff backoff;
 
-  /** Before the first attempt. */
   public DecisionRetry(RetryPolicy policy) {
     this.policy = policy;
     this.backoff = new Backoff(policy);
@@ -37,9 +33,9 @@ public final class DecisionRetry {
   }
 
   /**
-   * Waits before the next attempt.
+   * Sleeps before the next attempt.
    *
-   * @param next what follows, for the message: "the decision was made again"
+   * @param next completes the message "interrupted before …"
    * @throws UnavailableException if the thread is interrupted
    */
   public void pause(String next) {

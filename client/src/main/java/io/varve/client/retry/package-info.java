@@ -1,7 +1,4 @@
-/**
- * When something is tried again. For Varve's own packages: no part of the interface, and changes
- * without notice.
- */
+/** Retry and backoff helpers. Internal: not part of the API, and changes without notice. */
 @NullMarked
 package io.varve.client.retry;
 

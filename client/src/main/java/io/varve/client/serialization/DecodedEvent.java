@@ -4,17 +4,20 @@ import io.varve.client.Event;
 import java.util.Objects;
 import java.util.Optional;
 
-/** An event that was read: as an object, or raw if this program does not know it. */
+/**
+ * The result of decoding an event: an object, or only the raw event if this program cannot decode
+ * it.
+ */
 public sealed interface DecodedEvent {
 
-  /** The event as the log holds it. */
+  /** The raw event. */
   Event event();
 
   /**
-   * The object, if the event is known and of this class.
+   * Returns the decoded object if it is an instance of this class.
    *
-   * @throws EventSerializationException if the event has the class's event type, but came raw
-   *     because the class is not registered
+   * @throws EventSerializationException if the event has the class's event type, but the class is
+   *     not registered
    */
   default <T> Optional<T> as(Class<T> type) {
     if (this instanceof Unknown unknown
@@ -38,8 +41,8 @@ public sealed interface DecodedEvent {
   /**
    * An event of a registered type.
    *
-   * @param event the event as the log holds it
-   * @param value the object, of the newest registered generation
+   * @param event the raw event
+   * @param value the object, in the newest registered generation
    */
   record Known(Event event, Object value) implements DecodedEvent {
     public Known {
@@ -49,10 +52,10 @@ public sealed interface DecodedEvent {
   }
 
   /**
-   * An event that this program has no class for. Nothing of it is lost: it is here raw.
+   * An event that was not decoded.
    *
-   * @param event the event as the log holds it
-   * @param reason why there is no object
+   * @param event the complete raw event
+   * @param reason why it was not decoded
    */
   record Unknown(Event event, Reason reason) implements DecodedEvent {
     public Unknown {
@@ -66,14 +69,14 @@ public sealed interface DecodedEvent {
     /** No class is registered for its event type. */
     TYPE_NOT_REGISTERED,
     /**
-     * Its event type is registered, its generation is not: it is newer than this program, or older
-     * than every upcaster. {@link EventCodec#decodeOrThrow}, and with it decisions, typed handlers
-     * and aggregates, give such an event only if the program says so.
+     * The event type is registered but its generation is not: it is newer than this program, or
+     * older than every upcaster. {@link EventCodec#decodeOrThrow}, and therefore decisions, typed
+     * handlers and aggregates, throw for such an event unless the application opts in.
      */
     GENERATION_NOT_REGISTERED,
     /** No serializer reads its content type. */
     CONTENT_TYPE_NOT_READ,
-    /** It removes its key, and has no payload. */
+    /** The event is a tombstone without a payload. */
     TOMBSTONE
   }
 }

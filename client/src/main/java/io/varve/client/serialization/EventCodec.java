@@ -12,16 +12,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes events of objects and objects of events. Immutable and thread-safe.
+ * Converts between objects and events. Immutable and thread-safe.
  *
- * <p>The object's class gives the event type ({@link EventTypes}), a serializer the payload and its
- * content type. The generation stands in the event's metadata, a JSON object, as the number {@code
- * eventGeneration}; where there is none the generation is 1, so events of other writers need not
- * know of it. The event type's name is the same for all generations: filters and scopes by event
- * type are not affected by a new one.
+ * <p>The object's class determines the event type ({@link EventTypes}); a serializer produces the
+ * payload and content type. The generation is stored as the number {@code eventGeneration} in the
+ * event's JSON metadata. It defaults to 1, so other writers can ignore it. All generations share
+ * the type name, so a new one does not affect filters or scopes.
  *
- * <p>The log keeps an event for ever, so each is read back when it is written, and refused if that
- * fails. With {@link JsonEventSerializer#standard()} it must also come back with the same values.
+ * <p>Because events are permanent, encoding verifies that each one can be decoded again. With
+ * {@link JsonEventSerializer#standard()}, the decoded values must also equal the originals.
  */
 public final class EventCodec {
 
@@ -41,11 +40,11 @@ public final class EventCodec {
   }
 
   /**
-   * Reads and writes these event types by a serializer of the caller's.
+   * Creates a codec with custom serializers.
    *
-   * @param writer writes events, and reads those of its content type or of none
-   * @param readers read events of other content types, for what an earlier version of the program
-   *     has written
+   * @param writer encodes events, and decodes those with its content type or none
+   * @param readers decode other content types, such as those an earlier version of the program
+   *     wrote
    * @throws IllegalArgumentException if two serializers have the same content type
    */
   public static EventCodec of(
@@ -63,10 +62,10 @@ public final class EventCodec {
   }
 
   /**
-   * The same codec without its checks, for a program that relies on their absence: events are not
-   * read back, those of a registered type that nothing reads are left raw by {@link #decodeOrThrow}
-   * and left out by {@link #value}, and {@link JsonEventSerializer#lenient()} stands in for the
-   * standard one. A newer generation is still an error.
+   * Returns a copy without the strict checks. Encoding skips the round trip, and {@link
+   * JsonEventSerializer#lenient()} replaces the standard serializer. An event of a registered type
+   * that has no reader is returned raw by {@link #decodeOrThrow} and as empty by {@link #value}. A
+   * newer generation is still an error.
    */
   public EventCodec lenient() {
     List<EventSerializer> tolerant = new ArrayList<>(serializers);
@@ -75,29 +74,29 @@ public final class EventCodec {
     return new EventCodec(types, tolerant, true);
   }
 
-  /** The event types it knows. */
+  /** Returns the registered event types. */
   public EventTypes types() {
     return types;
   }
 
   /**
-   * An event with type, payload, content type and metadata set.
+   * Encodes an object into a builder with type, payload, content type and metadata set.
    *
-   * @param value an object of an event type, or an {@link EventWith}
-   * @throws IllegalArgumentException if the object's class is no event type
-   * @throws EventSerializationException if the object cannot be written, or not be read back
+   * @param value an event object or an {@link EventWith}
+   * @throws IllegalArgumentException if the object's class is not an event type
+   * @throws EventSerializationException if the object cannot be serialized or does not round-trip
    */
   public NewEvent.Builder encode(String source, Object value) {
     return encode(source, value, Map.of());
   }
 
   /**
-   * An event with type, payload, content type and metadata set.
+   * Encodes an object with additional metadata.
    *
-   * @param metadata the application's own metadata, such as a correlation id; becomes a JSON object
-   * @throws IllegalArgumentException if the object's class is no event type, or the metadata has
-   *     the entry {@code eventGeneration}
-   * @throws EventSerializationException if the object cannot be written, or not be read back
+   * @param metadata application metadata, such as a correlation id; stored as a JSON object
+   * @throws IllegalArgumentException if the object's class is not an event type, or the metadata
+   *     contains {@code eventGeneration}
+   * @throws EventSerializationException if the object cannot be serialized or does not round-trip
    */
   public NewEvent.Builder encode(String source, Object value, Map<String, String> metadata) {
     if (value instanceof EventWith with) {
@@ -153,13 +152,13 @@ public final class EventCodec {
   }
 
   /**
-   * The event as an object of its type's newest registered generation, or raw.
+   * Decodes an event to its type's newest registered generation, or returns it raw.
    *
-   * <p>An event that comes raw is easily taken for none. Whoever decides or computes by what it
-   * reads uses {@link #decodeOrThrow}.
+   * <p>A raw event is easy to skip by accident. Use {@link #decodeOrThrow} when making decisions or
+   * computing state.
    *
-   * @throws EventSerializationException if the event's type is registered and its payload or its
-   *     generation cannot be read
+   * @throws EventSerializationException if the type is registered but the payload or generation is
+   *     malformed
    */
   public DecodedEvent decode(Event event) {
     if (!types.knows(event.type())) {
@@ -179,15 +178,13 @@ public final class EventCodec {
   }
 
   /**
-   * Like {@link #decode}, for whoever decides or computes by the event: one of a registered type
-   * that cannot be read is an error, unless {@link EventTypes.Builder#readNewer} or {@link
-   * EventTypes.Builder#readOthers} says what becomes of it. Event types that are not registered,
-   * and tombstones without a payload, come raw.
+   * Like {@link #decode}, but throws for an undecodable event of a registered type, unless {@link
+   * EventTypes.Builder#readNewer} or {@link EventTypes.Builder#readOthers} handles it. Unregistered
+   * types and tombstones without a payload are returned raw.
    *
-   * @throws NewerEventException if the event's type is registered, and its generation is newer than
-   *     every registered one
-   * @throws EventSerializationException if it is older than every registered one, or no serializer
-   *     reads its content type; else as {@link #decode}
+   * @throws NewerEventException if the generation is newer than all registered ones
+   * @throws EventSerializationException if it is older than all registered ones, if no serializer
+   *     reads the content type, or as for {@link #decode}
    */
   public DecodedEvent decodeOrThrow(Event event) {
     DecodedEvent decoded = decode(event);
@@ -199,11 +196,11 @@ public final class EventCodec {
   }
 
   /**
-   * The event's object, for whoever has no use for raw events. Empty if its type is not registered,
-   * or the program's own reader says so.
+   * Returns only the decoded object; empty if the type is not registered or a custom reader returns
+   * empty.
    *
-   * @throws EventSerializationException as {@link #decodeOrThrow}, and for a tombstone that lacks
-   *     the payload that its class needs
+   * @throws EventSerializationException as for {@link #decodeOrThrow}, and for a tombstone that
+   *     lacks the payload its class needs
    */
   public Optional<Object> value(Event event) {
     DecodedEvent decoded = decode(event);
@@ -275,7 +272,7 @@ public final class EventCodec {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.TOMBSTONE);
     }
     EventTypeId id = new EventTypeId(event.type(), generation(event));
-    // Before the content type is looked at: another generation may have changed that too.
+    // Check the generation first: another generation may also use another content type.
     Optional<Class<?>> type = types.classOf(id);
     if (type.isEmpty()) {
       return new DecodedEvent.Unknown(event, DecodedEvent.Reason.GENERATION_NOT_REGISTERED);
@@ -291,7 +288,10 @@ public final class EventCodec {
     return new DecodedEvent.Known(event, types.upcast(id, value));
   }
 
-  /** One for the content type itself, else for its syntax: {@code …+json} is JSON (RFC 6839). */
+  /**
+   * Finds the serializer for a content type, or else for its suffix: {@code …+json} is JSON (RFC
+   * 6839).
+   */
   private Optional<EventSerializer> reader(String contentType) {
     if (contentType.isEmpty()) {
       return Optional.of(serializers.get(0));
@@ -306,7 +306,7 @@ public final class EventCodec {
     return syntax < 0 ? Optional.empty() : reader("application/" + media.substring(syntax + 1));
   }
 
-  /** Media types are compared without parameters, whatever the case. */
+  /** Compares media types, ignoring case and parameters. */
   private static boolean sameMediaType(EventSerializer serializer, String contentType) {
     String own = serializer.contentType();
     return own.equals(contentType) || mediaType(own).equalsIgnoreCase(mediaType(contentType));

@@ -14,17 +14,13 @@ public interface EventSerializer {
    */
   String contentType();
 
-  /**
-   * The payload of an event object. What it throws reaches the caller as the cause of an {@link
-   * EventSerializationException}.
-   */
+  /** Serializes an event object. Exceptions are wrapped in {@link EventSerializationException}. */
   Bytes serialize(Object event) throws Exception;
 
   /**
-   * The event object of a payload. What it throws reaches the caller as the cause of an {@link
-   * EventSerializationException}.
+   * Deserializes a payload. Exceptions are wrapped in {@link EventSerializationException}.
    *
-   * @param type the class the event type and generation are registered with
+   * @param type the class registered for the event type and generation
    */
   <T> T deserialize(Bytes data, Class<T> type) throws Exception;
 }

@@ -24,7 +24,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import org.jspecify.annotations.Nullable;
 
-/** Event source ids, subtypes included, as JSON text. */
+/** Maps event source ids, including subtypes, to JSON strings. */
 final class EventSourceIdJson {
 
   private EventSourceIdJson() {}
@@ -36,7 +36,7 @@ final class EventSourceIdJson {
       json.writeString(id.value());
     }
 
-    /** Text needs no type, even if the subtype is one of a sealed type. */
+    /** Writes no type id, even for a subtype of a sealed type. */
     @Override
     public void serializeWithType(
         EventSourceId id, JsonGenerator json, SerializerProvider provider, TypeSerializer type)
@@ -104,7 +104,7 @@ final class EventSourceIdJson {
     }
   }
 
-  /** What makes an id of a string: a constructor, or a static method {@code of}. */
+  /** Creates ids from strings through a constructor or a static {@code of} method. */
   private record Factory(Class<?> type, @Nullable Executable maker) {
 
     static Factory of(Class<?> type) {

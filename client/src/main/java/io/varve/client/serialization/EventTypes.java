@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which class stands for which event type. Immutable and thread-safe.
+ * Maps classes to event types. Immutable and thread-safe.
  *
- * <p>To write an event its class need only carry {@link EventType}; to read events as objects their
- * classes must be registered here.
+ * <p>For writing, a class only needs the {@link EventType} annotation. For decoding, it must be
+ * registered here.
  *
- * <p>Several generations of one event type are several classes with the same name. Events of all
- * but the newest are turned into it when they are read, one generation at a time.
+ * <p>Each generation of an event type has its own class with the same type name. Older events are
+ * upcast to the newest generation when read, one generation at a time.
  */
 public final class EventTypes {
 
@@ -34,7 +34,7 @@ public final class EventTypes {
   private final Map<String, OwnReader> newer;
   private final Map<String, OwnReader> others;
 
-  /** What classes that were not registered say of themselves. */
+  /** The annotated event types of unregistered classes. */
   private final ClassValue<EventTypeId> annotated =
       new ClassValue<>() {
         @Override
@@ -53,21 +53,20 @@ public final class EventTypes {
   private record OwnReader(EventTypeId as, NewerReader<Object> reader) {}
 
   /**
-   * Makes something of events that no registered class reads, such as those that a newer program
-   * has written. Thread-safe.
+   * Decodes events that no registered class can, such as those written by a newer program. Must be
+   * thread-safe.
    *
-   * @param <E> the class of the newest generation that this program knows
+   * @param <E> the class of the newest registered generation
    */
   @FunctionalInterface
   public interface NewerReader<E> {
     /**
-     * An event as an object.
+     * Decodes an event.
      *
-     * @param event as the log holds it
-     * @return empty = leave it raw, as {@link DecodedEvent.Unknown}: it counts as nothing where
-     *     only objects count
-     * @throws Exception if it cannot be read; reaches the caller as the cause of an {@link
-     *     EventSerializationException}
+     * @param event the raw event
+     * @return the object, or empty to leave the event {@link DecodedEvent.Unknown}, which consumers
+     *     of objects skip
+     * @throws Exception if decoding fails; wrapped in {@link EventSerializationException}
      */
     Optional<E> read(Event event) throws Exception;
   }
@@ -83,13 +82,13 @@ public final class EventTypes {
     this.others = Map.copyOf(builder.others);
   }
 
-  /** No class is registered: enough to write events, not to read them. */
+  /** Returns an empty registry, which is enough for writing events but not for decoding them. */
   public static EventTypes none() {
     return NONE;
   }
 
   /**
-   * The event types of these classes; a sealed type stands for all its permitted classes.
+   * Registers these classes; a sealed type registers all its permitted classes.
    *
    * @throws IllegalArgumentException see {@link Builder#add(Class[])} and {@link Builder#build}
    */
@@ -97,21 +96,21 @@ public final class EventTypes {
     return builder().add(classes).build();
   }
 
-  /** Starts without any class. */
+  /** Returns an empty builder. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The registered event types, by name. */
+  /** Returns the registered type names, sorted. */
   public Set<String> names() {
     return new TreeSet<>(newest.keySet());
   }
 
   /**
-   * The event type a class stands for: as registered, or else as its {@link EventType} says.
+   * Returns a class's event type, from its registration or else its {@link EventType}.
    *
-   * @throws IllegalArgumentException if it has neither, or says what another class is registered
-   *     with
+   * @throws IllegalArgumentException if it has neither, or another class is registered for that
+   *     type and generation
    */
   public EventTypeId idOf(Class<?> type) {
     EventTypeId id = ids.get(type);
@@ -133,19 +132,17 @@ public final class EventTypes {
     return newest.getOrDefault(name, 0);
   }
 
-  /** The program's reader of events that are newer than every registered generation. */
+  /** See {@link Builder#readNewer}. */
   Optional<NewerReader<Object>> readerOfNewer(String name) {
     return Optional.ofNullable(newer.get(name)).map(OwnReader::reader);
   }
 
-  /** The program's reader of the other events that no class reads. */
+  /** See {@link Builder#readOthers}. */
   Optional<NewerReader<Object>> readerOfOthers(String name) {
     return Optional.ofNullable(others.get(name)).map(OwnReader::reader);
   }
 
-  /**
-   * Whether a class, or one that it permits, says by its {@link EventType} that it has this name.
-   */
+  /** Whether the class or a permitted subclass has an {@link EventType} with this name. */
   static boolean isNamed(Class<?> type, String name) {
     if (type.isSealed()) {
       return Stream.of(type.getPermittedSubclasses())
@@ -154,7 +151,7 @@ public final class EventTypes {
     return type.isAnnotationPresent(EventType.class) && declared(type).name().equals(name);
   }
 
-  /** The newest registered generation of an event. */
+  /** Converts a value to the newest registered generation. */
   Object upcast(EventTypeId id, Object value) {
     EventTypeId at = id;
     Object current = value;
@@ -267,14 +264,14 @@ public final class EventTypes {
     }
 
     /**
-     * Adds how events of one generation become the next when they are read. Classes that were not
-     * added yet are, under the names their {@link EventType} gives them.
+     * Adds an upcaster, which converts events to the next generation when they are read.
+     * Unregistered classes are added under their {@link EventType} names.
      *
      * @param from the class of generation n
      * @param to the class of generation n + 1 of the same event type
-     * @param function makes the new object; must not return null
-     * @throws IllegalArgumentException if the two classes are not so, or there is an upcaster from
-     *     that generation already
+     * @param function the conversion; must not return null
+     * @throws IllegalArgumentException if the classes are not consecutive generations of one type,
+     *     or {@code from} already has an upcaster
      */
     public <A, B> Builder upcast(
         Class<A> from, Class<B> to, Function<? super A, ? extends B> function) {
@@ -301,26 +298,24 @@ public final class EventTypes {
     }
 
     /**
-     * Adds how events are read whose generation is newer than every registered one: those that a
-     * newer program has written. Without it, what needs such an event stops with a {@link
-     * NewerEventException}. A class that was not added yet is, under the name its {@link EventType}
-     * gives it.
+     * Adds a reader for generations newer than all registered ones, as written by a newer program.
+     * Without it, code that needs such an event throws {@link NewerEventException}. An unregistered
+     * class is added under its {@link EventType} name.
      *
-     * @param type the class of the newest registered generation of the event type
-     * @throws IllegalArgumentException if the event type has such a reader already
+     * @param type the class of the type's newest registered generation
+     * @throws IllegalArgumentException if the type already has such a reader
      */
     public <E> Builder readNewer(Class<E> type, NewerReader<E> reader) {
       return addReader(newer, "newer", type, reader);
     }
 
     /**
-     * Adds how the other events of a type are read that no registered class reads: those older than
-     * every upcaster, those of a content type without a serializer, and tombstones without a
-     * payload. Without it, what needs such an event stops with an {@link
-     * EventSerializationException}.
+     * Adds a reader for a type's remaining undecodable events: generations older than every
+     * upcaster, content types without a serializer, and tombstones without a payload. Without it,
+     * code that needs such an event throws {@link EventSerializationException}.
      *
-     * @param type the class of the newest registered generation of the event type
-     * @throws IllegalArgumentException if the event type has such a reader already
+     * @param type the class of the type's newest registered generation
+     * @throws IllegalArgumentException if the type already has such a reader
      */
     public <E> Builder readOthers(Class<E> type, NewerReader<E> reader) {
       return addReader(others, "other", type, reader);
@@ -356,11 +351,10 @@ public final class EventTypes {
     }
 
     /**
-     * The event types.
+     * Builds the registry.
      *
-     * @throws IllegalArgumentException if events of a registered generation cannot become the
-     *     newest one, for want of an upcaster, or if newer or other events are read as another than
-     *     the newest one
+     * @throws IllegalArgumentException if an older generation lacks an upcaster, or a custom reader
+     *     does not produce the newest generation
      */
     public EventTypes build() {
       EventTypes types = new EventTypes(this);

@@ -9,18 +9,18 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * An event object with what the log keeps beside its payload. Commands and aggregates return it in
- * place of the object, and {@link EventCodec#encode} takes it. Immutable.
+ * An event object together with a key, tags or metadata. Commands and aggregates may return it in
+ * place of the object, and {@link EventCodec#encode} accepts it. Immutable.
  *
  * <pre>{@code
  * EventWith.of(new SeatTaken(who)).key("12A").tags("guest:" + who).metadata("request", id)
  * }</pre>
  *
- * @param event an object of an event type
+ * @param event the event object
  * @param key the entity within the source that it overwrites; empty = none
  * @param tombstone whether it removes its key from the latest state
  * @param tags its tags
- * @param metadata the application's own metadata; becomes a JSON object
+ * @param metadata application metadata; stored as a JSON object
  */
 public record EventWith(
     Object event, String key, boolean tombstone, List<String> tags, Map<String, String> metadata) {
@@ -32,24 +32,24 @@ public record EventWith(
     metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
   }
 
-  /** An event object with nothing yet. */
+  /** Wraps an event object, unless it is already wrapped. */
   public static EventWith of(Object event) {
     return event instanceof EventWith with
         ? with
         : new EventWith(event, "", false, List.of(), Map.of());
   }
 
-  /** The same, overwriting this entity of its source. */
+  /** Returns a copy that overwrites this key. */
   public EventWith key(String key) {
     return new EventWith(event, key, false, tags, metadata);
   }
 
-  /** The same, removing this entity from its source's latest state. */
+  /** Returns a copy that is a tombstone for this key. */
   public EventWith removing(String key) {
     return new EventWith(event, key, true, tags, metadata);
   }
 
-  /** The same with further tags; one that it has already is not repeated. */
+  /** Returns a copy with these tags added, ignoring duplicates. */
   public EventWith tags(String first, String... more) {
     Set<String> all = new LinkedHashSet<>(tags);
     all.add(first);
@@ -57,7 +57,7 @@ public record EventWith(
     return new EventWith(event, key, tombstone, List.copyOf(all), metadata);
   }
 
-  /** The same with a further entry of metadata. */
+  /** Returns a copy with this metadata entry added. */
   public EventWith metadata(String name, String value) {
     Map<String, String> all = new LinkedHashMap<>(metadata);
     all.put(Objects.requireNonNull(name, "name"), Objects.requireNonNull(value, "value"));

@@ -26,8 +26,8 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * Makes Jackson refuse a scalar that it would otherwise change to fit its field: a fraction for a
- * whole number, more digits than a float holds, a number for a time, an empty text for null.
+ * Makes Jackson reject lossy scalar coercions: a fraction to an integer, more digits than a float
+ * holds, a number to a time, an empty string to null.
  */
 final class ExactValues extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1L;
@@ -114,7 +114,7 @@ final class ExactValues extends BeanDeserializerModifier {
       return value;
     }
 
-    /** Takes 12.0 and 1e3 too: many languages write whole numbers so. */
+    /** Also accepts 12.0 and 1e3, since many languages write integers that way. */
     private Number whole(JsonParser json, String text) throws IOException {
       BigDecimal exact = new BigDecimal(text);
       try {

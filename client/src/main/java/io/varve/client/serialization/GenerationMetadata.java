@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 
-/** An event's generation, within its metadata. */
+/** Reads and writes the generation in an event's metadata. */
 final class GenerationMetadata {
 
   private static final String FIELD = "eventGeneration";
@@ -19,7 +19,7 @@ final class GenerationMetadata {
 
   private GenerationMetadata() {}
 
-  /** The first generation is not written: most events need no metadata for it. */
+  /** Omits generation 1, so that most events need no metadata. */
   static Bytes write(int generation, Map<String, String> metadata) {
     if (metadata.containsKey(FIELD)) {
       throw new IllegalArgumentException("the metadata '" + FIELD + "' is the event type's own");
@@ -43,7 +43,7 @@ final class GenerationMetadata {
     return Bytes.wrap(bytes.toByteArray());
   }
 
-  /** Metadata of other writers, whatever it is, means the first generation. */
+  /** Returns 1 if the metadata has no generation or is not JSON. */
   static int read(Bytes metadata) {
     if (metadata.isEmpty()) {
       return 1;

@@ -18,24 +18,23 @@ import io.varve.client.commands.EventSourceId;
 import java.util.Objects;
 
 /**
- * Events as JSON, by Jackson. Thread-safe.
+ * Serializes events as JSON with Jackson. Thread-safe.
  *
  * <ul>
- *   <li>A record is an object of its components. One that is missing is null, or an empty {@code
- *       Optional}; a missing primitive is an error. Properties the record does not have are
- *       ignored, unless one is a component in another spelling ({@code customer_id} for {@code
- *       customerId}), or no component has a value: those are errors.
- *   <li>A value is never changed to fit: a fraction for a whole number, more digits than a {@code
- *       double} or {@code float} holds, a number for a time or an enum, an empty text for a number,
- *       and a property that stands twice are errors.
- *   <li>Java time is ISO 8601 text; an offset or a zone is kept as written.
- *   <li>A {@code BigDecimal} is a number, read back exactly, its scale included. (Readers in other
- *       languages may hold it as a double.)
- *   <li>An empty {@code Optional} is left out.
- *   <li>Where a sealed type is declared, the object has a property {@code @type}: the class's
- *       {@link TypeName}, or its event type. It never depends on the name of a Java class, and a
- *       permitted class without such a name is an error.
- *   <li>An {@link EventSourceId} is text.
+ *   <li>A record maps to an object. A missing component is null or an empty {@code Optional}; a
+ *       missing primitive is an error. Unknown properties are ignored, except that it is an error
+ *       if one is a differently spelled component ({@code customer_id} for {@code customerId}) or
+ *       if no component has a value.
+ *   <li>Lossy input is an error: a fraction for an integer, more digits than a {@code double} or
+ *       {@code float} holds, a number for a time or enum, an empty string for a number, or a
+ *       duplicate property.
+ *   <li>Dates and times are ISO 8601 strings that keep their offset or zone.
+ *   <li>A {@code BigDecimal} is a number that round-trips exactly, including its scale. Readers in
+ *       other languages may parse it as a double.
+ *   <li>An empty {@code Optional} is omitted.
+ *   <li>A value declared as a sealed type has a property {@code @type} with its class's {@link
+ *       TypeName} or event type. A permitted class without such an annotation is an error.
+ *   <li>An {@link EventSourceId} is a string.
  * </ul>
  */
 public final class JsonEventSerializer implements EventSerializer {
@@ -44,7 +43,7 @@ public final class JsonEventSerializer implements EventSerializer {
 
   private final ObjectMapper mapper;
 
-  /** Made when it is first asked for: a mapper is slow to make. */
+  /** Initialized lazily, because creating a mapper is slow. */
   private static final class Lenient {
     static final JsonEventSerializer INSTANCE =
         new JsonEventSerializer(mapper(JsonMapper.builder()));
@@ -60,18 +59,18 @@ public final class JsonEventSerializer implements EventSerializer {
   }
 
   /**
-   * A serializer that writes as {@link #standard()} does, and reads with Jackson's own tolerance:
-   * it cuts off fractions, and leaves components null whose properties are spelled otherwise.
+   * Returns a serializer that writes like {@link #standard()} but reads with Jackson's default
+   * coercions: it truncates fractions and leaves differently spelled components null.
    */
   public static JsonEventSerializer lenient() {
     return Lenient.INSTANCE;
   }
 
   /**
-   * A serializer that uses an application's own mapper; it decides everything. Start from {@link
-   * #standardMapper()} to change only some of it.
+   * Returns a serializer that uses the given mapper as is. Start from {@link #standardMapper()} to
+   * keep the other defaults.
    *
-   * @param mapper must not be configured any more
+   * @param mapper must not be reconfigured afterwards
    */
   public static JsonEventSerializer using(ObjectMapper mapper) {
     return new JsonEventSerializer(Objects.requireNonNull(mapper, "mapper"));
@@ -87,7 +86,7 @@ public final class JsonEventSerializer implements EventSerializer {
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            // Otherwise a LocalDate is cut out of a time, and a LocalDateTime loses its Z.
+            // Otherwise a timestamp is truncated to a LocalDate, and a LocalDateTime loses its Z.
             .defaultLeniency(false));
   }
 
@@ -105,7 +104,7 @@ public final class JsonEventSerializer implements EventSerializer {
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            // Also in between, where Jackson does not know yet that a decimal is asked for.
+            // Keeps precision where Jackson buffers a number before it knows the target type.
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .defaultPropertyInclusion(
                 JsonInclude.Value.construct(

@@ -3,15 +3,14 @@ package io.varve.client.serialization;
 import io.varve.client.Event;
 
 /**
- * An event of a type that this program knows, in a generation newer than the newest it knows: a
- * newer program has written it. Deciding or computing without it would be wrong, so whoever needs
- * it stops here. Deploy the newer program, or say how such events are read ({@link
- * EventTypes.Builder#readNewer}).
+ * An event has a newer generation than any that this program has registered for its type. Skipping
+ * it would give wrong decisions or state, so processing stops. Deploy the newer program, or
+ * register a reader with {@link EventTypes.Builder#readNewer}.
  */
 public final class NewerEventException extends EventSerializationException {
   private static final long serialVersionUID = 1L;
 
-  /** How the tag begins by which a gateway names the user who wrote an event. */
+  /** The prefix of the tag in which a gateway records an event's user. */
   private static final String USER_TAG = "_varve/user:";
 
   private final String type;

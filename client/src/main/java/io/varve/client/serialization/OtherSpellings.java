@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * Refuses an unknown property where ignoring it would lose what the class asks for: it is a known
- * one in another spelling, or none of a record's components was found.
+ * Rejects an unknown property if ignoring it would lose data: it is a different spelling of a known
+ * one, or none of the record's components was found.
  */
 final class OtherSpellings extends DeserializationProblemHandler {
 

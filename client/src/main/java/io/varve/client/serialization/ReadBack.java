@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares an event object with what its JSON is read as. {@code equals} would not do: arrays and
- * many classes have none, and a 5 in a {@code Map<String, Object>} is the same in any number type.
+ * Compares an event object with its JSON round trip. {@code equals} is unsuitable: arrays and many
+ * classes lack it, and numbers in a {@code Map<String, Object>} may change type.
  */
 final class ReadBack {
 
-  /** Whether a class says by Jackson's annotations how it is written, and so what may be lost. */
+  /** Whether a class has Jackson annotations, which may drop data on purpose. */
   private static final ClassValue<Boolean> ANNOTATED =
       new ClassValue<>() {
         @Override

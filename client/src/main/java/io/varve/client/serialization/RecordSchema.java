@@ -34,10 +34,10 @@ final class RecordSchema {
 
   private static final String TYPE_PROPERTY = SealedTypeIntrospector.PROPERTY;
 
-  /** Generic records can nest without end, and never come back to the same type. */
+  /** Generic records can nest infinitely without repeating a type. */
   private static final int MOST_DEPTH = 30;
 
-  /** With these, the JSON of a value does not follow from its type. */
+  /** Annotations that make a value's JSON form impossible to derive from its type. */
   private static final List<Class<? extends Annotation>> RESHAPING =
       List.of(
           JsonSerialize.class,
@@ -50,7 +50,7 @@ final class RecordSchema {
   private final ObjectMapper mapper = JsonEventSerializer.standardMapper();
   private final SerializationConfig config = mapper.getSerializationConfig();
 
-  /** The schemas of the types that enclose the one at hand. One that comes again refers to them. */
+  /** The schemas of the enclosing types, which recursive types refer to. */
   private final Map<JavaType, ObjectNode> enclosing = new HashMap<>();
 
   private int anchors;
@@ -63,9 +63,9 @@ final class RecordSchema {
   }
 
   /**
-   * The schema of a type's values, without null.
+   * Returns the schema of a type's non-null values.
    *
-   * @param where the component, for people
+   * @param where the component path, for error messages
    */
   private ObjectNode schema(JavaType type, String where) {
     Class<?> raw = type.getRawClass();
@@ -148,7 +148,10 @@ final class RecordSchema {
     required.forEach(schema.putArray("required")::add);
   }
 
-  /** With {@code if}, not {@code oneOf}: so a refusal points into the class that was meant. */
+  /**
+   * Uses {@code if} rather than {@code oneOf}, so that a violation points into the intended
+   * subtype.
+   */
   private void addAlternatives(ObjectNode schema, BeanDescription description, String where) {
     schema.put("type", "object").putArray("required").add(TYPE_PROPERTY);
     ArrayNode names = schema.putObject("properties").putObject(TYPE_PROPERTY).putArray("enum");

@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/** The schemas of the types that the standard serializer writes as one text, number or truth. */
+/** The schemas of types that the standard serializer writes as a string, number or boolean. */
 final class ScalarSchemas {
 
   private static final String DATE = "[+-]?\\d{4,10}-\\d\\d-\\d\\d";
   private static final String TIME = "\\d\\d:\\d\\d(:\\d\\d(\\.\\d+)?)?";
   private static final String OFFSET = "(Z|[+-]\\d\\d:\\d\\d(:\\d\\d)?)";
 
-  /** As patterns, since the keyword {@code format} refuses nothing. */
+  /** Patterns are needed because the keyword {@code format} is not enforced. */
   private static final Map<Class<?>, String> PATTERNS =
       Map.of(
           UUID.class, "[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}",
@@ -60,7 +60,7 @@ final class ScalarSchemas {
 
   private ScalarSchemas() {}
 
-  /** Empty for any other type. */
+  /** Returns empty for a non-scalar type. */
   static Optional<ObjectNode> of(Class<?> declared) {
     Class<?> type = declared.isPrimitive() ? ClassUtil.wrapperType(declared) : declared;
     Long largest = LARGEST.get(type);

@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets Jackson tell the permitted classes of a sealed type apart by stable names. Asked second:
- * Jackson's own annotations on a type win.
+ * Gives the permitted classes of a sealed type stable Jackson type ids. Jackson's own annotations
+ * take precedence.
  */
 final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   private static final long serialVersionUID = 1L;
@@ -62,7 +62,7 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     return nameOf(type.getRawType());
   }
 
-  /** An enum whose constants have bodies is sealed too, and is one type all the same. */
+  /** An enum whose constants have bodies is sealed too, but counts as a single type. */
   private static boolean hasSubtypes(Class<?> type) {
     return type.isSealed() && !type.isEnum();
   }

@@ -1,8 +1,7 @@
 /**
- * Events as objects: which class stands for which event type ({@link
- * io.varve.client.serialization.EventTypes}), how an object becomes a payload ({@link
- * io.varve.client.serialization.EventSerializer}, JSON unless told otherwise), and both together
- * ({@link io.varve.client.serialization.EventCodec}).
+ * Events as objects: {@link io.varve.client.serialization.EventTypes} maps classes to event types,
+ * {@link io.varve.client.serialization.EventSerializer} converts payloads (JSON by default), and
+ * {@link io.varve.client.serialization.EventCodec} combines the two.
  */
 @NullMarked
 package io.varve.client.serialization;

@@ -3,20 +3,19 @@ package io.varve.client.text;
 import java.util.HexFormat;
 
 /**
- * Escapes the characters with which text could steer a terminal or forge a line of a log: controls,
- * line separators, and those that reverse the direction of writing. They are written as JSON writes
- * them, so a line of JSON keeps its meaning. Thread-safe.
+ * Escapes control characters, line separators and bidirectional controls, to prevent terminal and
+ * log injection. Uses JSON escapes, so a line of JSON keeps its meaning. Thread-safe.
  */
 public final class Printable {
 
   private Printable() {}
 
-  /** The text on one line. */
+  /** Escapes the text to a single line. */
   public static String line(String text) {
     return escape(text, "");
   }
 
-  /** The text with its line feeds and tabs. */
+  /** Escapes the text, keeping line feeds and tabs. */
   public static String lines(String text) {
     return escape(text, "\n\t");
   }

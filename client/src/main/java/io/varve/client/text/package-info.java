@@ -1,4 +1,4 @@
-/** Showing text that others wrote. For Varve's own programs; not part of the client's API. */
+/** Safe display of untrusted text. Internal: not part of the client's API. */
 @NullMarked
 package io.varve.client.text;
 
