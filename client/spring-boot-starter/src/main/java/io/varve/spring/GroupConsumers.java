@@ -107,7 +107,10 @@ final class GroupConsumers implements SmartLifecycle {
                 });
   }
 
-  /** The application's own, which knows older generations; else JSON of the handlers' classes. */
+  /**
+   * Prefers the application's beans, which know older generations, to JSON of the handlers'
+   * classes.
+   */
   private EventCodec codec(List<HandlerMethod> methods) {
     Supplier<EventTypes> ofHandlers =
         () ->
@@ -123,7 +126,7 @@ final class GroupConsumers implements SmartLifecycle {
                     beans.getBeanProvider(EventTypes.class).getIfAvailable(ofHandlers)));
   }
 
-  /** Why consumers have ended by a failure, by their groups. */
+  /** The errors of failed consumers, by group. */
   Map<String, String> ended() {
     return new TreeMap<>(ended);
   }

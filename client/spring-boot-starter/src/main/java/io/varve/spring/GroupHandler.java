@@ -9,12 +9,12 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Makes a bean's method a handler of a consumer group. All handlers of one group share one
- * consumer, which runs while the application does; {@code varve.groups.NAME} has its settings.
+ * Marks a bean method as a handler of a consumer group. A group's handlers share one consumer,
+ * which runs for the application's lifetime and is configured under {@code varve.groups.NAME}.
  *
- * <p>The method takes an event's class, or {@link ErasureNotice}, and may take {@link Delivered}
- * after it. One that takes only {@link Delivered} gets all events without another handler. It
- * returns nothing: returning acknowledges the event, throwing refuses it.
+ * <p>The method takes an event object or an {@link ErasureNotice}, optionally followed by {@link
+ * Delivered}. A method that takes only {@link Delivered} receives all events without another
+ * handler. It must return {@code void}: returning acknowledges the event, throwing refuses it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

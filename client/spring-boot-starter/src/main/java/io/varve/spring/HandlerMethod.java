@@ -19,9 +19,9 @@ import org.springframework.util.ReflectionUtils;
 /** A method with {@link GroupHandler}, and its bean. */
 record HandlerMethod(String group, Object bean, Method method) {
   /**
-   * Finds all of an application.
+   * Finds the application's handler methods.
    *
-   * @throws IllegalStateException if one cannot be a handler
+   * @throws IllegalStateException if one has an invalid signature
    */
   static List<HandlerMethod> of(ConfigurableListableBeanFactory beans) {
     List<HandlerMethod> found = new ArrayList<>();
@@ -58,7 +58,7 @@ record HandlerMethod(String group, Object bean, Method method) {
     }
   }
 
-  /** The class of the events that it takes; empty if it takes none by its class. */
+  /** The event class that the method takes; empty for raw and erasure handlers. */
   Optional<Class<?>> eventClass() {
     Class<?> first = method.getParameterTypes()[0];
     return first == Delivered.class || first == ErasureNotice.class

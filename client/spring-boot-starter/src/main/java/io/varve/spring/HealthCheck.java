@@ -14,12 +14,11 @@ import java.util.concurrent.TimeoutException;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
- * What the health indicators of both Spring Boots tell: whether a majority of the cluster answers,
- * and whether projections or consumers of groups have ended.
+ * The health check shared by Spring Boot 3 and 4: whether a majority of the cluster responds, and
+ * whether projections or group consumers have failed.
  */
 final class HealthCheck {
 
-  /** The answer, if the cluster has given one. */
   record Result(boolean up, Map<String, Object> details) {}
 
   private final VarveClient client;
@@ -36,9 +35,9 @@ final class HealthCheck {
   }
 
   /**
-   * Asks the cluster.
+   * Runs the check.
    *
-   * @throws Exception if there is no answer in time, saying why
+   * @throws Exception if the cluster read fails or times out
    */
   Result ask() throws Exception {
     Head head = head();

@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** One client for the application, by its properties, connected while the application starts. */
+/** Creates the application's client from its properties and connects it at startup. */
 @AutoConfiguration
 @EnableConfigurationProperties(VarveProperties.class)
 public class VarveAutoConfiguration {
@@ -24,7 +24,7 @@ public class VarveAutoConfiguration {
     return builder.build();
   }
 
-  /** For the application's own client too. */
+  /** Also applies to an application-defined client. */
   @Bean
   @ConditionalOnSingleCandidate(VarveClient.class)
   VarveWarmUp varveWarmUp(VarveClient client, VarveProperties properties) {

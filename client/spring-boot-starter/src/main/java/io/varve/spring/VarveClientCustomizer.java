@@ -3,8 +3,8 @@ package io.varve.spring;
 import io.varve.client.VarveClient;
 
 /**
- * Sets what no property does. Beans of this type are called, in their order, after the properties
- * were applied and before the client is built.
+ * Customizes client settings that have no property. These beans are called in order, after the
+ * properties are applied and before the client is built.
  */
 @FunctionalInterface
 public interface VarveClientCustomizer {

@@ -12,7 +12,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** The client's health, as Spring Boot 4 asks for it. */
+/** Registers the health indicator for Spring Boot 4. */
 @AutoConfiguration(after = VarveAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnSingleCandidate(VarveClient.class)

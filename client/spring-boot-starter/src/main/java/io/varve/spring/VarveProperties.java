@@ -15,15 +15,15 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties under {@code varve}.
  *
- * @param target Nodes of the cluster, HOST:PORT each. Name all of them: the client then starts
- *     while some are down. Default: those of 'varve demo'.
- * @param token Sent with every call as 'authorization: Bearer TOKEN'.
- * @param logIdentity The log to insist on. Default: that of the first answer.
+ * @param target Node addresses, each HOST:PORT. List all nodes so that the client can start while
+ *     some are down. Default: those of 'varve demo'.
+ * @param token Access token, sent with every call as 'authorization: Bearer TOKEN'.
+ * @param logIdentity Required log identity. Default: that of the first response.
  * @param deadline How long a call may take, retries included.
  * @param connectTimeout How long connecting to one node may take.
- * @param learnAddresses Whether to go to nodes under the addresses that the cluster names.
- * @param tls How connections are encrypted.
- * @param warmUp Connecting while the application starts.
+ * @param learnAddresses Whether to connect to the node addresses that the cluster advertises.
+ * @param tls TLS settings.
+ * @param warmUp Connecting at startup.
  * @param health The health indicator.
  */
 @ConfigurationProperties("varve")
@@ -39,11 +39,11 @@ public record VarveProperties(
     @DefaultValue Health health) {
 
   /**
-   * How connections are encrypted. Files are PEM.
+   * TLS settings. Files are in PEM format.
    *
-   * @param enabled Whether they are. Naming a file enables it too.
-   * @param trustedCertificates Authorities to trust. Default: those of the JVM.
-   * @param certificateChain This client's certificate, for servers that ask for one.
+   * @param enabled Whether to use TLS. Setting any file also enables it.
+   * @param trustedCertificates Trusted CA certificates. Default: the JVM's trust store.
+   * @param certificateChain Client certificate, for mutual TLS.
    * @param privateKey The certificate's private key, PKCS #8.
    */
   public record Tls(
@@ -68,10 +68,10 @@ public record VarveProperties(
   }
 
   /**
-   * Connecting while the application starts, before it takes requests.
+   * Connecting at startup, before the application accepts requests.
    *
-   * @param timeout How long the start waits for the cluster. 0 = connect at the first use.
-   * @param required Whether the start fails if the cluster has not answered by then.
+   * @param timeout How long startup waits for the cluster. 0 = connect on first use.
+   * @param required Whether startup fails if the cluster has not responded by then.
    */
   public record WarmUp(
       @DefaultValue("5s") Duration timeout, @DefaultValue("false") boolean required) {}
@@ -79,15 +79,15 @@ public record VarveProperties(
   /**
    * The health indicator.
    *
-   * @param timeout How long the cluster may take to answer before it counts as down.
-   * @param projections Whether it is down while a projection of the client has ended by a failure.
+   * @param timeout How long the cluster may take to respond before it counts as down.
+   * @param projections Whether a failed projection of the client makes the status DOWN.
    */
   public record Health(
       @DefaultValue("2s") Duration timeout, @DefaultValue("true") boolean projections) {
     @ConstructorBinding
     public Health {}
 
-    /** One that looks at projections. */
+    /** Creates settings with {@code projections} enabled. */
     public Health(Duration timeout) {
       this(timeout, true);
     }

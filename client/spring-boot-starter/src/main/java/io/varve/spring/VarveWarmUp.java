@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Connects while the application starts, so that its first request waits for no connection. Starts
- * before web servers and whatever else has the default phase.
+ * Connects at startup, so that the first request is not delayed. Starts before web servers and
+ * other beans in the default phase.
  */
 final class VarveWarmUp implements SmartLifecycle {
 
@@ -68,7 +68,7 @@ final class VarveWarmUp implements SmartLifecycle {
     return running;
   }
 
-  /** Lower ones start first; Spring's own are near the highest there is. */
+  /** Lower phases start first; Spring's own are near the maximum. */
   @Override
   public int getPhase() {
     return 0;

@@ -1,4 +1,7 @@
-/** Spring Boot's starter: a {@link io.varve.client.VarveClient} by {@code varve.*} properties. */
+/**
+ * The Spring Boot starter: configures a {@link io.varve.client.VarveClient} from {@code varve.*}
+ * properties.
+ */
 @NullMarked
 package io.varve.spring;
 

@@ -16,10 +16,10 @@ public final class AwaitGroup {
   private AwaitGroup() {}
 
   /**
-   * Waits until a group of a client's log has acknowledged all events, those that its handlers
-   * append meanwhile too.
+   * Waits until the group has acknowledged all events, including those that its handlers append
+   * meanwhile.
    *
-   * @throws AssertionError as soon as a source is parked, with its error; or after 60 s
+   * @throws AssertionError as soon as a source is parked, with its error, or after 60 s
    */
   public static void done(VarveClient client, String group) {
     GroupStatus status =
@@ -32,8 +32,8 @@ public final class AwaitGroup {
   /**
    * Waits until all events are acknowledged or parked. The group need not exist yet.
    *
-   * @return how the group stands then
-   * @throws AssertionError after the limit, saying how it stands
+   * @return the group's final status
+   * @throws AssertionError on timeout, with the last status
    */
   public static GroupStatus idle(Groups groups, String group, Duration limit) {
     return await(groups, group, AwaitGroup::isIdle, limit);

@@ -5,19 +5,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes nodes while the next test runs: stopping one takes Raft a second, of which none is work.
- * Thread-safe.
+ * Closes nodes in the background while the next test runs, because Raft idles for a second when
+ * stopping. Thread-safe.
  */
 final class Closer implements VarveExtension.Closed {
 
   private static final Logger LOG = LoggerFactory.getLogger(Closer.class);
 
-  /** How many may be on their way out at once; each still holds its memory. */
+  /** Bounded because a closing node still holds its memory. */
   private static final int MAX_CLOSING = 4;
 
   private final Semaphore slots = new Semaphore(MAX_CLOSING);
 
-  /** Closes a node soon. Waits as long as too many others are being closed. */
+  /** Closes a node in the background. Blocks while too many others are closing. */
   void closeSoon(EmbeddedVarve varve) {
     slots.acquireUninterruptibly();
     Thread closing =

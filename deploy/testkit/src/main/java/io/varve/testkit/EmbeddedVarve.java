@@ -24,13 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One whole node in this process: a real Raft log and a real store in a temporary directory, served
- * over gRPC on a free port of the loopback address. It decides as a cluster of three does; what it
- * lacks is other nodes. For tests.
+ * An in-process single-node cluster for tests. It has a real Raft log and store in a temporary
+ * directory, serves gRPC on a free loopback port, and decides appends exactly as a three-node
+ * cluster does.
  *
- * <p>The first start in a process takes some two seconds, further ones 0.1 to 0.2 s; closing one
- * takes a second. Beside the heap, each holds up to 24 MiB for its store and some threads. Its
- * recorded times come from the system's clock. Thread-safe.
+ * <p>The first start in a process takes about two seconds, later ones 0.1 to 0.2 s; closing takes a
+ * second. Each instance uses some threads and up to 24 MiB off-heap for its store. Recorded times
+ * come from the system clock. Thread-safe.
  */
 public final class EmbeddedVarve implements AutoCloseable {
 
@@ -45,12 +45,12 @@ public final class EmbeddedVarve implements AutoCloseable {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final long POLL_MILLIS = 5;
 
-  /** Tests run on slow and busy machines: they are to fail for what is wrong, not for that. */
+  /** Generous, so that tests do not fail merely because the machine is slow. */
   private static final Duration CLIENT_DEADLINE = Duration.ofSeconds(60);
 
   private static final int MIB = 1 << 20;
 
-  /** A node alone waits for nobody: it may elect itself soon, and never loses its followers. */
+  /** A single node has no peers to wait for or lose, so its election timeout can be short. */
   private static final RaftTuning TUNING =
       RaftTuning.defaults()
           .withElectionTimeout(Duration.ofMillis(60), Duration.ofMillis(120))
@@ -74,11 +74,11 @@ public final class EmbeddedVarve implements AutoCloseable {
   }
 
   /**
-   * Starts a node with an empty log, and waits until it can be used.
+   * Starts a node with an empty log and waits until it is ready.
    *
-   * @throws IllegalStateException if it cannot be used within 60 s; or if the current thread is
-   *     interrupted, whose flag stays set
-   * @throws UncheckedIOException if there is no temporary directory to be had
+   * @throws IllegalStateException if it is not ready within 60 s, or the thread is interrupted (the
+   *     flag stays set)
+   * @throws UncheckedIOException if the temporary directory cannot be created
    */
   public static EmbeddedVarve start() {
     long begin = System.nanoTime();
@@ -136,10 +136,9 @@ public final class EmbeddedVarve implements AutoCloseable {
   }
 
   /**
-   * A client of the node, with a deadline of 60 s. The same one at every call; it is closed with
-   * the node.
+   * Returns the node's shared client, which has a deadline of 60 s and is closed with the node.
    *
-   * @throws IllegalStateException if this was closed
+   * @throws IllegalStateException if the node is closed
    */
   public synchronized VarveClient client() {
     requireOpen();
@@ -150,23 +149,23 @@ public final class EmbeddedVarve implements AutoCloseable {
   }
 
   /**
-   * Starts a further client of the node, with a deadline of 60 s unless told otherwise. The caller
-   * closes it.
+   * Returns a builder for another client, with a default deadline of 60 s. The caller must close
+   * that client.
    */
   public VarveClient.Builder clientBuilder() {
     return VarveClient.builder().target(target()).deadline(CLIENT_DEADLINE);
   }
 
   /**
-   * Stops the node and starts it again on its data, at the same address: what a client sees of a
-   * node that is restarted. Everything acknowledged is still there. Waits until it can be used.
+   * Restarts the node with the same data and address, and waits until it is ready. All acknowledged
+   * appends survive.
    *
-   * @throws IllegalStateException if this was closed, or the node cannot be used within 60 s
+   * @throws IllegalStateException if the node is closed, or is not ready within 60 s
    */
   public synchronized void restart() {
     requireOpen();
     node.close();
-    // A closed socket lives on for a moment in a program that another thread is starting.
+    // A child process that another thread is spawning can briefly keep a closed socket open.
     int peerPort = HostAndPort.parse(config.members().get(0).peerAddress()).port();
     await(() -> FreePorts.isFree(config.listen().port()) && FreePorts.isFree(peerPort));
     node = VarveNode.start(config, this::halt);
@@ -185,7 +184,6 @@ public final class EmbeddedVarve implements AutoCloseable {
     delete(directory);
   }
 
-  /** Where its data lies. */
   Path directory() {
     return directory;
   }
@@ -196,7 +194,7 @@ public final class EmbeddedVarve implements AutoCloseable {
     }
   }
 
-  /** What would end a server's process must not end that of somebody's tests. */
+  /** Records a fatal error instead of halting the test JVM. */
   private void halt(String why, Throwable cause) {
     LOG.error("The embedded node stopped working: {}", why, cause);
     halted.set(why + ": " + cause);
@@ -233,7 +231,7 @@ public final class EmbeddedVarve implements AutoCloseable {
     }
   }
 
-  /** It listens but cannot be used: another port would not help. */
+  /** The node bound its ports but did not become ready, so other ports would not help. */
   private static final class NotReadyException extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

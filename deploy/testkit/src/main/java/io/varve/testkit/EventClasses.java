@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** The event classes an example knows: the application's codec's, or those that occur in it. */
+/**
+ * The event classes of a specification: those of the application's codec, or else those it
+ * mentions.
+ */
 final class EventClasses {
 
   private final Optional<EventCodec> given;
@@ -27,14 +30,13 @@ final class EventClasses {
     this.classes = classes;
   }
 
-  /** None, or those of the application's codec. */
   static EventClasses of(Optional<EventCodec> codec) {
     return new EventClasses(codec, Set.of());
   }
 
   /**
-   * These, and those of what an example names: events, and commands for what their {@code handle()}
-   * declares to return.
+   * Returns a copy with the classes of these events and the declared return types of these commands
+   * added.
    */
   EventClasses with(Iterable<?> named) {
     Set<Class<?>> all = new LinkedHashSet<>(classes);
@@ -42,7 +44,7 @@ final class EventClasses {
     return new EventClasses(given, all);
   }
 
-  /** These, and those that a command declares to return; none, if it is no command at all. */
+  /** Adds a command's declared return types; ignores an object that is not a command. */
   EventClasses withCommand(Object command) {
     return command.getClass().isAnnotationPresent(Command.class) ? with(List.of(command)) : this;
   }

@@ -10,9 +10,9 @@ import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of the loopback address for servers in tests: below those that systems hand out for
- * outgoing connections, and in blocks that are this process's as long as it lives, whatever tests
- * run beside it. A server that is stopped and started again finds its port still free. Thread-safe.
+ * Allocates loopback ports for test servers. The ports are below the ephemeral range, in blocks
+ * that this process reserves for its lifetime against concurrent test runs, so a restarted server
+ * finds its port still free. Thread-safe.
  */
 public final class FreePorts {
 
@@ -20,12 +20,10 @@ public final class FreePorts {
   private static final int BLOCK = 100;
   private static final int BLOCKS = 80;
 
-  /**
-   * Blocks that one process keeps: a long series of tests gets the ports of its beginning again.
-   */
+  /** The maximum number of blocks per process; a long test run reuses its earliest ports. */
   private static final int MOST = 10;
 
-  /** Each listens at the first port of a block, which keeps it from other processes. */
+  /** Each socket reserves a block by listening on its first port. */
   private static final Deque<ServerSocket> GUARDS = new ArrayDeque<>();
 
   private static int next;
@@ -34,10 +32,9 @@ public final class FreePorts {
   private FreePorts() {}
 
   /**
-   * A port, 12,001 to 19,999, that nobody listens at. None is given a second time before some 1,000
-   * others were.
+   * Returns a free port from 12,001 to 19,999. A port is reused only after about 1,000 others.
    *
-   * @throws IllegalStateException if there is none
+   * @throws IllegalStateException if no port is free
    */
   public static synchronized int next() {
     for (int attempt = 0; attempt < MOST * BLOCK; attempt++) {
@@ -61,15 +58,15 @@ public final class FreePorts {
       try {
         return listen(LOWEST + (first + i) % BLOCKS * BLOCK);
       } catch (IOException taken) {
-        // Another one.
+        // Try the next block.
       }
     }
     throw new IllegalStateException("all " + BLOCKS + " blocks of ports are taken");
   }
 
   /**
-   * The probe does not listen: a program that another thread starts meanwhile inherits it for a
-   * moment, and a listening socket would keep the server from its port for that long.
+   * Binds without listening: a child process that another thread spawns briefly inherits the
+   * socket, and a listening one would block the server's bind.
    */
   static boolean isFree(int port) {
     try (Socket probe = new Socket()) {

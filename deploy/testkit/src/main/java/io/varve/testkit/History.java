@@ -13,7 +13,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lets happen what an example says has happened. */
+/** Applies a specification's given events and commands to the log. */
 final class History {
 
   private final VarveClient client;
@@ -22,15 +22,15 @@ final class History {
 
   History(VarveClient client, EventCodec codec) {
     this.client = client;
-    // What has happened may be another program's doing, and more than this one can read.
+    // Given events may come from another program and need not be decodable by this one.
     this.codec = codec.lenient();
     this.commands = Commands.builder(client).codec(codec).build();
   }
 
   /**
-   * Appends an event, or executes a command.
+   * Appends an event or executes a command.
    *
-   * @param when for the error: given, or meanwhile
+   * @param when "given" or "meanwhile", for error messages
    */
   void happens(String when, Object what) {
     try {

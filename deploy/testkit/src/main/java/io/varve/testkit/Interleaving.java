@@ -7,7 +7,7 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** A client before whose first append something else happens. */
+/** Wraps a client to run a callback before its first append. */
 final class Interleaving {
 
   private final VarveClient client;
@@ -25,7 +25,7 @@ final class Interleaving {
             Interleaving.class.getClassLoader(), new Class<?>[] {VarveClient.class}, this::invoke);
   }
 
-  /** Whether there was an append to happen before. */
+  /** Whether the callback has run. */
   boolean happened() {
     return happened.get();
   }

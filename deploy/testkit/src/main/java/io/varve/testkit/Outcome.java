@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.opentest4j.AssertionFailedError;
 
 /**
- * What became of a command that a {@link Specification} executed. Every method that begins with
- * {@code then} fails with an {@link AssertionError} that tells what happened instead.
+ * The outcome of a command that a {@link Specification} executed. Each {@code then…} method throws
+ * an {@link AssertionError} with the actual outcome if it does not match.
  */
 public final class Outcome {
 
@@ -40,12 +40,12 @@ public final class Outcome {
   }
 
   /**
-   * These events landed, in this order, and no others. Compares what the log holds, read back, with
-   * what is expected, by {@code equals}.
+   * Asserts that exactly these events landed, in this order. They are read back from the log and
+   * compared with {@code equals}.
    *
-   * @param expected objects of event classes; as {@link EventForEventSourceId} where the event
-   *     source is to be compared too
-   * @return the events as the log holds them, to look at their labels
+   * @param expected event objects; wrap one in {@link EventForEventSourceId} to compare its source
+   *     too
+   * @return the raw events, for checking their labels
    */
   public List<Event> thenEvents(Object... expected) {
     List<Object> wanted = List.of(expected);
@@ -67,22 +67,22 @@ public final class Outcome {
     return landed;
   }
 
-  /** The command was executed, and appended nothing, without deciding against. */
+  /** Asserts that the command succeeded without appending anything. */
   public void thenNothing() {
     thenEvents();
   }
 
   /**
-   * The log refused the append: a check of the command failed.
+   * Asserts that a concurrency check of the command failed.
    *
-   * @return what was checked, expected and found
+   * @return the violation
    */
   public CommandResult.ConcurrencyViolation thenViolation() {
     return expect(CommandResult.ConcurrencyViolation.class, "a concurrency violation", "");
   }
 
   /**
-   * The command decided against.
+   * Asserts that the command was rejected.
    *
    * @return the rejection
    */
@@ -90,7 +90,7 @@ public final class Outcome {
     return expect(CommandResult.Rejected.class, "a rejection", "").rejection();
   }
 
-  /** The command decided against, with a rejection of this class, which is returned. */
+  /** Asserts that the command was rejected with an instance of this class, and returns it. */
   public <R> R thenRejected(Class<R> type) {
     Rejection rejection = expect(CommandResult.Rejected.class, "a rejection", type).rejection();
     if (!type.isInstance(rejection)) {
@@ -102,7 +102,7 @@ public final class Outcome {
     return type.cast(rejection);
   }
 
-  /** The command decided against, with this rejection. */
+  /** Asserts that the command was rejected with an equal rejection. */
   public void thenRejected(Rejection expected) {
     Rejection rejection = expect(CommandResult.Rejected.class, "a rejection", expected).rejection();
     if (!rejection.equals(expected)) {
@@ -113,7 +113,7 @@ public final class Outcome {
     }
   }
 
-  /** Executing the command threw an exception of this class, which is returned. */
+  /** Asserts that the command threw an exception of this class, and returns it. */
   public <T extends Throwable> T thenFails(Class<T> type) {
     Throwable found =
         failure.orElseThrow(
@@ -125,9 +125,9 @@ public final class Outcome {
   }
 
   /**
-   * What the command machinery answered, for everything else one may want to know of it.
+   * Returns the command's result, for other assertions.
    *
-   * @throws AssertionError if it threw an exception
+   * @throws AssertionError if the command threw an exception
    */
   public CommandResult result() {
     return expect(CommandResult.class, "a result", "");
@@ -174,7 +174,7 @@ public final class Outcome {
     return new Sourced(event.source(), value(event, codec));
   }
 
-  /** The object, or what there is to show of an event whose class the example does not know. */
+  /** Returns the decoded object, or the type and payload if the class is unknown. */
   private static Object value(Event event, EventCodec codec) {
     DecodedEvent decoded = codec.decode(event);
     return decoded instanceof DecodedEvent.Known known

@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Says what a command does, by examples: given what has happened, when this command is executed,
- * then these events land, or the log refuses it, or it decides against.
+ * Tests commands in given-when-then style: given a history, when a command runs, then it appends
+ * certain events, conflicts or is rejected.
  *
  * <pre>{@code
  * specification
@@ -23,23 +23,22 @@ import java.util.Optional;
  *     .thenEvents(new MoneyWithdrawn(account, 40));
  * }</pre>
  *
- * <p>Nothing is simulated: the events are appended to an {@link EmbeddedVarve}, and the command is
- * executed by {@link Commands}. {@link Given#meanwhile} lets others write between the moment the
- * command has decided and the moment its events are appended.
+ * <p>Nothing is mocked: events are appended to an {@link EmbeddedVarve}, and {@link Commands}
+ * executes the command. {@link Given#meanwhile} injects concurrent writes between the command's
+ * decision and its append.
  *
- * <p>What may be given:
+ * <p>The history may contain:
  *
  * <ul>
- *   <li>an object of an event class: it is appended to the event source that its one component of
- *       type {@code EventSourceId} names, without labels;
- *   <li>{@link EventForEventSourceId}: the same with another event source;
- *   <li>a command ({@link Command}): it is executed, so its events carry the labels that it gives
- *       them. Scopes are about labels: give commands where a scope is to see something;
- *   <li>{@link NewEvent}: as it is.
+ *   <li>an event object, which is appended without labels to the source in its only {@code
+ *       EventSourceId} component;
+ *   <li>an {@link EventForEventSourceId}, to choose the source explicitly;
+ *   <li>a {@link Command}, which is executed, so that its events carry its labels. Scopes match
+ *       labels, so use commands for events that a scope must see;
+ *   <li>a {@link NewEvent}, which is appended unchanged.
  * </ul>
  *
- * <p>A test that {@link VarveTest} gives a specification has a log of its own, which is empty. Not
- * thread-safe.
+ * <p>A specification injected by {@link VarveTest} has its own empty log. Not thread-safe.
  */
 public final class Specification {
 
@@ -52,33 +51,33 @@ public final class Specification {
   }
 
   /**
-   * Specifications run by a client, of a log in which nothing else happens at the time. Events are
-   * JSON; their classes carry {@code @EventType} and are known from what is given and expected, and
-   * from what the {@code handle()} of the commands declares to return.
+   * Creates a specification on a client's log, which must have no other writers. Events are JSON.
+   * Their {@code @EventType} classes are discovered from the given and expected events and the
+   * declared return types of {@code handle()}.
    */
   public static Specification with(VarveClient client) {
     return new Specification(Objects.requireNonNull(client, "client"), Optional.empty());
   }
 
   /**
-   * The same, with the application's own serialization: needed for upcasters, other formats,
-   * classes that do not carry {@code @EventType}, and those that only an {@code Object} returned by
-   * {@code handle()} tells of.
+   * Returns a copy that uses the application's codec. It is needed for upcasters, other formats,
+   * classes without {@code @EventType}, and classes that {@code handle()} returns only as {@code
+   * Object}.
    */
   public Specification codec(EventCodec codec) {
     return new Specification(client, Optional.of(codec));
   }
 
   /**
-   * What has happened, in this order. Nothing, if nothing is named.
+   * Sets the history, which may be empty.
    *
-   * @param happened events and commands, see above
+   * @param happened events and commands in order, as described above
    */
   public Given given(Object... happened) {
     return new Given(List.of(happened), List.of());
   }
 
-  /** What has happened before the command, and what happens while it decides. */
+  /** The history before the command, and any concurrent writes. */
   public final class Given {
     private final List<Object> before;
     private final List<Object> meanwhile;
@@ -89,9 +88,8 @@ public final class Specification {
     }
 
     /**
-     * What others append after the command has decided and before its events are appended: the
-     * interleaving a concurrency check is there for. The example fails if the command appends
-     * nothing, because then there is no such moment.
+     * Adds writes that occur after the command has decided and before it appends, to test its
+     * concurrency check. The test fails if the command attempts no append.
      *
      * @param happens events and commands, as for {@link Specification#given}
      */
@@ -102,9 +100,9 @@ public final class Specification {
     }
 
     /**
-     * Lets all this happen and executes the command.
+     * Applies the history and executes the command.
      *
-     * @throws AssertionError if what is given cannot be appended
+     * @throws AssertionError if the history cannot be appended
      */
     public Outcome when(Object command) {
       Objects.requireNonNull(command, "command");
@@ -121,7 +119,7 @@ public final class Specification {
       try {
         result = Optional.of(commands.execute(command));
       } catch (AssertionError e) {
-        throw e; // of what happens meanwhile
+        throw e; // from the concurrent writes
       } catch (RuntimeException e) {
         failure = Optional.of(e);
       }

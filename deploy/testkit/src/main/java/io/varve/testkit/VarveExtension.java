@@ -19,18 +19,18 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 
 /**
- * Gives tests an {@link EmbeddedVarve}, a {@link VarveClient} and a {@link Specification} as
- * parameters: of test methods, {@code @BeforeEach}, {@code @AfterEach} and constructors, and with
- * one node per class also of {@code @BeforeAll} and {@code @AfterAll}.
+ * Injects {@link EmbeddedVarve}, {@link VarveClient} and {@link Specification} parameters into test
+ * methods, {@code @BeforeEach}, {@code @AfterEach} and constructors; with one node per class, also
+ * into {@code @BeforeAll} and {@code @AfterAll}.
  *
- * <p>A node is started when first asked for. It belongs to a top-level test class, its
- * {@code @Nested} classes included, and is closed after it. A test gets an empty log of its own
- * with {@link VarveTest#freshLogPerTest}, and where its method takes a {@link Specification}: on a
- * node that all such tests share, or, if it takes the {@link EmbeddedVarve}, on a node of its own.
- * Tests that run in parallel may share a node.
+ * <p>A node starts on first use, is shared by a top-level test class and its {@code @Nested}
+ * classes, and is closed after them. A test gets its own empty log if {@link
+ * VarveTest#freshLogPerTest} is set or it takes a {@link Specification}. All such logs share one
+ * node, unless the test takes the {@link EmbeddedVarve} and so gets its own. Parallel tests may
+ * share a node.
  *
- * <p>Used through {@link VarveTest}, or registered by {@code @ExtendWith}, which means one node per
- * class. Needs JUnit Jupiter 5.12 or newer.
+ * <p>Enable it with {@link VarveTest}, or with {@code @ExtendWith} for one node per class. Requires
+ * JUnit Jupiter 5.12 or newer.
  */
 public final class VarveExtension implements ParameterResolver {
 
@@ -49,7 +49,9 @@ public final class VarveExtension implements ParameterResolver {
   /** For JUnit. */
   public VarveExtension() {}
 
-  /** Constructors of test classes belong to their test where there is one instance per test. */
+  /**
+   * With one test instance per method, resolves constructor parameters in that method's context.
+   */
   @Override
   public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
     return ExtensionContextScope.TEST_METHOD;
@@ -75,7 +77,7 @@ public final class VarveExtension implements ParameterResolver {
     return PARAMETERS.get(type).apply(node(context, fresh));
   }
 
-  /** Who has the node itself may restart it, or make clients of its default log. */
+  /** A test that takes the node needs its own, since it may restart it or use its default log. */
   private static boolean takesNode(ExtensionContext context) {
     List<Executable> asking = new ArrayList<>(List.of(context.getRequiredTestMethod()));
     for (Class<?> type = context.getRequiredTestClass();
@@ -125,8 +127,8 @@ public final class VarveExtension implements ParameterResolver {
   }
 
   private static EmbeddedVarve node(ExtensionContext context, boolean fresh) {
-    // JUnit closes what lies in a context's store with the context. A store also shows what lies in
-    // those of the contexts around it: hence two keys.
+    // JUnit closes a store's values with its context. Lookups also see the stores of enclosing
+    // contexts, hence two keys.
     return fresh
         ? context
             .getStore(NAMESPACE)
@@ -145,7 +147,7 @@ public final class VarveExtension implements ParameterResolver {
         .getOrComputeIfAbsent("closer", key -> new Closer(), Closer.class);
   }
 
-  /** What JUnit closes with the context it lies in: before 5.13 only what has its own interface. */
+  /** A store value that JUnit closes. Before 5.13, it closes only a {@code CloseableResource}. */
   @SuppressWarnings("deprecation")
   interface Closed extends ExtensionContext.Store.CloseableResource, AutoCloseable {
     @Override
@@ -195,12 +197,11 @@ public final class VarveExtension implements ParameterResolver {
     }
   }
 
-  /** A test that takes a specification says all that has happened, so nothing else may have. */
+  /** A specification defines the whole history, so it needs an empty log. */
   private static boolean specifies(Method test) {
     return List.of(test.getParameterTypes()).contains(Specification.class);
   }
 
-  /** The context of the class that is nested in no other. */
   private static ExtensionContext topLevel(ExtensionContext context) {
     ExtensionContext found = context;
     for (Optional<ExtensionContext> next = Optional.of(context);
@@ -213,7 +214,7 @@ public final class VarveExtension implements ParameterResolver {
     return found;
   }
 
-  /** A nested class is extended as the classes around it are. */
+  /** Finds the annotation on the class or an enclosing class. */
   private static Optional<VarveTest> annotation(Class<?> type) {
     for (Class<?> here = type; here != null; here = here.getEnclosingClass()) {
       Optional<VarveTest> found = AnnotationSupport.findAnnotation(here, VarveTest.class);

@@ -9,9 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test class that needs Varve: it and its {@code @Nested} classes get parameters of type {@link
- * io.varve.client.VarveClient}, {@link EmbeddedVarve} and {@link Specification}; see {@link
- * VarveExtension}.
+ * Injects {@link io.varve.client.VarveClient}, {@link EmbeddedVarve} and {@link Specification}
+ * parameters into a test class and its {@code @Nested} classes; see {@link VarveExtension}.
  */
 @Documented
 @Inherited
@@ -21,9 +20,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface VarveTest {
 
   /**
-   * Whether every test gets an empty log of its own. One that takes the {@link EmbeddedVarve} gets
-   * a whole node, which costs it some 0.2 s. By default the tests of a class share one node and its
-   * log: let each use event sources of its own.
+   * Whether every test gets its own empty log. A test that takes the {@link EmbeddedVarve} then
+   * gets its own node, which costs about 0.2 s. By default the tests of a class share one log, so
+   * each should use distinct event sources.
    */
   boolean freshLogPerTest() default false;
 }

@@ -1,5 +1,5 @@
 /**
- * For the tests of those who use Varve: a whole node in the test's own process.
+ * Test support for applications: a complete node inside the test process.
  *
  * <pre>{@code
  * @VarveTest
@@ -11,8 +11,8 @@
  * }
  * }</pre>
  *
- * <p>{@link io.varve.testkit.VarveTest} is the JUnit extension, {@link
- * io.varve.testkit.EmbeddedVarve} the node without JUnit.
+ * <p>Use {@link io.varve.testkit.VarveTest} with JUnit, or {@link io.varve.testkit.EmbeddedVarve}
+ * without it.
  */
 @NullMarked
 package io.varve.testkit;
