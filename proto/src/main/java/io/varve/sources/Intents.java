@@ -7,37 +7,37 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
- * How intents and their verdicts stand in a log ({@code docs/intents.md}). Each client has a source
- * of each, in any log.
+ * The storage layout of intents and verdicts ({@code docs/intents.md}). In any log, a client has
+ * one source for each.
  */
 public final class Intents {
-  /** Followed by a client's id. */
+  /** The prefix of intent sources, followed by the client id. */
   public static final String SOURCES = OwnSource.PREFIX + "intents/";
 
-  /** Followed by a client's id. */
+  /** The prefix of verdict sources, followed by the client id. */
   public static final String VERDICT_SOURCES = OwnSource.PREFIX + "verdicts/";
 
-  /** The type of a verdict, whose append has the decided events before it. */
+  /** The event type of an acceptance, which follows the decided events in the same append. */
   public static final String ACCEPTED = "IntentAccepted";
 
-  /** The type of the other verdict. */
+  /** The event type of a refusal. */
   public static final String REFUSED = "IntentRefused";
 
-  /** Followed by an intent's id: the tag of the events that were decided for it. */
+  /** The tag prefix on an intent's decided events, followed by the intent id. */
   public static final String TAG = OwnSource.PREFIX + "intent:";
 
-  /** Followed by a user's id: the tag that a gateway gives to what a user writes. */
+  /** The tag prefix that a gateway puts on a user's events, followed by the user id. */
   public static final String USER_TAG = OwnSource.PREFIX + "user:";
 
-  /** The entry of an intent's metadata in which the gateway says who asked. */
+  /** The metadata key under which the gateway records the requester. */
   public static final String ASKER = "_varve";
 
-  /** The entry that names the intent which it builds on. */
+  /** The metadata key for the id of the intent that this one builds on. */
   public static final String BUILDS_ON = "buildsOn";
 
   /**
-   * Stands for a group's id in the reaction that is a verdict. So an intent has one verdict,
-   * whichever group delivers it, and the mark says how far a client's intents are decided.
+   * The fixed group id of verdict reactions. It gives an intent one verdict whichever group
+   * delivers it, and its mark records how far a client's intents are decided.
    */
   public static final UUID MARK = new UUID(0, 1);
 
@@ -50,7 +50,7 @@ public final class Intents {
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
-  /** For people. */
+  /** Describes valid ids in error messages. */
   public static final String ID_RULE = "1 to 64 characters of A-Za-z0-9_-";
 
   private Intents() {}
@@ -67,7 +67,7 @@ public final class Intents {
     return source.startsWith(VERDICT_SOURCES);
   }
 
-  /** The source that answers a source of intents. */
+  /** Returns the verdict source for an intent source. */
   public static String verdictSource(String intentSource) {
     return VERDICT_SOURCES + intentSource.substring(SOURCES.length());
   }
@@ -77,7 +77,10 @@ public final class Intents {
     return "@" + intentPosition;
   }
 
-  /** The reaction that a verdict's append is. It names no log: both sources are in the same. */
+  /**
+   * Returns the reaction for a verdict's append. It names no log, because both sources are in the
+   * same one.
+   */
   public static Reaction reaction(String intentSource, long version) {
     return Reaction.newBuilder()
         .setGroupId(MARK_BYTES)

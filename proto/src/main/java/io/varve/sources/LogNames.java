@@ -3,15 +3,17 @@ package io.varve.sources;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** How logs are named, and how rights and configurations name several. */
+/**
+ * Validates log names and matches them against the names and prefixes in rights and configuration.
+ */
 public final class LogNames {
-  /** The log that every cluster has. Requests name it by the empty text too. */
+  /** The log that every cluster has. An empty name in a request also selects it. */
   public static final String DEFAULT = "default";
 
-  /** The log in which the cluster keeps its consumer groups. No call reaches it. */
+  /** The system log that stores consumer groups. Clients cannot access it. */
   public static final String GROUPS = "_groups";
 
-  /** For people. */
+  /** Describes valid names in error messages. */
   public static final String RULE = "1 to 128 characters of A-Za-z0-9._-";
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,128}");
@@ -22,7 +24,7 @@ public final class LogNames {
     return NAME.matcher(name).matches();
   }
 
-  /** Whether a name is reserved for logs of Varve's own. */
+  /** Whether a name is reserved for system logs. */
   public static boolean isOwn(String name) {
     return name.startsWith("_");
   }
@@ -31,12 +33,12 @@ public final class LogNames {
     return name.isEmpty() || name.equals(DEFAULT);
   }
 
-  /** Whether a right that names this is for all logs that begin with it; empty = all logs. */
+  /** Whether an entry is a prefix rather than an exact name. The empty prefix matches all logs. */
   public static boolean isPrefix(String named) {
     return named.isEmpty() || ".-_".indexOf(named.charAt(named.length() - 1)) >= 0;
   }
 
-  /** Whether names and prefixes include a log; empty = the default one. */
+  /** Whether any entry matches the log; an empty log name means the default log. */
   public static boolean include(List<String> named, String log) {
     String wanted = log.isEmpty() ? DEFAULT : log;
     for (String one : named) {
@@ -47,17 +49,20 @@ public final class LogNames {
     return false;
   }
 
-  /** Whether names and prefixes include some log that begins with a prefix. */
+  /** Whether the entries match some log with this prefix. */
   public static boolean overlap(List<String> named, String prefix) {
     return covers(named, prefix) || named.stream().anyMatch(one -> one.startsWith(prefix));
   }
 
-  /** Whether they include every log that does. */
+  /** Whether the entries match every log with this prefix. */
   public static boolean covers(List<String> named, String prefix) {
     return named.stream().anyMatch(one -> isPrefix(one) && prefix.startsWith(one));
   }
 
-  /** The one answer for a log that never was, was dropped, or is not the caller's. */
+  /**
+   * The error message for a log that never existed, was dropped or is inaccessible; identical in
+   * all cases.
+   */
   public static String notFound(String name) {
     return "there is no log named \"" + (isName(name) ? name : "…") + "\"";
   }

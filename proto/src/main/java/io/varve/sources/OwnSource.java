@@ -3,25 +3,25 @@ package io.varve.sources;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The event sources that are Varve's own, and what holds for each. */
+/** The system sources and their policies. */
 public enum OwnSource {
-  /** Who belongs to the cluster. */
+  /** Cluster membership. */
   MEMBERS("members", Writer.CLUSTER, false, false),
-  /** From which backups the log was restored. */
+  /** The history of restores from backups. */
   RESTORES("restores", Writer.CLUSTER, false, false),
-  /** What was erased, and which logs were dropped. */
+  /** Erasures and dropped logs. */
   ERASURES("erasures", Writer.CLUSTER, false, false),
-  /** When the nodes were asked to rid their files of that. */
+  /** Requests to purge erased data from the nodes' files. */
   PURGES("purges", Writer.CLUSTER, false, false),
-  /** The rules by which events expire, of all logs. */
+  /** The retention rules of all logs. */
   RULES("rules", Writer.CLUSTER, false, false),
-  /** The schemas of event types and their modes, of all logs. */
+  /** The schemas and schema modes of all logs. */
   SCHEMAS("schemas", Writer.CLUSTER, false, false),
-  /** What administrators did. */
+  /** The audit log. */
   ADMINISTRATION("administration", Writer.NODE, false, false),
   /** Services' access tokens. */
   ACCESS("access", Writer.ADMINISTRATOR, false, false),
-  /** The quotas of single logs. */
+  /** Per-log quotas. */
   LIMITS("limits", Writer.ADMINISTRATOR, false, false),
   /** When the cluster was last backed up. */
   BACKUPS("backups", Writer.ADMINISTRATOR, true, false),
@@ -29,17 +29,17 @@ public enum OwnSource {
   IDENTITY("identity", Writer.GATEWAY, true, false),
   /** One event for each token that a gateway has issued. */
   TOKENS("tokens", Writer.GATEWAY, true, true),
-  /** What a client wants: one source for each, in any log. Only those with a verdict expire. */
+  /** Intents: one source per client, in any log. Only those with a verdict expire. */
   INTENTS("intents/", Writer.GATEWAY, false, true),
-  /** What became of that. */
+  /** The verdicts on intents. */
   VERDICTS("verdicts/", Writer.HANDLER, false, true);
 
-  /** What all their names begin with. Other names that do are reserved, for administrators. */
+  /** The prefix of all system sources. Other names with it are reserved for administrators. */
   public static final String PREFIX = "_varve/";
 
-  /** Who may append to one. */
+  /** Who may append to a system source. */
   public enum Writer {
-    /** No caller: the cluster acts on what stands there. */
+    /** No caller, because the cluster acts on these records. */
     CLUSTER,
     /** A caller with a node's certificate. */
     NODE,
@@ -62,29 +62,29 @@ public enum OwnSource {
     this.mayExpire = mayExpire;
   }
 
-  /** The name of the event source; or what they begin with, if each client has one. */
+  /** The source name, or the prefix of per-client sources. */
   public String source() {
     return source;
   }
 
-  /** Whether its events may be removed for their age without changing what anybody is allowed. */
+  /** Whether its events can expire without affecting anyone's permissions. */
   public boolean mayExpire() {
     return mayExpire;
   }
 
-  /** Whether rules may reach a source. */
+  /** Whether retention rules may apply to a source. */
   public static boolean mayExpire(String source) {
     return !isReserved(source) || named(source).map(own -> own.mayExpire).orElse(false);
   }
 
-  /** Whether a source is one of these, or reserved for one. */
+  /** Whether a source has the system prefix. */
   public static boolean isReserved(String source) {
     return source.startsWith(PREFIX);
   }
 
   /**
-   * Whether a source has records of the cluster, which stand in the default log alone and are never
-   * erased. The other reserved ones have what clients and services say to each other.
+   * Whether a source holds system records, which exist only in the default log and are never
+   * erased. Intents and verdicts are application data instead.
    */
   public static boolean hasRecords(String source) {
     return isReserved(source) && !Intents.areIn(source) && !Intents.verdictsAreIn(source);
@@ -103,7 +103,8 @@ public enum OwnSource {
   }
 
   /**
-   * Whether an export of a source's events is to be imported elsewhere, or describes its cluster.
+   * Whether an import should include a source's events; false if they describe the exporting
+   * cluster.
    */
   public static boolean movesWithItsLog(String source) {
     return !isReserved(source) || named(source).map(own -> own.moves).orElse(true);

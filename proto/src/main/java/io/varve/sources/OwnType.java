@@ -2,9 +2,9 @@ package io.varve.sources;
 
 import java.util.stream.Stream;
 
-/** The event types that are Varve's own. No caller appends them. */
+/** The system event types. Callers cannot append them. */
 public enum OwnType {
-  /** What an erased event is read as: it has its position, version, recorded time and source. */
+  /** The stub of an erased event, which keeps its position, version, recorded time and source. */
   ERASED("Erased"),
   /**
    * Follows an erasure in each source that it touched. Its data is {@code
@@ -12,9 +12,9 @@ public enum OwnType {
    */
   NOTICE("ErasureNotice"),
   /**
-   * Stands for expired events in a read that asked for it; it is not in the log. Its data is {@code
-   * {"firstPosition":…,"lastPosition":…}} in a log, {@code {"firstVersion":…,"lastVersion":…}} in a
-   * source, and the former with {@code "perhaps":true} for a filter.
+   * A gap marker, sent on request in place of expired events and never stored. Its data is {@code
+   * {"firstPosition":…,"lastPosition":…}} for a log, {@code {"firstVersion":…,"lastVersion":…}} for
+   * a source, and the former with {@code "perhaps":true} for a filter.
    */
   MISSING("Missing");
 

@@ -1,7 +1,4 @@
-/**
- * The sources in which Varve keeps its own records. For Varve's own modules: no part of the
- * interface.
- */
+/** The names of system sources, event types and logs. Internal: not part of the API. */
 @NullMarked
 package io.varve.sources;
 
