@@ -3,7 +3,7 @@ package io.varve.metrics;
 import java.util.NavigableMap;
 import java.util.function.DoubleFunction;
 
-/** Writes the text that Prometheus reads, format 0.0.4. Not thread-safe. */
+/** Writes the Prometheus text exposition format 0.0.4. Not thread-safe. */
 public final class PrometheusText {
   private final StringBuilder out = new StringBuilder(32 << 10);
 
@@ -29,10 +29,11 @@ public final class PrometheusText {
   }
 
   /**
-   * The samples of a histogram.
+   * Writes the samples of a histogram.
    *
-   * @param upTo how many values were at most each bound; the last bound is infinite
-   * @param spelling of the finite bounds: it is part of the names of series, and must not change
+   * @param upTo the cumulative count for each upper bound; the last bound is infinite
+   * @param spelling formats the finite bounds. Its output identifies the series, so it must not
+   *     change
    */
   public void histogram(
       String name,
@@ -50,7 +51,10 @@ public final class PrometheusText {
     sample(name + "_count", labels, upTo.lastEntry().getValue());
   }
 
-  /** Keys and values by turns, as {@code {method="Append",code="OK"}}; none is the empty text. */
+  /**
+   * Formats alternating keys and values as {@code {method="Append",code="OK"}}; empty if there are
+   * none.
+   */
   public static String labels(String... keysAndValues) {
     if (keysAndValues.length % 2 != 0) {
       throw new IllegalArgumentException("a label without a value");
@@ -62,7 +66,7 @@ public final class PrometheusText {
     return labels;
   }
 
-  /** Such labels, and one more. */
+  /** Adds a label to formatted labels. */
   public static String with(String labels, String key, String value) {
     String before = labels.isEmpty() ? "{" : labels.substring(0, labels.length() - 1) + ",";
     return before + key + "=\"" + escaped(value).replace("\"", "\\\"") + "\"}";
@@ -72,7 +76,7 @@ public final class PrometheusText {
     return text.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
-  /** A number as samples have it. */
+  /** Formats a sample value. */
   public static String number(Number value) {
     if (value instanceof Long || value instanceof Integer) {
       return value.toString();

@@ -1,4 +1,4 @@
-/** Metrics as text, for nodes and gateways. For Varve's own modules: no part of the interface. */
+/** Metrics output for nodes and gateways. Internal: not part of the API. */
 @NullMarked
 package io.varve.metrics;
 

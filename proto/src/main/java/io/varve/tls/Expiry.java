@@ -3,16 +3,19 @@ package io.varve.tls;
 import java.security.cert.X509Certificate;
 import java.util.stream.Stream;
 
-/** When certificates end, as metrics say it. */
+/** Certificate expiry times, for metrics. */
 public final class Expiry {
   private Expiry() {}
 
-  /** When the first of these ends, in seconds since 1970; 0 = there are none. */
+  /**
+   * Returns the earliest expiry of the leaf certificates, in seconds since 1970; 0 if there are
+   * none.
+   */
   public static long ofCertificates(Stream<OwnCertificate> own) {
     return first(own.map(one -> one.chain().get(0)));
   }
 
-  /** The same of the authorities that are trusted, and of those that these chains have. */
+  /** Like {@link #ofCertificates}, for the trusted CAs and the CAs in these chains. */
   public static long ofAuthorities(Stream<OwnCertificate> own, Stream<Trust> trusted) {
     return first(
         Stream.concat(

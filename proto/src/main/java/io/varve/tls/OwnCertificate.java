@@ -13,7 +13,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 
 /**
- * The certificate that this end shows, as its files have it when a connection begins. Thread-safe.
+ * A key manager whose certificate and key are reloaded for new connections when their files change.
+ * Thread-safe.
  */
 public final class OwnCertificate extends X509ExtendedKeyManager {
   private record Pair(String alias, List<X509Certificate> chain, PrivateKey key) {}
@@ -49,7 +50,7 @@ public final class OwnCertificate extends X509ExtendedKeyManager {
             });
   }
 
-  /** The certificate, followed by those of its authorities that the file has. */
+  /** The leaf certificate, followed by any CA certificates in the file. */
   public List<X509Certificate> chain() {
     return pair.get().chain();
   }

@@ -59,7 +59,7 @@ final class Pem {
     }
   }
 
-  /** Some keep certificate and key in one file. */
+  /** Extracts the certificate blocks, since the file may also contain the key. */
   private static byte[] certificateBlocks(String text) {
     String blocks =
         CERTIFICATE
@@ -70,7 +70,7 @@ final class Pem {
     return (blocks.isEmpty() ? text : blocks).getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /** The private key that belongs to a public one: PKCS #8, PKCS #1 or SEC 1. */
+  /** Reads a private key (PKCS #8, PKCS #1 or SEC 1) and checks that it matches the public key. */
   static PrivateKey privateKey(Path file, PublicKey partner) throws IOException {
     Matcher block = KEY.matcher(read(file));
     if (!block.find()) {
@@ -79,7 +79,7 @@ final class Pem {
     }
     try {
       byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-      // The JDK reads PKCS #8 only, which is the other forms with their algorithm before them.
+      // The JDK reads only PKCS #8, which wraps the other formats with an algorithm identifier.
       byte[] pkcs8 =
           block.group(1).isEmpty()
               ? der
@@ -113,7 +113,9 @@ final class Pem {
     }
   }
 
-  /** The first element of an encoded public key, which is shorter than 128 bytes. */
+  /**
+   * Returns the key's algorithm identifier: its first DER element, assumed shorter than 128 bytes.
+   */
   private static byte[] algorithm(PublicKey key) {
     byte[] der = key.getEncoded();
     int start = der[1] >= 0 ? 2 : 2 + (der[1] & 0x7f);
@@ -136,7 +138,7 @@ final class Pem {
     return out.toByteArray();
   }
 
-  /** PEM is ASCII: byte-order marks and the zero bytes of UTF-16 are no part of it. */
+  /** Reads PEM as ASCII, dropping byte-order marks and the zero bytes of UTF-16. */
   private static String read(Path file) throws IOException {
     if (!Files.isReadable(file)) {
       throw new IOException(

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was read from some files, and is read again when they have changed. Files that are of no
- * use, as between writing a certificate and its key, leave the old value in place. Thread-safe.
+ * A value that is reloaded when its files change. If they are invalid, as between writing a
+ * certificate and its key, the old value is kept. Thread-safe.
  */
 final class Reloaded<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Reloaded.class);
@@ -30,7 +30,7 @@ final class Reloaded<T> {
   private T value;
   private long lookedNanos = System.nanoTime();
 
-  /** Throws {@link UncheckedIOException} if the files are of no use now. */
+  /** Throws {@link UncheckedIOException} if the initial load fails. */
   Reloaded(List<Path> files, Loader<T> loader) {
     this.files = files;
     this.loader = loader;
@@ -59,7 +59,10 @@ final class Reloaded<T> {
     return value;
   }
 
-  /** Times of modification would miss a swapped link, or a copy that keeps its time. */
+  /**
+   * Contents are compared, because modification times miss a swapped symlink or a copy that
+   * preserves its time.
+   */
   private List<String> contents() {
     List<String> all = new ArrayList<>();
     for (Path file : files) {

@@ -5,7 +5,7 @@ import java.util.Optional;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
-/** Says what a connection's failure has to do with TLS. */
+/** Explains TLS connection failures. */
 public final class TlsFailures {
   private TlsFailures() {}
 
@@ -16,7 +16,7 @@ public final class TlsFailures {
       if (cause instanceof CertificateException) {
         return Optional.ofNullable(cause.getMessage());
       }
-      // By name: there are three copies of Netty.
+      // Match by name, because there are three copies of Netty.
       if (cause.getClass().getSimpleName().equals("NotSslRecordException")) {
         return Optional.of("the other end does not speak TLS");
       }

@@ -26,8 +26,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Whose certificates this end takes, by a file of authorities as it is at each check. Refusals say
- * in plain words what is wrong. Thread-safe.
+ * A trust manager that reloads its CA file when it changes and explains rejections in plain words.
+ * Thread-safe.
  */
 public final class Trust extends X509ExtendedTrustManager {
 
@@ -62,24 +62,22 @@ public final class Trust extends X509ExtendedTrustManager {
         why -> {});
   }
 
-  /**
-   * The same, but refusing a certificate for which a function has a reason, such as "is no node's".
-   */
+  /** Returns a copy that also rejects certificates for which the function returns a reason. */
   public Trust except(Function<X509Certificate, Optional<String>> reason) {
     return new Trust(authorities, reason, onRefusal);
   }
 
-  /** The same, telling each refusal's message. */
+  /** Returns a copy that passes each rejection message to the listener. */
   public Trust telling(Consumer<String> listener) {
     return new Trust(authorities, objection, listener);
   }
 
-  /** The authorities, as the file has them now. */
+  /** The currently trusted CA certificates. */
   public List<X509Certificate> authorities() {
     return List.of(authorities.get().getAcceptedIssuers());
   }
 
-  /** For the JDK's own clients. */
+  /** Creates a context for the JDK's TLS clients. */
   public SSLContext context(Optional<OwnCertificate> own) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -90,7 +88,7 @@ public final class Trust extends X509ExtendedTrustManager {
     }
   }
 
-  /** Why a caller with this chain is refused, if it is. */
+  /** Returns the reason for rejecting a client's chain; empty if it is trusted. */
   public Optional<String> refusal(List<X509Certificate> chain) {
     try {
       checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
@@ -141,7 +139,7 @@ public final class Trust extends X509ExtendedTrustManager {
       why = Optional.of(explain(chain, e));
     }
     if (why.isPresent()) {
-      // Strangers choose the names, and the message goes into logs.
+      // The names are untrusted input, and the message gets logged.
       String message =
           ("the certificate '" + chain[0].getSubjectX500Principal() + "' " + why.get())
               .replaceAll("\\p{Cntrl}", "?");
@@ -173,7 +171,7 @@ public final class Trust extends X509ExtendedTrustManager {
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    // Servers would announce these for as long as they run, whatever becomes of the file.
+    // A server would keep advertising these issuers after the file has changed.
     return new X509Certificate[0];
   }
 

@@ -1,6 +1,6 @@
 /**
- * Certificates and keys from files that may change, for every end of a connection. For Varve's own
- * modules: no part of the interface, and changes without notice.
+ * Reloadable certificates and keys for clients and servers. Internal: not part of the API, and
+ * changes without notice.
  */
 @NullMarked
 package io.varve.tls;

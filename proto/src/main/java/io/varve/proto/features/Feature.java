@@ -4,7 +4,7 @@ import io.grpc.Metadata;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A part of the API that older releases lack. It is used only with those who announce it. */
+/** An API feature that older releases lack. It is used only if the other side announces it. */
 public enum Feature {
   /** Several appends, or their answers, in one message of a stream. */
   FRAMES("frames"),
@@ -26,7 +26,7 @@ public enum Feature {
     this.word = word;
   }
 
-  /** Adds to headers that their sender knows all of these, and returns them. */
+  /** Announces all features in the headers, and returns the headers. */
   public static Metadata announceAll(Metadata headers) {
     headers.put(HEADER, ALL);
     return headers;

@@ -1,4 +1,4 @@
-/** What clients and nodes tell each other that they know. */
+/** Feature negotiation between clients and nodes. */
 @NullMarked
 package io.varve.proto.features;
 
