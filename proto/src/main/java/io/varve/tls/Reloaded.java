@@ -50,9 +50,9 @@ final class Reloaded<T> {
         contents = now;
         try {
           value = loader.load();
-          LOG.info("Read {} again", files);
+          LOG.info("Reloaded {}", files);
         } catch (IOException e) {
-          LOG.warn("Going on with what was read before: {}", e.getMessage());
+          LOG.warn("Cannot reload TLS files, keeping the previous ones: {}", e.getMessage());
         }
       }
     }

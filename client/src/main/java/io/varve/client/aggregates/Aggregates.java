@@ -115,7 +115,7 @@ public final class Aggregates<S> {
       }
     } catch (Exception e) {
       LOG.warn(
-          "The snapshot of source '{}' could not be deleted, and may have what was erased",
+          "The snapshot of source '{}' could not be deleted, and may still contain erased data",
           Printable.line(source),
           e);
     }

@@ -158,7 +158,7 @@ public final class GroupConsumer implements AutoCloseable {
     } catch (ClientClosedException e) {
       done.complete(null);
     } catch (Throwable e) {
-      LOG.error("the consumer of the group {} has ended: {}", group, e.toString());
+      LOG.error("consumer of group {} stopped after an error: {}", group, e.toString());
       done.completeExceptionally(e);
     } finally {
       inbox.close();
@@ -184,10 +184,7 @@ public final class GroupConsumer implements AutoCloseable {
       }
       if (now - inTouchNanos > WARN_NANOS && now - warnedNanos > WARN_NANOS) {
         warnedNanos = now;
-        LOG.warn(
-            "the consumer of the group {} is out of touch, and keeps trying: {}",
-            group,
-            e.getMessage());
+        LOG.warn("consumer of group {} is disconnected, still retrying: {}", group, e.getMessage());
       }
       TimeUnit.NANOSECONDS.sleep(backoff.nextNanos(0));
     }
@@ -229,7 +226,7 @@ public final class GroupConsumer implements AutoCloseable {
   private void receive(Answer.Receipt receipt) {
     if (!receipt.late().isEmpty()) {
       LOG.warn(
-          "group {}: {} answers came too late, and their events come again. Ask for more time, or give the group more",
+          "group {}: {} answers arrived too late, so their events will be redelivered. Call moreTime() or raise the time to answer",
           group,
           receipt.late().size());
     }

@@ -74,7 +74,7 @@ final class HandlerThread extends Thread {
           return Answer.refuse(delivery.number(), i, String.valueOf(refusal.getMessage()));
         }
         LOG.warn(
-            "group {}: version {} of {} has failed, at attempt {}",
+            "group {}: handler failed for version {} of source {}, attempt {}",
             group,
             event.version(),
             event.source(),

@@ -26,7 +26,7 @@ record Handlers(
     } else {
       if (event.isMissing()) {
         LOG.warn(
-            "events of the log {} expired before their group came to them: {} {}",
+            "events in log {} expired before the group acknowledged them: {} {}",
             delivered.delivery().log(),
             event.source(),
             event.data().toUtf8());
