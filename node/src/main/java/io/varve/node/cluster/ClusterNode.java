@@ -31,6 +31,7 @@ import io.varve.node.raft.ClusterMetrics;
 import io.varve.node.raft.PendingEntries;
 import io.varve.node.raft.RaftMember;
 import io.varve.node.raft.RaftStorageFiles;
+import io.varve.node.raft.RatisInternals;
 import io.varve.node.raft.ReadIndexes;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.RestoreWait;
@@ -232,6 +233,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
    */
   public static ClusterNode start(
       ClusterConfig config, Halt halt, Metrics metrics, InstantSource wall) {
+    RatisInternals.verify();
     try {
       Files.createDirectories(config.dataDirectory());
     } catch (IOException e) {

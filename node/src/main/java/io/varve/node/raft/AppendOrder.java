@@ -1,9 +1,6 @@
 package io.varve.node.raft;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -66,7 +63,7 @@ final class AppendOrder {
     Follower guarded =
         request -> {
           guard.check(request);
-          ListenerTimer.doNotAwait(division(server, request));
+          RatisInternals.detachListenerTimer(division(server, request));
           return server.appendEntriesAsync(request);
         };
     AppendOrder order = new AppendOrder(guarded, maxWaitingBytes);
@@ -77,14 +74,7 @@ final class AppendOrder {
           }
           return order.append(request);
         };
-    return (RaftServer)
-        Proxy.newProxyInstance(
-            RaftServer.class.getClassLoader(),
-            new Class<?>[] {RaftServer.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("appendEntriesAsync")
-                    ? paced.append((AppendEntriesRequestProto) arguments[0])
-                    : call(server, method, arguments));
+    return RatisInternals.interceptAppends(server, paced);
   }
 
   /** The part of a server that a request is for. */
@@ -92,15 +82,6 @@ final class AppendOrder {
       throws IOException {
     return server.getDivision(
         RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()));
-  }
-
-  private static Object call(RaftServer server, Method method, Object[] arguments)
-      throws Throwable {
-    try {
-      return method.invoke(server, arguments);
-    } catch (InvocationTargetException e) {
-      throw e.getCause();
-    }
   }
 
   CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)

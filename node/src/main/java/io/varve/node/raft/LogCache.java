@@ -1,11 +1,9 @@
 package io.varve.node.raft;
 
-import java.lang.reflect.Method;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,24 +30,16 @@ final class LogCache implements AutoCloseable {
           });
 
   LogCache(RaftLog log) {
-    Method evictOne;
-    try {
-      evictOne = SegmentedRaftLog.class.getDeclaredMethod("checkAndEvictCache");
-      evictOne.setAccessible(true);
-    } catch (NoSuchMethodException e) {
-      throw new LinkageError("this is not the Ratis that Varve was built for", e);
-    }
     var unused =
-        timer.scheduleWithFixedDelay(
-            () -> trim(log, evictOne), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(() -> trim(log), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private static void trim(RaftLog log, Method evictOne) {
+  private static void trim(RaftLog log) {
     try {
       for (int file = 0; file < FILES_AT_A_TIME; file++) {
-        evictOne.invoke(log);
+        RatisInternals.evictCache(log);
       }
-    } catch (ReflectiveOperationException e) {
+    } catch (IllegalStateException e) {
       LOG.debug("the log's cache was not trimmed", e);
     }
   }

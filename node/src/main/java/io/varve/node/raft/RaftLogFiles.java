@@ -52,6 +52,7 @@ public final class RaftLogFiles {
 
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
   private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
+  private static final Pattern FIRST_INDEX = Pattern.compile("log_(?:inprogress_)?(\\d+)");
   private static final String COPY = "settled.tmp";
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int BUFFER_BYTES = 1 << 18;
@@ -158,6 +159,12 @@ public final class RaftLogFiles {
                     });
       }
     }
+  }
+
+  /** Whether {@code file} is a log segment that starts at or before {@code index}. */
+  static boolean beginsBy(Path file, long index) {
+    Matcher name = FIRST_INDEX.matcher(file.getFileName().toString());
+    return name.lookingAt() && Long.parseLong(name.group(1)) <= index;
   }
 
   /** The closed files, each of which must hold the entries that its name says. */

@@ -240,7 +240,7 @@ public final class RaftMember implements GroupMember {
   public long closeLogFile() {
     // A snapshot installation closes the file too, under this lock and without the log's.
     synchronized (division) {
-      return LogRoll.roll(division.getRaftLog());
+      return RatisInternals.closeOpenSegment(division.getRaftLog());
     }
   }
 
@@ -253,7 +253,7 @@ public final class RaftMember implements GroupMember {
     var unused = division.getRaftLog().purge(index);
     return FileTrees.children(division.getRaftStorage().getStorageDir().getCurrentDir().toPath())
         .stream()
-        .filter(file -> LogRoll.beginsBy(file, index))
+        .filter(file -> RaftLogFiles.beginsBy(file, index))
         .toList();
   }
 

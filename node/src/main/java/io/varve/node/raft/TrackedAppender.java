@@ -3,7 +3,6 @@ package io.varve.node.raft;
 import io.varve.node.config.RaftTuning;
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.VarveStateMachine;
-import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -176,13 +175,7 @@ final class TrackedAppender extends GrpcLogAppender {
     if (member == null || !getLeaderState().isFollowerBootstrapping(follower)) {
       return false;
     }
-    try {
-      Method catchUp = follower.getClass().getDeclaredMethod("catchUp");
-      catchUp.setAccessible(true);
-      catchUp.invoke(follower);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this is not the Ratis that Varve was built for", e);
-    }
+    RatisInternals.markCaughtUp(follower);
     return true;
   }
 

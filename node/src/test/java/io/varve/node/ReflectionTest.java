@@ -1,0 +1,37 @@
+package io.varve.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import io.varve.testing.PackageCycles;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reflection is confined to the two classes that verify library internals at start-up. */
+@Tag("integration")
+class ReflectionTest {
+  /** A VarHandle on a byte array or on an accessible field does not count as reflection. */
+  private static final Pattern REFLECTIVE =
+      Pattern.compile(
+          "java\\.lang\\.reflect\\.|sun\\.misc\\.Unsafe|.*\\.ReflectionUtils\\."
+              + "|java\\.lang\\.Class\\.(forName|get(Declared)?(Field|Method|Constructor))"
+              + "|java\\.lang\\.invoke\\.(MethodHandle\\.|MethodHandles\\.privateLookupIn)");
+
+  @Test
+  void onlyTheInternalsClassesUseReflection() {
+    List<String> users =
+        PackageCycles.production("io.varve.statemachine", "io.varve.node").stream()
+            .filter(ReflectionTest::usesReflection)
+            .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+            .toList();
+
+    assertThat(users).contains("RatisInternals").isSubsetOf("RatisInternals", "RocksDbInternals");
+  }
+
+  private static boolean usesReflection(JavaClass type) {
+    return type.getAccessesFromSelf().stream()
+        .anyMatch(access -> REFLECTIVE.matcher(access.getTarget().getFullName()).lookingAt());
+  }
+}
