@@ -179,7 +179,7 @@ public final class ConfigSection implements AutoCloseable {
   /** A section; an empty one if it is not there. */
   public ConfigSection section(String key) {
     ConfigValue value = value(key);
-    if (value == null || isNothing(value)) {
+    if (value == null || value.isUnset()) {
       return new ConfigSection(at(key), new Section(Map.of(), section.origin()), asked);
     }
     if (value instanceof Section inner) {
@@ -193,7 +193,7 @@ public final class ConfigSection implements AutoCloseable {
   public List<ConfigSection> sections(String key) {
     asked(key, "list", "", "");
     ConfigValue value = value(key);
-    if (value == null || isNothing(value)) {
+    if (value == null || value.isUnset()) {
       throw required(key, value);
     }
     if (!(value instanceof Items items)) {
@@ -215,7 +215,7 @@ public final class ConfigSection implements AutoCloseable {
   /** A list of sections; empty if it is not there. */
   public List<ConfigSection> sectionsOrNone(String key) {
     ConfigValue value = section.values().get(key);
-    if (value == null || isNothing(value)) {
+    if (value == null || value.isUnset()) {
       known.add(key);
       return List.of();
     }
@@ -313,10 +313,6 @@ public final class ConfigSection implements AutoCloseable {
     }
     throw new ConfigException(
         value.origin() + ": '" + at(key) + "' must be a value, not " + value.kind());
-  }
-
-  private static boolean isNothing(ConfigValue value) {
-    return value instanceof Scalar scalar && scalar.text().isEmpty();
   }
 
   private long checked(String key, Scalar scalar, long value, long min, long max) {

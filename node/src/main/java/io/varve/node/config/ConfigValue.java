@@ -13,6 +13,11 @@ sealed interface ConfigValue {
   /** What it is, in the words of a message. */
   String kind();
 
+  /** Whether the key was written without a value. */
+  default boolean isUnset() {
+    return this instanceof Scalar scalar && scalar.text().isEmpty();
+  }
+
   /** A number, a word, a text. */
   record Scalar(String text, String origin) implements ConfigValue {
     @Override

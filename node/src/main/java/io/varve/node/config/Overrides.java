@@ -158,7 +158,7 @@ public final class Overrides {
       values.put(name, value);
     } else {
       ConfigValue inner = values.get(name);
-      if (inner != null && !(inner instanceof Section) && !isNothing(inner)) {
+      if (inner != null && !(inner instanceof Section) && !inner.isUnset()) {
         return section; // what stands in the file there is refused by its reader
       }
       Section there =
@@ -166,9 +166,5 @@ public final class Overrides {
       values.put(name, with(there, names.subList(1, names.size()), value));
     }
     return new Section(values, section.origin());
-  }
-
-  private static boolean isNothing(ConfigValue value) {
-    return value instanceof Scalar scalar && scalar.text().isEmpty();
   }
 }

@@ -91,198 +91,102 @@ public record RaftTuning(
         StoreOptions.defaults());
   }
 
-  /** The same, with other election timeouts. */
   public RaftTuning withElectionTimeout(Duration min, Duration max) {
-    return new RaftTuning(
-        min,
-        max,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.electionTimeoutMin = min;
+    copy.electionTimeoutMax = max;
+    return copy.build();
   }
 
-  /** The same, with another limit on the speed of refills. */
   public RaftTuning withRefillBytesPerSecond(long bytes) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        bytes,
-        store);
+    Copy copy = new Copy();
+    copy.refillBytesPerSecond = bytes;
+    return copy.build();
   }
 
-  /** The same, with other log files. */
   public RaftTuning withLogSegments(long segmentBytes, long preallocatedBytes) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        segmentBytes,
-        preallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.logSegmentBytes = segmentBytes;
+    copy.logPreallocatedBytes = preallocatedBytes;
+    return copy.build();
   }
 
-  /** The same, with other bounds of the log's entries in memory. */
   public RaftTuning withLogMemory(long cacheBytes, long newPendingBytes) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        cacheBytes,
-        entryBytes,
-        pendingEntries,
-        newPendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.logCacheBytes = cacheBytes;
+    copy.pendingBytes = newPendingBytes;
+    return copy.build();
   }
 
-  /** The same, with snapshots at another distance. */
   public RaftTuning withSnapshotLogBytes(long bytes) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        bytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.snapshotLogBytes = bytes;
+    return copy.build();
   }
 
-  /** The same, with other patience for reads. */
   public RaftTuning withReadTimeout(Duration timeout) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        timeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.readTimeout = timeout;
+    return copy.build();
   }
 
-  /** The same, with another memory of answered requests. */
   public RaftTuning withRetryCacheExpiry(Duration expiry) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        expiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.retryCacheExpiry = expiry;
+    return copy.build();
   }
 
-  /** The same, with another reserve on the disk. */
   public RaftTuning withDiskReserveBytes(long bytes) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        bytes,
-        refillBytesPerSecond,
-        store);
+    Copy copy = new Copy();
+    copy.diskReserveBytes = bytes;
+    return copy.build();
   }
 
-  /** The same, with other store options. */
   public RaftTuning withStore(StoreOptions options) {
-    return new RaftTuning(
-        electionTimeoutMin,
-        electionTimeoutMax,
-        logSegmentBytes,
-        logPreallocatedBytes,
-        logCacheBytes,
-        entryBytes,
-        pendingEntries,
-        pendingBytes,
-        snapshotLogBytes,
-        snapshotsKept,
-        snapshotChunkBytes,
-        retryCacheExpiry,
-        readTimeout,
-        diskReserveBytes,
-        refillBytesPerSecond,
-        options);
+    Copy copy = new Copy();
+    copy.store = options;
+    return copy.build();
   }
 
   private static void requirePositive(String name, long value) {
     if (value <= 0) {
       throw new IllegalArgumentException(name + " must be positive, not " + value);
+    }
+  }
+
+  /** A mutable copy of the settings that have a {@code with} method. */
+  private final class Copy {
+    Duration electionTimeoutMin = electionTimeoutMin();
+    Duration electionTimeoutMax = electionTimeoutMax();
+    long logSegmentBytes = logSegmentBytes();
+    long logPreallocatedBytes = logPreallocatedBytes();
+    long logCacheBytes = logCacheBytes();
+    long pendingBytes = pendingBytes();
+    long snapshotLogBytes = snapshotLogBytes();
+    Duration retryCacheExpiry = retryCacheExpiry();
+    Duration readTimeout = readTimeout();
+    long diskReserveBytes = diskReserveBytes();
+    long refillBytesPerSecond = refillBytesPerSecond();
+    StoreOptions store = store();
+
+    RaftTuning build() {
+      return new RaftTuning(
+          electionTimeoutMin,
+          electionTimeoutMax,
+          logSegmentBytes,
+          logPreallocatedBytes,
+          logCacheBytes,
+          entryBytes,
+          pendingEntries,
+          pendingBytes,
+          snapshotLogBytes,
+          snapshotsKept,
+          snapshotChunkBytes,
+          retryCacheExpiry,
+          readTimeout,
+          diskReserveBytes,
+          refillBytesPerSecond,
+          store);
     }
   }
 }

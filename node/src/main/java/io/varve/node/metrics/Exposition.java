@@ -54,7 +54,7 @@ final class Exposition {
     if (metric instanceof Counter counter) {
       out.sample(family.name(), labels, counter.getCount());
     } else if (metric instanceof BucketHistogram histogram) {
-      write(family, labels, histogram.reservoir().snapshot(), histogram.reservoir());
+      write(family, labels, histogram.reservoir());
     } else if (metric instanceof Gauge<?> gauge) {
       write(family, labels, gauge);
     }
@@ -76,8 +76,8 @@ final class Exposition {
     }
   }
 
-  private void write(
-      Family family, String labels, BucketSnapshot snapshot, BucketReservoir reservoir) {
+  private void write(Family family, String labels, BucketReservoir reservoir) {
+    BucketSnapshot snapshot = reservoir.snapshot();
     Buckets buckets = reservoir.buckets();
     NavigableMap<Double, Long> upTo =
         new TreeMap<>(Map.of(Double.POSITIVE_INFINITY, snapshot.total()));

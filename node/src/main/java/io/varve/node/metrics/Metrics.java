@@ -3,7 +3,6 @@ package io.varve.node.metrics;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Histogram;
-import com.codahale.metrics.Metric;
 import com.codahale.metrics.MetricRegistry;
 import io.varve.metrics.PrometheusText;
 import java.util.Map;
@@ -59,21 +58,21 @@ public final class Metrics {
   public void counted(String name, String help, LongSupplier value, String... labels) {
     declare(name, MetricType.COUNTER, help, 1);
     Gauge<Long> gauge = value::getAsLong;
-    register(name + PrometheusText.labels(labels), gauge);
+    registry.register(name + PrometheusText.labels(labels), gauge);
   }
 
   /** A value that goes up and down, read when it is asked for; must not block. */
   public void gauge(String name, String help, Supplier<? extends Number> value, String... labels) {
     declare(name, MetricType.GAUGE, help, 1);
     Gauge<Number> gauge = value::get;
-    register(name + PrometheusText.labels(labels), gauge);
+    registry.register(name + PrometheusText.labels(labels), gauge);
   }
 
   /** Values whose labels are only known when they are asked for; must not block. */
   public void samples(String name, MetricType type, String help, Supplier<Samples> values) {
     declare(name, type, help, 1);
     Gauge<Samples> gauge = values::get;
-    register(name, gauge);
+    registry.register(name, gauge);
   }
 
   /** A histogram of durations, updated with nanoseconds; its name ends with {@code _seconds}. */
@@ -115,10 +114,6 @@ public final class Metrics {
     if (known != null && !known.equals(family)) {
       throw new IllegalArgumentException(name + " is declared twice, differently");
     }
-  }
-
-  private void register(String name, Metric metric) {
-    registry.register(name, metric);
   }
 
   /** A histogram whose buckets can be seen. */

@@ -401,12 +401,7 @@ public final class RaftLogFiles {
     for (int i = segments.size() - 2; i >= 0; i--) {
       Segment segment = segments.get(i);
       if (segment.last() + 1 < segments.get(i + 1).first() && segment.last() <= snapshot) {
-        List<Segment> purged = segments.subList(0, i + 1);
-        for (Segment old : purged) {
-          LOG.info("deleting {}, which the snapshot at {} covers", old.path(), snapshot);
-          Files.delete(old.path());
-        }
-        purged.clear();
+        deleteCovered(segments.subList(0, i + 1), snapshot);
         return;
       }
     }
@@ -418,12 +413,16 @@ public final class RaftLogFiles {
    */
   private static void dropCovered(List<Segment> segments, long snapshot) throws IOException {
     if (!segments.isEmpty() && segments.get(segments.size() - 1).last() < snapshot) {
-      for (Segment covered : segments) {
-        LOG.info("deleting {}, which the snapshot at {} covers", covered.path(), snapshot);
-        Files.delete(covered.path());
-      }
-      segments.clear();
+      deleteCovered(segments, snapshot);
     }
+  }
+
+  private static void deleteCovered(List<Segment> segments, long snapshot) throws IOException {
+    for (Segment covered : segments) {
+      LOG.info("deleting {}, which the snapshot at {} covers", covered.path(), snapshot);
+      Files.delete(covered.path());
+    }
+    segments.clear();
   }
 
   /** Files that do not continue what is before them: their names were never synced. */

@@ -151,9 +151,8 @@ public final class RaftStorageFiles {
     if (Files.exists(group.resolve("sm"))) {
       return List.of(group.resolve("sm"));
     }
-    return names(group).stream()
-        .filter(name -> name.startsWith("sm.tmp"))
-        .map(group::resolve)
+    return FileTrees.children(group).stream()
+        .filter(path -> path.getFileName().toString().startsWith("sm.tmp"))
         .toList();
   }
 
@@ -214,11 +213,5 @@ public final class RaftStorageFiles {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private static List<String> names(Path directory) {
-    return FileTrees.children(directory).stream()
-        .map(path -> path.getFileName().toString())
-        .toList();
   }
 }
