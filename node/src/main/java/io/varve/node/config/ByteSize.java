@@ -6,9 +6,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Numbers of bytes as people write them: {@code 65536}, {@code 64KiB}, {@code 4MiB}, {@code 1GiB}.
- */
+/** Parses and formats sizes such as {@code 65536}, {@code 64KiB}, {@code 4MiB}, {@code 1GiB}. */
 public final class ByteSize {
 
   private static final Pattern WRITTEN = Pattern.compile("(\\d{1,15})(?: ?(KiB|MiB|GiB))?");
@@ -17,7 +15,7 @@ public final class ByteSize {
 
   private ByteSize() {}
 
-  /** The number, at most 2^63−1; empty if the text is none. */
+  /** Parses a size, saturating at 2^63−1; empty if the text is malformed. */
   public static OptionalLong parse(String text) {
     Matcher matcher = WRITTEN.matcher(text);
     if (!matcher.matches()) {
@@ -28,7 +26,7 @@ public final class ByteSize {
     return OptionalLong.of(number > Long.MAX_VALUE / unit ? Long.MAX_VALUE : number * unit);
   }
 
-  /** As one would write it: in the largest unit that divides it. */
+  /** Formats a size in the largest unit that divides it. */
   public static String text(long bytes) {
     for (String unit : List.of("GiB", "MiB", "KiB")) {
       long size = UNITS.get(unit);

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a node needs to know to take part in a cluster.
+ * A node's cluster configuration.
  *
- * @param nodeId this node's id; one of the members'
- * @param dataDirectory where everything of this node lies, on one file system
- * @param peerListen where its Raft server listens, if not at its own peer address
- * @param members those that found the cluster, the same on every node
- * @param joining how this node finds a cluster that there is; needed if it is none of them
- * @param founding what to fix if this node's cluster has yet to be founded
- * @param tuning timeouts, sizes and bounds
- * @param tls empty = nodes speak in the clear
+ * @param nodeId this node's id, as in {@code members} or {@code joining}
+ * @param dataDirectory holds all of the node's data, on one file system
+ * @param peerListen the Raft server's bind address; defaults to the peer address
+ * @param members the founding members, identical on every node
+ * @param joining how to find an existing cluster; required unless this is a founding member
+ * @param founding the settings to use if the cluster has yet to be founded
+ * @param tuning timeouts, sizes and limits
+ * @param tls empty = plaintext between nodes
  */
 public record ClusterConfig(
     String nodeId,
@@ -58,7 +58,7 @@ public record ClusterConfig(
     }
   }
 
-  /** A node that speaks in the clear. */
+  /** Creates a configuration without TLS. */
   public ClusterConfig(
       String nodeId,
       Path dataDirectory,
@@ -70,7 +70,7 @@ public record ClusterConfig(
     this(nodeId, dataDirectory, peerListen, members, joining, founding, tuning, Optional.empty());
   }
 
-  /** A node whose Raft server listens where its peers reach it. */
+  /** Configures a founding member that binds to its peer address, without TLS. */
   public ClusterConfig(
       String nodeId,
       Path dataDirectory,
@@ -80,19 +80,17 @@ public record ClusterConfig(
     this(nodeId, dataDirectory, Optional.empty(), members, Optional.empty(), founding, tuning);
   }
 
-  /** This node as its peers know it. */
+  /** This node's id and advertised addresses. */
   public MemberConfig self() {
     return member(nodeId).or(() -> joining.map(Joining::self)).orElseThrow();
   }
 
-  /** Whether this node is one of those that found the cluster. */
+  /** Whether this node is a founding member. */
   public boolean founds() {
     return member(nodeId).isPresent();
   }
 
-  /**
-   * Whether it is told to join nodes that are none of the founding ones: there is a cluster then.
-   */
+  /** Whether a join contact is not a founding member, which implies that the cluster exists. */
   public boolean joinsLaterMembers() {
     return joining.stream()
         .flatMap(told -> told.contacts().stream())
@@ -102,7 +100,7 @@ public record ClusterConfig(
                     .noneMatch(member -> member.clientAddress().equalsIgnoreCase(contact)));
   }
 
-  /** Where its Raft server listens. */
+  /** The Raft server's bind address. */
   public HostAndPort listensForPeers() {
     return peerListen.orElseGet(() -> HostAndPort.parse(self().peerAddress()));
   }
@@ -138,12 +136,12 @@ public record ClusterConfig(
     return layout().raftDirectory();
   }
 
-  /** A store that could not be opened, until its node has a fresh copy of everything. */
+  /** Holds a store that could not be opened, until the node has been refilled. */
   public Path damagedStoreDirectory() {
     return dataDirectory.resolve("store-damaged");
   }
 
-  /** There while a restore is under way. */
+  /** A marker file that exists during a restore. */
   public Path restoringFile() {
     return dataDirectory.resolve("restoring");
   }

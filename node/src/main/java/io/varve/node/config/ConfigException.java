@@ -1,6 +1,6 @@
 package io.varve.node.config;
 
-/** A configuration that cannot be used. The message says where and why, for people. */
+/** An invalid configuration. The message gives the user the location and the reason. */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -4,21 +4,21 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * One key of a configuration, as its reader asks for it.
+ * Describes a configuration key.
  *
- * @param path its sections and its name, such as {@code tuning.entriesInFlight}
- * @param kind what it takes, in a word or two: {@code bytes}, {@code duration}, {@code text}
- * @param defaultText what stands in for it, as one would write it; empty = nothing does
- * @param range what it may be, as {@code FROM to TO}; empty = see its description
+ * @param path the dotted path, such as {@code tuning.entriesInFlight}
+ * @param kind the value's type, such as {@code bytes}, {@code duration} or {@code text}
+ * @param defaultText the default in configuration syntax; empty = none
+ * @param range the valid values as {@code FROM to TO}; empty = see the key's documentation
  */
 public record ConfigKey(String path, String kind, String defaultText, String range) {
 
-  /** What the names of a node's environment variables begin with. */
+  /** The prefix of a node's environment variables. */
   public static final String PREFIX = "VARVE_";
 
   private static final Pattern HUMP = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])");
 
-  /** The environment variable that overrides it, such as VARVE_TUNING_ENTRIES_IN_FLIGHT. */
+  /** The environment variable for this key, such as VARVE_TUNING_ENTRIES_IN_FLIGHT. */
   public String variable() {
     String words = HUMP.matcher(path.replace('.', '_')).replaceAll("_");
     return PREFIX + words.toUpperCase(Locale.ROOT);

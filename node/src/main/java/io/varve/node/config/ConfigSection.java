@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a section's values one by one. What was never asked for is a mistake: {@link #close()}
- * refuses it. Every message names the key's full path and where it was written.
+ * Typed access to one section of a configuration. {@link #close()} rejects keys that were never
+ * read. Every error names the key's full path and where it was set.
  */
 public final class ConfigSection implements AutoCloseable {
 
@@ -43,21 +43,19 @@ public final class ConfigSection implements AutoCloseable {
   }
 
   /**
-   * The whole of a YAML document.
+   * Parses a YAML document and applies the overrides.
    *
-   * @param file what messages put before a line, such as {@code "node.yaml: "}; may be empty
-   * @param overrides what takes the place of values in the document
-   * @throws ConfigException if it cannot be read, or is not a section
+   * @param file the prefix for error locations, such as {@code "node.yaml: "}; may be empty
+   * @throws ConfigException if the document is malformed or not a mapping
    */
   public static ConfigSection ofYaml(String yaml, String file, Overrides overrides) {
     return new ConfigSection("", overrides.over(YamlReader.read(yaml, file)), key -> {});
   }
 
   /**
-   * The whole of a YAML file, saved as UTF-8 or, with a byte-order mark, as UTF-16.
+   * Reads a YAML file (UTF-8, or UTF-16 with a byte-order mark) and applies the overrides.
    *
-   * @param overrides what takes the place of values in the file
-   * @throws ConfigException if it cannot be read, or is not a section
+   * @throws ConfigException if the file is unreadable, malformed or not a mapping
    */
   public static ConfigSection ofFile(Path file, Overrides overrides) {
     try {
@@ -70,15 +68,15 @@ public final class ConfigSection implements AutoCloseable {
   }
 
   /**
-   * The same, to learn what its reader asks for.
+   * Parses a YAML document, and reports which keys are read from it.
    *
-   * @param asked hears of every key but those of a list's items
+   * @param asked receives every key except those inside list items
    */
   public static ConfigSection recorded(String yaml, Consumer<ConfigKey> asked) {
     return new ConfigSection("", YamlReader.read(yaml, ""), asked);
   }
 
-  /** A text that must be there. */
+  /** Reads a required string. */
   public String text(String key) {
     asked(key, "text", "", "");
     Scalar scalar = scalar(key);
@@ -88,19 +86,19 @@ public final class ConfigSection implements AutoCloseable {
     return scalar.text();
   }
 
-  /** A text, or what stands in for it. */
+  /** Reads a string with a default. */
   public String text(String key, String otherwise) {
     asked(key, "text", otherwise, "");
     Scalar scalar = scalar(key);
     return scalar == null || scalar.text().isEmpty() ? otherwise : scalar.text();
   }
 
-  /** The texts of a list with commas between, blanks around them left out; none = none. */
+  /** Reads a comma-separated list, trimming items and dropping empty ones. */
   public List<String> texts(String key, List<String> otherwise) {
     return split(text(key, String.join(",", otherwise)));
   }
 
-  /** The same, but there must be a text. */
+  /** Reads a required comma-separated list. */
   public List<String> texts(String key) {
     return split(text(key));
   }
@@ -109,7 +107,7 @@ public final class ConfigSection implements AutoCloseable {
     return Stream.of(list.split(",")).map(String::strip).filter(one -> !one.isEmpty()).toList();
   }
 
-  /** A whole number within bounds, or what stands in for it. */
+  /** Reads an integer with a default and inclusive bounds. */
   public long number(String key, long otherwise, long min, long max) {
     asked(key, "number", Long.toString(otherwise), min + " to " + max);
     Scalar scalar = scalar(key);
@@ -123,17 +121,16 @@ public final class ConfigSection implements AutoCloseable {
     }
   }
 
-  /** The same, for what fits an int. */
   public int number(String key, int otherwise, int min, int max) {
     return (int) number(key, (long) otherwise, min, max);
   }
 
-  /** A number of bytes, such as 65536, 64KiB or 4MiB. */
+  /** Reads a size, such as 65536, 64KiB or 4MiB. */
   public long bytes(String key, long otherwise, long min, long max) {
     return bytes(key, otherwise, ByteSize.text(otherwise), min, max);
   }
 
-  /** The same, where what stands in for it is not the same everywhere. */
+  /** Reads a size whose default varies; {@code otherwiseText} documents that default. */
   public long bytes(String key, long otherwise, String otherwiseText, long min, long max) {
     String range = ByteSize.text(min) + " to " + ByteSize.text(max);
     asked(key, "bytes", otherwiseText, range);
@@ -151,12 +148,11 @@ public final class ConfigSection implements AutoCloseable {
     return value;
   }
 
-  /** The same, for what fits an int. */
   public int bytes(String key, int otherwise, int min, int max) {
     return (int) bytes(key, (long) otherwise, min, max);
   }
 
-  /** A duration, such as 500ms, 2s or 1m. */
+  /** Reads a duration, such as 500ms, 2s or 1m. */
   public Duration duration(String key, Duration otherwise, Duration min, Duration max) {
     String range = durationText(min) + " to " + durationText(max);
     asked(key, "duration", durationText(otherwise), range);
@@ -176,7 +172,7 @@ public final class ConfigSection implements AutoCloseable {
     return value;
   }
 
-  /** A section; an empty one if it is not there. */
+  /** Reads a nested section; empty if absent. */
   public ConfigSection section(String key) {
     ConfigValue value = value(key);
     if (value == null || value.isUnset()) {
@@ -189,7 +185,7 @@ public final class ConfigSection implements AutoCloseable {
         value.origin() + ": '" + at(key) + "' must be a section, not " + value.kind());
   }
 
-  /** A list of sections that must be there. */
+  /** Reads a required list of sections. */
   public List<ConfigSection> sections(String key) {
     asked(key, "list", "", "");
     ConfigValue value = value(key);
@@ -212,7 +208,7 @@ public final class ConfigSection implements AutoCloseable {
     return sections;
   }
 
-  /** A list of sections; empty if it is not there. */
+  /** Reads a list of sections; empty if absent. */
   public List<ConfigSection> sectionsOrNone(String key) {
     ConfigValue value = section.values().get(key);
     if (value == null || value.isUnset()) {
@@ -222,17 +218,14 @@ public final class ConfigSection implements AutoCloseable {
     return sections(key);
   }
 
-  /** Refuses a value for a reason that only its reader knows. */
+  /** Creates the exception for a value that fails the caller's own validation. */
   public ConfigException refused(String key, String reason) {
     ConfigValue value = section.values().get(key);
     String origin = value == null ? section.origin() : value.origin();
     return new ConfigException(origin + ": '" + at(key) + "': " + reason);
   }
 
-  /**
-   * What a value makes; if the maker does not want the value, or cannot read its file, the key is
-   * refused.
-   */
+  /** Calls {@code maker}, and reports an illegal argument or I/O error as an error of the key. */
   public <T> T taken(String key, Supplier<T> maker) {
     try {
       return maker.get();
@@ -242,9 +235,9 @@ public final class ConfigSection implements AutoCloseable {
   }
 
   /**
-   * Ends the reading of this section.
+   * Checks for unknown keys.
    *
-   * @throws ConfigException if it has a key that was not asked for
+   * @throws ConfigException if a key was never read
    */
   @Override
   public void close() {
@@ -292,7 +285,7 @@ public final class ConfigSection implements AutoCloseable {
             + elsewhere);
   }
 
-  /** As one would write it: in the largest unit that divides it. */
+  /** Formats a duration in the largest unit that divides it. */
   static String durationText(Duration duration) {
     long millis = duration.toMillis();
     if (millis > 0 && millis % 60_000 == 0) {

@@ -4,13 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A value as it was written, and where: "line 7", later also the name of a variable or a flag. */
+/** An untyped configuration value and its origin. */
 sealed interface ConfigValue {
 
-  /** Where it was written. */
+  /** Where the value was set: a line, an environment variable or a flag. */
   String origin();
 
-  /** What it is, in the words of a message. */
+  /** The value's type, for error messages. */
   String kind();
 
   /** Whether the key was written without a value. */
@@ -18,7 +18,6 @@ sealed interface ConfigValue {
     return this instanceof Scalar scalar && scalar.text().isEmpty();
   }
 
-  /** A number, a word, a text. */
   record Scalar(String text, String origin) implements ConfigValue {
     @Override
     public String kind() {
@@ -26,7 +25,7 @@ sealed interface ConfigValue {
     }
   }
 
-  /** Values by key, in order. */
+  /** A YAML mapping, in document order. */
   record Section(Map<String, ConfigValue> values, String origin) implements ConfigValue {
     public Section {
       values = new LinkedHashMap<>(values);
@@ -38,7 +37,7 @@ sealed interface ConfigValue {
     }
   }
 
-  /** Values in order. */
+  /** A YAML sequence. */
   record Items(List<ConfigValue> values, String origin) implements ConfigValue {
     public Items {
       values = List.copyOf(values);

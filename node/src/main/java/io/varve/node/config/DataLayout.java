@@ -2,7 +2,7 @@ package io.varve.node.config;
 
 import java.nio.file.Path;
 
-/** Where a node keeps what, below its data directory. */
+/** The paths within a node's data directory. */
 public record DataLayout(Path directory) {
   public Path identityFile() {
     return directory.resolve("identity");
@@ -16,7 +16,7 @@ public record DataLayout(Path directory) {
     return directory.resolve("raft-committed");
   }
 
-  /** There once a leader has contradicted what this node knew as committed; says how. */
+  /** Exists once a leader has contradicted a committed entry; describes the conflict. */
   public Path divergedFile() {
     return directory.resolve("diverged");
   }
@@ -29,20 +29,17 @@ public record DataLayout(Path directory) {
     return directory.resolve("store");
   }
 
-  /** Where copies for backups lie: on the store's file system. */
+  /** Holds store copies for backups, on the store's file system. */
   public Path copiesDirectory() {
     return directory.resolve("copies");
   }
 
-  /**
-   * In the directory of a store's generation: up to which position of the default log its files are
-   * purged.
-   */
+  /** Records up to which position of the default log a store generation's files are purged. */
   public static Path purgedFile(Path generation) {
     return generation.resolve("varve-purged");
   }
 
-  /** In the same directory: how many bytes have expired since its tables were last compacted. */
+  /** Records how many bytes have expired since a store generation was last compacted. */
   public static Path expiredBytesFile(Path generation) {
     return generation.resolve("varve-expired");
   }

@@ -1,11 +1,11 @@
 package io.varve.node.config;
 
 /**
- * What is fixed for ever when a log is founded.
+ * Settings that are fixed when a log is founded.
  *
  * @param log the log's name
  * @param dedupWindow for how many positions an append id is remembered, at least 1
- * @param scopeStepLimit how many steps deciding the scopes of one append may take, at least 1
+ * @param scopeStepLimit the maximum steps for checking one append's scopes, at least 1
  */
 public record FoundingSettings(String log, long dedupWindow, long scopeStepLimit) {
 

@@ -5,15 +5,15 @@ import io.grpc.netty.shaded.io.netty.util.NetUtil;
 /**
  * An address, HOST:PORT.
  *
- * @param host a name or an address; an IPv6 address without its brackets
- * @param port 1 to 65535; to listen on, also 0 = any free one
+ * @param host a host name or IP address; IPv6 without brackets
+ * @param port 1 to 65535; in a bind address, 0 means any free port
  */
 public record HostAndPort(String host, int port) {
 
   /**
-   * Reads an address that others connect to. An IPv6 address stands in brackets.
+   * Parses an advertised address. IPv6 requires brackets.
    *
-   * @throws IllegalArgumentException if it is none
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static HostAndPort parse(String text) {
     HostAndPort address = parse(text, 1);
@@ -25,10 +25,10 @@ public record HostAndPort(String host, int port) {
   }
 
   /**
-   * Reads an address to listen on. Nobody else reads it, so an IPv6 address may lack its brackets.
+   * Parses a bind address. IPv6 brackets are optional, since no other program reads it.
    *
-   * @param minPort 1, or 0 where any free port will do
-   * @throws IllegalArgumentException if it is none
+   * @param minPort 1, or 0 to allow any free port
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static HostAndPort parseListen(String text, int minPort) {
     return parse(text, minPort);
@@ -59,7 +59,7 @@ public record HostAndPort(String host, int port) {
     }
   }
 
-  /** HOST:PORT, an IPv6 address in its brackets. */
+  /** Formats as HOST:PORT, with brackets for IPv6. */
   public String text() {
     return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
   }

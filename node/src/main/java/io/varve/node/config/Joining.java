@@ -3,10 +3,10 @@ package io.varve.node.config;
 import java.util.List;
 
 /**
- * How a node comes into a cluster that it did not help to found.
+ * Settings for joining an existing cluster.
  *
- * @param self its id, and where peers and clients reach it
- * @param contacts where the gRPC API of one or more members is, HOST:PORT
+ * @param self this node's id and advertised addresses
+ * @param contacts the gRPC addresses of one or more members, HOST:PORT
  */
 public record Joining(MemberConfig self, List<String> contacts) {
 

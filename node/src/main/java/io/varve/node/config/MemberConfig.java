@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
  */
 public record MemberConfig(String id, String peerAddress, String clientAddress) {
 
-  /** What an id must be. */
+  /** The syntax of an id, for error messages. */
   public static final String ID_RULE = "an id has 1 to 64 characters of A-Za-z0-9._-";
 
   private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-  /** Whether a text can be a node's id. */
+  /** Whether the text is a valid node id. */
   public static boolean isId(String text) {
     return ID.matcher(text).matches();
   }

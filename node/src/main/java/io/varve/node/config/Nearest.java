@@ -4,17 +4,17 @@ import java.util.Collection;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Finds what somebody may have meant. */
+/** Suggests the closest match for a misspelled key. */
 final class Nearest {
 
   private Nearest() {}
 
-  /** Shorter ones begin too many words. */
+  /** Shorter prefixes match too many keys. */
   private static final int LEAST_SHORTENED = 3;
 
   /**
-   * The candidate that is fewest edits away, unless even that one is far. Case, '-' and '_' do not
-   * count, and a shortened word is near the whole one: {@code data-dir} is {@code dataDirectory}.
+   * Returns the candidate with the smallest edit distance, if it is close enough. Ignores case, '-'
+   * and '_', and treats a prefix as close: {@code data-dir} matches {@code dataDirectory}.
    */
   static Optional<String> to(String written, Collection<String> candidates) {
     String best = "";
@@ -40,7 +40,7 @@ final class Nearest {
         : edits(from, to);
   }
 
-  /** How many letters must be put in, left out or replaced: Levenshtein. */
+  /** The Levenshtein distance. */
   private static int edits(String from, String to) {
     int[] row = new int[to.length() + 1];
     for (int j = 0; j <= to.length(); j++) {

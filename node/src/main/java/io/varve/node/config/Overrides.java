@@ -13,12 +13,12 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Values for keys of a configuration file from elsewhere: environment variables, and over them
- * flags. A list is written as YAML, in one line if need be.
+ * Overrides a configuration file with environment variables and, above those, flags. A list is
+ * written as YAML, on one line if necessary.
  */
 public final class Overrides {
 
-  /** Variables with our prefix that mean something to the launcher or the command line. */
+  /** Variables with our prefix that belong to the launcher or the CLI. */
   private static final TreeSet<String> OTHERS =
       new TreeSet<>(
           List.of(
@@ -35,31 +35,31 @@ public final class Overrides {
               "VARVE_TLS_KEY",
               "VARVE_TOKEN"));
 
-  /** What Kubernetes sets for every service whose name begins with {@code varve}. */
+  /** Variables that Kubernetes sets for each service whose name begins with {@code varve}. */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(
           "VARVE_([A-Z0-9_]+_)?(SERVICE_HOST|SERVICE_PORT(_[A-Z0-9_]+)?"
               + "|PORT(_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
 
-  /** A value for a key, and who says so. */
+  /** One override, and the variable or flag that set it. */
   private record Given(String path, String text, String origin) {}
 
   private final Collection<ConfigKey> keys;
   private final List<Given> overrides = new ArrayList<>();
 
   /**
-   * None yet.
+   * Creates an empty set of overrides.
    *
-   * @param keys every key there is
+   * @param keys all valid keys
    */
   public Overrides(Collection<ConfigKey> keys) {
     this.keys = List.copyOf(keys);
   }
 
   /**
-   * Adds what the environment says. An empty variable says nothing.
+   * Adds overrides from environment variables, ignoring blank ones.
    *
-   * @throws ConfigException if a variable with our prefix is nobody's
+   * @throws ConfigException if a variable with our prefix is unknown
    */
   public Overrides environment(Map<String, String> environment) {
     Map<String, String> paths = new TreeMap<>();
@@ -123,7 +123,7 @@ public final class Overrides {
     return flag(flag, key, keyAndValue.substring(equals + 1));
   }
 
-  /** A file's values with these in their place. */
+  /** Returns the file's values with the overrides applied. */
   Section over(Section file) {
     Section result = file;
     for (Given given : overrides) {
@@ -159,7 +159,7 @@ public final class Overrides {
     } else {
       ConfigValue inner = values.get(name);
       if (inner != null && !(inner instanceof Section) && !inner.isUnset()) {
-        return section; // what stands in the file there is refused by its reader
+        return section; // the file's value is not a section, and is rejected when read
       }
       Section there =
           inner instanceof Section known ? known : new Section(Map.of(), value.origin());

@@ -4,29 +4,28 @@ import io.varve.statemachine.StoreOptions;
 import java.time.Duration;
 
 /**
- * Timeouts, sizes and bounds of a node's part in the Raft group. The same on every node, please.
+ * Raft timeouts, sizes and limits. They should be the same on every node.
  *
- * @param electionTimeoutMin a follower waits at least this long for its leader; heartbeats go out
- *     twice as often. A pause of the leader longer than this costs an election
- * @param electionTimeoutMax and at most this long; the leader that hears no majority for this long
+ * @param electionTimeoutMin the minimum election timeout, and twice the heartbeat interval. A
+ *     longer pause of the leader can cause an election
+ * @param electionTimeoutMax the maximum election timeout; a leader without a majority for this long
  *     steps down
- * @param logSegmentBytes the size of a Raft log file
- * @param logPreallocatedBytes by how much a log file grows ahead of what is written. The disk is
- *     sent zeros for that room, unless an entry fills it before the next sync
- * @param logCacheBytes how much of closed log files stays in memory
- * @param entryBytes the largest Raft entry, and how much is sent to a follower at once; an append
- *     of 4 MiB must fit
- * @param pendingEntries how many entries may wait for their commit on the leader
- * @param pendingBytes how many bytes they may have together
- * @param snapshotLogBytes a snapshot is taken after this many bytes of Raft log since the last one
+ * @param logSegmentBytes the size of a Raft log segment
+ * @param logPreallocatedBytes the step by which a segment is preallocated. Zeros are written to the
+ *     disk for it, unless entries fill it before the next sync
+ * @param logCacheBytes the size of the cache of closed segments
+ * @param entryBytes the maximum size of an entry, and of a batch sent to a follower; an append of 4
+ *     MiB must fit
+ * @param pendingEntries the maximum number of uncommitted entries on the leader
+ * @param pendingBytes their maximum total size
+ * @param snapshotLogBytes the bytes of Raft log between snapshots
  * @param snapshotsKept how many complete snapshots stay on disk
- * @param snapshotChunkBytes in what pieces a snapshot is sent to a follower; four are on their way
- *     at once
+ * @param snapshotChunkBytes the chunk size of a snapshot transfer; up to four are in flight
  * @param retryCacheExpiry how long Ratis remembers answered requests; Varve never relies on it
  * @param readTimeout how long a read waits for its read index to be confirmed and applied
- * @param diskReserveBytes how much of the data directory's file system is kept free of appends,
- *     beside what merging the store's lists needs; 0 = a twentieth of it, from 64 MiB to 1 GiB
- * @param refillBytesPerSecond how fast a leader sends a member a snapshot, at most; 0 = no limit
+ * @param diskReserveBytes the disk space that appends leave free, in addition to what compaction
+ *     needs; 0 = 5% of the file system, between 64 MiB and 1 GiB
+ * @param refillBytesPerSecond the rate limit of a snapshot transfer; 0 = unlimited
  * @param store the store's caches and buffers
  */
 public record RaftTuning(

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** Reads YAML, keeping where every value was written. */
+/** Parses YAML, and records the origin of every value. */
 final class YamlReader {
 
   private static final char NO_BREAK_SPACE = '\u00a0';
@@ -28,10 +28,10 @@ final class YamlReader {
   }
 
   /**
-   * Reads a document that must be one section. Its values' origins are their lines.
+   * Parses a document. Each value's origin is its line.
    *
-   * @param file what to put before a line, such as {@code "node.yaml: "}; may be empty
-   * @throws ConfigException if it is not
+   * @param file the prefix for origins, such as {@code "node.yaml: "}; may be empty
+   * @throws ConfigException unless the document is a single mapping
    */
   static Section read(String yaml, String file) {
     try (JsonParser parser = new YAMLFactory().createParser(yaml)) {
@@ -60,10 +60,10 @@ final class YamlReader {
   }
 
   /**
-   * Reads one value that was given elsewhere than in a file.
+   * Parses the value of an environment variable or flag.
    *
-   * @param origin who gave it; the origin of all it holds
-   * @throws ConfigException if it is not YAML
+   * @param origin the variable or flag; also the origin of nested values
+   * @throws ConfigException if the value is not YAML
    */
   static ConfigValue value(String yaml, String origin) {
     try (JsonParser parser = new YAMLFactory().createParser(yaml)) {
@@ -79,7 +79,7 @@ final class YamlReader {
   }
 
   private static ConfigException notYaml(String where, JsonProcessingException e) {
-    // The message has the line of the mistake; the parser's own is that of the last good token.
+    // The message has the error's line; the parser's location is that of the last valid token.
     String message = e.getOriginalMessage().strip().replaceAll("\\s+", " ");
     return new ConfigException(where + "not YAML: " + message, e);
   }

@@ -1,6 +1,4 @@
-/**
- * A node's settings, and their file: YAML read with the line of every value, and refused precisely.
- */
+/** A node's settings, and a YAML reader that reports errors by key and line. */
 @NullMarked
 package io.varve.node.config;
 

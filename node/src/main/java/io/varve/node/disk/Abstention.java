@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * That a node takes part in nothing because its disk does not take what it must write, why, and
- * when that is over. The formation's thread decides; anybody may ask why.
+ * Tracks whether the node stands aside: it leaves Raft while its disk is unwritable. The formation
+ * thread changes the state; any thread may read the reason.
  */
 public final class Abstention {
 
@@ -20,27 +20,27 @@ public final class Abstention {
   private boolean wantsRoom;
 
   /**
-   * A node that takes part.
+   * Starts with the node participating.
    *
-   * @param room how much room the disk has
-   * @param probe tries whether it can be written; empty = it can
+   * @param room supplies the level of free disk space
+   * @param probe tries a write, and returns the error if it fails
    */
   public Abstention(Supplier<DiskRoom.Level> room, Supplier<Optional<String>> probe) {
     this.room = room;
     this.probe = probe;
   }
 
-  /** Whether the disk has no room for more appends. */
+  /** Whether the disk is too full for appends. */
   public boolean isShortOfRoom() {
     return room.get() != DiskRoom.Level.ROOM;
   }
 
-  /** Why the node stands aside, for people; empty = it does not. */
+  /** The human-readable reason, if the node stands aside. */
   public Optional<String> why() {
     return Optional.ofNullable(why);
   }
 
-  /** The node stands aside from now on. Says so once for each reason. */
+  /** Starts standing aside. Logs the reason if it has changed. */
   public void begin(String reason, Throwable cause) {
     if (!reason.equals(why)) {
       LOG.error("this node stands aside until its disk can be written: {}", reason, cause);
@@ -49,15 +49,15 @@ public final class Abstention {
     wantsRoom = false;
   }
 
-  /** Whether the disk can be written again. Tries it, so this blocks while the disk does. */
+  /** Whether the disk is writable again. Tries a write, and so blocks if the disk hangs. */
   public boolean mayEnd() {
-    // One that had run out needs room for what it has missed, or it would come and go.
+    // A node that ran out of space needs enough to catch up, or it would flap.
     DiskRoom.Level level = room.get();
     wantsRoom = level == DiskRoom.Level.OUT || (wantsRoom && level != DiskRoom.Level.ROOM);
     return !wantsRoom && probe.get().isEmpty();
   }
 
-  /** The node takes part again. */
+  /** Stops standing aside. */
   public void end() {
     if (why != null) {
       LOG.info("the disk can be written again: this node takes part again");

@@ -13,27 +13,22 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A node's data directory as its operators look at it, whether the node runs or not.
+ * Diagnostic access to the data directory of a running or stopped node.
  *
- * @param path where it is; there
+ * @param path an existing directory
  */
 public record DataDirectory(Path path) {
 
-  /** Not what a running node tries its disk with: another user may look, whose file that were. */
+  /** Differs from the node's own probe file, because another user may create this one. */
   private static final String PROBE = "doctor.probe";
 
-  /**
-   * Whose data it holds.
-   *
-   * @param nodeId the node
-   * @param clusterId its cluster
-   */
+  /** The node and cluster that the data belongs to. */
   public record Owner(String nodeId, UUID clusterId) {}
 
   /**
-   * Whose data it holds; empty = nobody's yet.
+   * Reads the owner from the identity file; empty if there is no such file.
    *
-   * @throws IllegalStateException if what says so cannot be understood
+   * @throws IllegalStateException if the file cannot be parsed
    * @throws java.io.UncheckedIOException if it cannot be read
    */
   public Optional<Owner> owner() {
@@ -41,16 +36,16 @@ public record DataDirectory(Path path) {
         .map(known -> new Owner(known.nodeId(), known.clusterId()));
   }
 
-  /** Whether there is a Raft log, of whomever. */
+  /** Whether the directory holds a Raft log of any cluster. */
   public boolean hasHistory() {
     return !FileTrees.children(path.resolve("raft")).isEmpty();
   }
 
   /**
-   * Writes a small file and syncs it, again and again: what every append waits for.
+   * Measures fsync latency, which every append pays, by repeatedly writing a small file.
    *
-   * @return how long each took, in order
-   * @throws IOException if the disk does not take it, or this user may not write here
+   * @return the duration of each write, in order
+   * @throws IOException if a write fails or is not permitted
    */
   public List<Duration> syncs(int times) throws IOException {
     List<Duration> took = new ArrayList<>();
@@ -63,15 +58,15 @@ public record DataDirectory(Path path) {
   }
 
   /**
-   * How much of the file system appends leave free, beside what the merging of files needs.
+   * The disk space that appends leave free, in addition to what compaction needs.
    *
-   * @param configured {@code tuning.diskReserveBytes}; 0 = a part of the file system
+   * @param configured {@code tuning.diskReserveBytes}; 0 = a fraction of the file system
    */
   public long reserveBytes(long configured) throws IOException {
     return DiskRoom.reserveBytes(Files.getFileStore(path), configured);
   }
 
-  /** What all its files take. */
+  /** The total size of all files. */
   public long bytes() throws IOException {
     try (Stream<Path> files = Files.walk(path)) {
       return files.mapToLong(file -> file.toFile().length()).sum();

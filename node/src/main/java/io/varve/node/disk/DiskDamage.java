@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was found damaged on this node's disk since it was last given a fresh copy. The first
- * finding counts: one is enough to need a copy. Thread-safe.
+ * Records the first corruption found on this node's disk since its last refill. One finding is
+ * enough to require another refill. Thread-safe.
  */
 public final class DiskDamage implements DamageListener {
 
@@ -17,7 +17,7 @@ public final class DiskDamage implements DamageListener {
   private volatile @Nullable String found;
   private volatile Runnable listener = () -> {};
 
-  /** Calls back when something is found; must be short. */
+  /** Sets the callback for detected corruption. It must return quickly. */
   public void tell(Runnable heard) {
     listener = heard;
   }
@@ -34,12 +34,12 @@ public final class DiskDamage implements DamageListener {
     listener.run();
   }
 
-  /** For people; empty = nothing was found. */
+  /** A human-readable description of the corruption, if any. */
   public Optional<String> found() {
     return Optional.ofNullable(found);
   }
 
-  /** A fresh copy begins. */
+  /** Clears the finding when a refill starts. */
   public void forget() {
     found = null;
   }

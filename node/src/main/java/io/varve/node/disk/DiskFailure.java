@@ -1,13 +1,13 @@
 package io.varve.node.disk;
 
 /**
- * A disk has failed.
+ * A disk failure.
  *
- * @param what what could not be done
+ * @param what describes the failed operation
  */
 public record DiskFailure(String what, Throwable cause) {
 
-  /** For people. */
+  /** A human-readable description, with the root cause. */
   public String text() {
     Throwable root = cause;
     while (root.getCause() != null) {

@@ -8,16 +8,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/**
- * Tries whether a disk takes a small file: written, synced, deleted. Blocks while the disk does.
- */
+/** Tests a disk by writing, syncing and deleting a small file. Blocks if the disk hangs. */
 public final class DiskProbe {
 
   private static final int BYTES = 4096;
 
   private DiskProbe() {}
 
-  /** Why nothing can be written in a directory; empty when it can. */
+  /** Returns why the directory is unwritable; empty if it is writable. */
   public static Optional<String> failure(Path directory) {
     try {
       write(directory.resolve("raft-meta.probe"));

@@ -10,44 +10,44 @@ import java.util.Comparator;
 import java.util.function.Supplier;
 
 /**
- * How much room the data directory's file system has, and whether that is enough to take more
- * appends. What is kept free is for what goes on without them: elections, changes of membership,
- * revocations, and the merging of lists, which holds its input and its output at once.
+ * Monitors whether the data directory has enough free space for appends. The reserve is for work
+ * that must continue without them: elections, membership changes, revocations, and compaction,
+ * which keeps its input and output on disk at once.
  *
- * <p>One thread looks; any may ask what it saw.
+ * <p>One thread measures; any thread may read the state.
  */
 public final class DiskRoom {
 
   private static final long MIB = 1L << 20;
 
-  /** Without a reserve of its own in the configuration: a share of the file system, bounded. */
+  /** The default reserve is the file system's size divided by this, within the bounds below. */
   private static final long RESERVE_SHARE = 20;
 
   private static final long LEAST_RESERVE_BYTES = 64 * MIB;
   private static final long MOST_RESERVE_BYTES = 1024 * MIB;
 
-  /** Below this part of the reserve, a node leaves while it can still write that it does. */
+  /** With less than the reserve divided by this, a node leaves while its writes still succeed. */
   private static final long LAST_PART = 4;
 
-  /** Merges of lists that may run at a time. */
+  /** How many list compactions may run concurrently. */
   private static final int MERGES = 2;
 
-  /** What was seen last. */
+  /** One measurement. */
   public record State(long freeBytes, long neededBytes, Level level) {
 
-    /** For people. */
+    /** A human-readable summary. */
     public String text() {
       return "%d MiB are free, %d MiB must stay so".formatted(freeBytes / MIB, neededBytes / MIB);
     }
   }
 
-  /** Whether there is room. */
+  /** How full the disk is. */
   public enum Level {
-    /** For appends. */
+    /** Enough space for appends. */
     ROOM,
-    /** For everything but appends. */
+    /** Enough space for everything but appends. */
     LOW,
-    /** For next to nothing: soon, writes will fail. */
+    /** Nearly full: writes will soon fail. */
     OUT
   }
 
@@ -57,11 +57,11 @@ public final class DiskRoom {
   private volatile State state = new State(Long.MAX_VALUE, 0, Level.ROOM);
 
   /**
-   * Looks for the first time.
+   * Takes the first measurement.
    *
-   * @param reserveBytes what to keep free beside what merging needs; 0 = a twentieth of the file
-   *     system, between 64 MiB and 1 GiB
-   * @param store tells how large the lists are
+   * @param reserveBytes the space to keep free in addition to what compaction needs; 0 = 5% of the
+   *     file system, between 64 MiB and 1 GiB
+   * @param store supplies the sizes of the memtables and lists
    */
   public DiskRoom(Path dataDirectory, long reserveBytes, Supplier<StoreStatistics> store)
       throws IOException {
@@ -71,7 +71,7 @@ public final class DiskRoom {
     look();
   }
 
-  /** What is kept free beside what merging needs; see the constructor. */
+  /** The configured reserve, or the default if that is 0. */
   static long reserveBytes(FileStore files, long configured) throws IOException {
     return configured > 0
         ? configured
@@ -80,18 +80,18 @@ public final class DiskRoom {
             Math.max(LEAST_RESERVE_BYTES, files.getTotalSpace() / RESERVE_SHARE));
   }
 
-  /** What was seen last. */
+  /** The latest measurement. */
   public State state() {
     return state;
   }
 
-  /** Looks again. Asks the operating system and the store; cheap, but not for each append. */
+  /** Measures again, by querying the OS and the store. Cheap, but too slow for every append. */
   public State look() throws IOException {
     long free = files.getUsableSpace();
     StoreStatistics statistics = store.get();
     long needed = reserveBytes + statistics.memtableBytes() + mergeBytes(statistics);
     boolean had = state.level() == Level.ROOM;
-    // Once there was too little, a little more is not enough: it would come and go.
+    // Hysteresis: recovering takes extra free space, so that the level does not flap.
     Level level =
         free < reserveBytes / LAST_PART
             ? Level.OUT
@@ -101,8 +101,8 @@ public final class DiskRoom {
   }
 
   /**
-   * How much a rewrite of tables may take now without lowering the level. A disk that refuses
-   * appends already lends half of its reserve, since rewriting is what frees it. From any thread.
+   * The space that a rewrite of tables may use without lowering the level. If appends are already
+   * refused, half the reserve is available too, since rewriting frees space. Thread-safe.
    */
   public long spareBytes() {
     try {
@@ -118,7 +118,7 @@ public final class DiskRoom {
     return state.neededBytes() + reserveBytes / LAST_PART + bytes;
   }
 
-  /** Merging a list may write all of it anew before the old files go. */
+  /** Compaction may rewrite a whole list before it deletes the old files. */
   private static long mergeBytes(StoreStatistics statistics) {
     return statistics.columnFamilies().stream()
         .filter(StoreStatistics.ColumnFamily::mergedWhole)

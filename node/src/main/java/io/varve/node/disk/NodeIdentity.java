@@ -21,30 +21,29 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Who this node is: the cluster it belongs to and what its disk entitles it to. Kept in one small
- * file that is replaced atomically and made durable before anything is done on its strength.
+ * A node's id, cluster and formation stage. Stored in one small file, which is replaced atomically
+ * and synced before the node acts on it.
  *
  * @param nodeId the node's id
- * @param clusterId the cluster, also the Raft group
- * @param stage how far this node has come
+ * @param clusterId the cluster's id, also that of the Raft group
+ * @param stage the formation stage
  * @param voters the founding voters; empty on a node that joined later
  * @param founding the log's founding command; only on founding voters
  */
 public record NodeIdentity(
     String nodeId, UUID clusterId, Stage stage, List<String> voters, Optional<Founding> founding) {
 
-  /** What a node may do. */
+  /** The formation stage, which determines whether the node may vote. */
   public enum Stage {
-    /**
-     * It belongs to a founding and has never taken part in Raft: an empty Raft directory is as it
-     * should be.
-     */
+    /** The node is part of a founding and has never run Raft. An empty Raft directory is normal. */
     FOUNDING,
-    /** It votes. A missing Raft directory is a lost disk. */
+    /** The node votes. A missing Raft directory means a lost disk. */
     VOTER,
-    /** The cluster has forgotten whatever this id was before; the Raft directory may be empty. */
+    /**
+     * The cluster has dropped any earlier membership of this id. The Raft directory may be empty.
+     */
     JOINING,
-    /** It catches up and does not vote. A missing Raft directory is a lost disk. */
+    /** The node catches up without voting. A missing Raft directory means a lost disk. */
     LISTENER
   }
 
@@ -78,9 +77,9 @@ public record NodeIdentity(
   }
 
   /**
-   * Reads the file; empty when there is none.
+   * Reads the identity; empty if the file does not exist.
    *
-   * @throws IllegalStateException if it is not what this version writes
+   * @throws IllegalStateException if the file is corrupt or has an unknown format
    */
   public static Optional<NodeIdentity> load(Path file) {
     String text;

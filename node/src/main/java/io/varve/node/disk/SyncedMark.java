@@ -12,16 +12,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Up to which index the Raft log was synced, kept beside it. A power cut may tear entries above the
- * mark, which nobody counted on; one at or below it that is missing or damaged is a lost disk.
+ * A persistent watermark: the index up to which the Raft log was synced. A power cut may tear
+ * entries above it, which were never acknowledged. A missing or corrupt entry at or below it means
+ * a lost disk.
  *
- * <p>The mark is written after the sync that it describes and is not synced itself: an older one
- * says less, but nothing false. It is lowered, and synced, before entries below it are removed.
+ * <p>The mark is written after the log's sync and is not synced itself, since a stale mark is still
+ * a valid lower bound. It is lowered and synced before the log is truncated.
  *
- * <p>A second mark of this kind says up to which index entries are known to be committed.
+ * <p>A second instance records the commit index.
  *
- * <p>The file has two places of 20 bytes, written in turn, so that a torn write leaves the other: a
- * number that rises with each write, the index, and the CRC-32C of both. Thread-safe.
+ * <p>The file has two 20-byte slots, written alternately so that one survives a torn write. Each
+ * holds a sequence number, the index, and the CRC-32C of both. Thread-safe.
  */
 public final class SyncedMark implements AutoCloseable {
 
@@ -29,7 +30,7 @@ public final class SyncedMark implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(SyncedMark.class);
 
-  /** Each place lies in a sector of its own: a disk writes sectors whole. */
+  /** Puts each slot in its own sector, the disk's unit of writing. */
   private static final int PLACE_DISTANCE = 4096;
 
   private static final int PLACE_BYTES = 2 * Long.BYTES + Integer.BYTES;
@@ -39,7 +40,7 @@ public final class SyncedMark implements AutoCloseable {
   private long writes;
   private long index;
 
-  /** While entries wait to be removed, Ratis still says that they are synced. */
+  /** Caps the mark during a truncation, while Ratis still reports the old flush index. */
   private long ceiling = Long.MAX_VALUE;
 
   private SyncedMark(FileChannel file, long writes, long index) {
@@ -48,7 +49,7 @@ public final class SyncedMark implements AutoCloseable {
     this.index = index;
   }
 
-  /** Opens the mark, {@link #NONE} if there is none yet or none that can be read. */
+  /** Opens or creates the mark. Its index is {@link #NONE} if no slot is valid. */
   public static SyncedMark open(Path path) throws IOException {
     FileChannel file =
         FileChannel.open(
@@ -64,7 +65,7 @@ public final class SyncedMark implements AutoCloseable {
     }
   }
 
-  /** What a mark says, without writing anything; {@link #NONE} if there is none. */
+  /** Reads a mark without writing; {@link #NONE} if there is none. */
   public static long peek(Path path) throws IOException {
     try (SyncedMark mark = new SyncedMark(FileChannel.open(path), 0, NONE)) {
       mark.read(0);
@@ -103,14 +104,14 @@ public final class SyncedMark implements AutoCloseable {
   }
 
   /**
-   * Notes how far the log is synced.
+   * Moves the mark to the log's flush index.
    *
-   * @param synced what the log says of itself, asked here so that no removal comes in between
+   * @param synced read under the lock, so that no truncation can intervene
    */
   public synchronized void follow(LongSupplier synced) {
     long now = synced.getAsLong();
     if (now == ceiling) {
-      // Ratis says exactly this when it has removed the entries.
+      // Ratis reports exactly this index once the truncation is done.
       ceiling = Long.MAX_VALUE;
     }
     long next = Math.min(now, ceiling);
@@ -124,12 +125,12 @@ public final class SyncedMark implements AutoCloseable {
         file.force(true);
       }
     } catch (IOException e) {
-      // An old mark is a true one. If the disk is at fault, the log's own writes will tell.
+      // A stale mark is still valid. The log's own writes will detect a failed disk.
       LOG.debug("cannot move the mark to {}", next, e);
     }
   }
 
-  /** Entries from this one on are about to be removed. Durable when it returns. */
+  /** Lowers the mark before the log is truncated from {@code first}. Durable on return. */
   public synchronized void lowerBelow(long first) throws IOException {
     ceiling = Math.min(ceiling, first - 1);
     if (index >= first) {
@@ -138,7 +139,7 @@ public final class SyncedMark implements AutoCloseable {
     }
   }
 
-  /** Forgets everything: another log begins. Durable when it returns. */
+  /** Resets the mark for a new log. Durable on return. */
   public synchronized void reset() throws IOException {
     ceiling = Long.MAX_VALUE;
     write(NONE);

@@ -1,4 +1,4 @@
-/** A node's data directory: whose it is, how much room it has, and what is done when it fails. */
+/** A node's data directory: identity, free space, and the handling of disk failures. */
 @NullMarked
 package io.varve.node.disk;
 

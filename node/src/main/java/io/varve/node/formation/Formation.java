@@ -42,30 +42,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a node into its cluster, in the background, and keeps it there: founds it, resumes, or
- * finds its way back after a lost disk.
+ * Runs a node's cluster lifecycle on a background thread: founding (bootstrap), restart, and
+ * rejoining after a lost disk.
  *
- * <p>An empty directory never votes outside the founding. Before a node takes any step, the step's
- * entitlement is durable in its {@link NodeIdentity}, so that a kill between any two resumes
- * rightly.
+ * <p>A node with an empty directory never votes, except during founding. Each stage is persisted in
+ * the {@link NodeIdentity} before the node acts on it, so the node may crash at any point.
  *
  * <table>
- * <caption>Stages</caption>
- * <tr><th>the node is</th><th>what it does</th><th>what comes next</th></tr>
- * <tr><td>nobody: its disk is empty</td><td>asks the members who they are</td>
- *     <td>none has a history and this node founds, or is told of a founding: FOUNDING;
- *     there is a cluster, whose leader has forgotten this node: JOINING</td></tr>
- * <tr><td>FOUNDING</td><td>tells the others, if it founds; formats its Raft log</td><td>VOTER</td></tr>
- * <tr><td>VOTER</td><td>runs its Raft server, and votes</td>
- *     <td>its disk is lost or damaged, and the leader has forgotten it: JOINING</td></tr>
- * <tr><td>JOINING</td><td>formats its Raft log</td><td>LISTENER</td></tr>
- * <tr><td>LISTENER</td><td>runs its Raft server, and catches up without a vote</td>
- *     <td>it has everything that was acknowledged when it joined: VOTER</td></tr>
+ *   <caption>Stages</caption>
+ *   <tr><th>stage</th><th>action</th><th>next stage</th></tr>
+ *   <tr><td>none (empty disk)</td><td>probes the members</td>
+ *       <td>FOUNDING if all are empty and this node is the founder, or the founder calls;
+ *       JOINING if a cluster exists and its leader has forgotten this node</td></tr>
+ *   <tr><td>FOUNDING</td><td>notifies the others, if the founder; formats the Raft log</td>
+ *       <td>VOTER</td></tr>
+ *   <tr><td>VOTER</td><td>runs the Raft server and votes</td>
+ *       <td>JOINING if the disk is lost or corrupt and the leader has forgotten this node</td></tr>
+ *   <tr><td>JOINING</td><td>formats the Raft log</td><td>LISTENER</td></tr>
+ *   <tr><td>LISTENER</td><td>runs the Raft server and catches up without voting</td>
+ *       <td>VOTER once it has all entries acknowledged before it joined</td></tr>
  * </table>
  *
- * <p>In any stage it stands aside while its disk cannot be written, and waits while the cluster has
- * removed it. If a leader lacks what it knew as committed, it leaves the group for good and keeps
- * its files as they are.
+ * <p>In any stage, the node stands aside while its disk is unwritable, and waits while it is
+ * removed from the cluster. If a leader lacks entries that this node knows to be committed, the
+ * node leaves the group permanently and preserves its files.
  */
 public final class Formation {
 
@@ -75,21 +75,16 @@ public final class Formation {
   private static final long RETRY_MILLIS = 200;
   private static final long WATCH_MILLIS = 20;
 
-  /** How often a node that stands aside tries its disk. */
+  /** The interval between disk probes while the node stands aside. */
   private static final long DISK_MILLIS = 1_000;
 
-  /** A Raft server that ends by itself more often than this in a minute is past helping. */
+  /** The node halts if its Raft server stops unexpectedly more often than this. */
   private static final int ENDINGS_A_MINUTE = 5;
 
-  /** How often a voter that does not catch up asks whether it is among strangers. */
+  /** How often a voter that has not caught up checks its peers' cluster ids. */
   private static final long STRANGERS_MILLIS = 5_000;
 
-  /**
-   * What the formation works with.
-   *
-   * @param damage what was found damaged on this node's disk
-   * @param abstention that this node takes part in nothing, because of its disk
-   */
+  /** The formation's dependencies. */
   public record Parts(
       ClusterConfig config,
       Members members,
@@ -125,10 +120,10 @@ public final class Formation {
   private volatile Optional<String> diverged = Optional.empty();
   private volatile boolean closed;
 
-  /** Whether a Raft server that does not run yet need not start any more. */
+  /** Set before shutdown, so that no new Raft server starts. */
   private volatile boolean closingSoon;
 
-  /** Whether the store must be opened anew, since a write to it may have failed. */
+  /** Whether the store must be reopened, since a write to it may have failed. */
   private boolean storeIsStale;
 
   private final Deque<Long> endings = new ArrayDeque<>();
@@ -168,7 +163,6 @@ public final class Formation {
     thread.start();
   }
 
-  /** What peers ask of this node. */
   public PeerRequests requests() {
     return requests;
   }
@@ -178,7 +172,7 @@ public final class Formation {
     return Optional.ofNullable(member);
   }
 
-  /** Changes of membership, if this node's Raft server runs; they need a leader. */
+  /** The membership operations, which need a leader. Throws unless the Raft server is running. */
   public Membership membership() {
     Membership now = membership;
     if (now == null) {
@@ -187,7 +181,7 @@ public final class Formation {
     return now;
   }
 
-  /** The same, for a caller that means a certain cluster. */
+  /** Like {@link #membership()}, but also checks the caller's cluster id. */
   Membership membership(ByteString clusterId) {
     Membership now = membership();
     NodeIdentity identity = progress.identity().orElseThrow(PeerRequests::starting);
@@ -199,17 +193,17 @@ public final class Formation {
     return now;
   }
 
-  /** Whether this node votes, the log is founded, and a read index was once applied here. */
+  /** Whether this voter or permanent listener has applied a read index of the founded log. */
   public boolean caughtUp() {
     return caughtUp;
   }
 
-  /** Why this node stands aside: its disk does not take what it must write; empty = it does not. */
+  /** The disk failure for which this node stands aside, if any. */
   public Optional<String> aside() {
     return abstention.why();
   }
 
-  /** Why this node has left its group to keep committed entries; empty = it has not. */
+  /** Why this node has left its group to preserve committed entries, if it has. */
   Optional<String> diverged() {
     return diverged;
   }
@@ -246,7 +240,7 @@ public final class Formation {
     return "it has not caught up yet: it waits for a read index of the leader";
   }
 
-  /** The thread's work: one step after the other, until the node is closed. */
+  /** The formation thread's loop; runs until the node is closed. */
   void run() {
     try {
       while (!closed && !(closingSoon && member == null)) {
@@ -294,7 +288,7 @@ public final class Formation {
     }
   }
 
-  /** Waits until the disk takes writes again. */
+  /** Waits until the disk is writable again. */
   private void standAside(String why, Throwable cause) throws InterruptedException {
     if (closed) {
       return;
@@ -393,7 +387,7 @@ public final class Formation {
     }
   }
 
-  /** Every other way on, a refill included, would destroy what only this node has. */
+  /** Blocks a diverged node until shutdown: any recovery would destroy entries only it has. */
   private boolean staysOutIfDiverged() throws InterruptedException {
     Optional<String> how = own.diverged();
     if (how.isEmpty()) {
@@ -413,9 +407,9 @@ public final class Formation {
   }
 
   /**
-   * A node that was removed takes no part, once the group goes on without it: until then its vote
-   * may be needed to let it go. One that is taken back begins anew: what it knew of the group, and
-   * the group of it, no longer holds.
+   * Waits while this node is removed and outside the Raft configuration. Until it is outside, its
+   * vote may be needed to commit the removal. A node that is added again starts empty, since its
+   * Raft state and the group's view of it are stale.
    */
   private boolean waitsWhileRemoved(NodeIdentity now, Collection<ProbeResponse> answers)
       throws InterruptedException {
@@ -447,7 +441,7 @@ public final class Formation {
     return members.refresh().listensOnly(config.nodeId());
   }
 
-  /** Whether a leader goes on without this node. */
+  /** Whether a leader reports a configuration without this node. */
   private boolean isOutsideGroup(NodeIdentity now, Collection<ProbeResponse> answers) {
     return answers.stream()
         .filter(answer -> answer.getClusterId().equals(now.clusterIdBytes()))
@@ -467,14 +461,14 @@ public final class Formation {
 
   // ---- with a running Raft server ----
 
-  /** A listener's way to its vote; whether it has it. */
+  /** A listener's main loop; returns whether it was promoted. */
   private boolean catchUp(GroupMember started, NodeIdentity now) throws InterruptedException {
     while (!closed && started.isWell() && !isLetGo(started, now)) {
       if (joining.winVote(started, now)) {
         return true;
       }
       if (!caughtUp && own.founded() && isListener()) {
-        // It stays one, and is of use once it has everything.
+        // A permanent listener can serve once it has caught up.
         awaitReadIndex();
       }
       waits.pause(RETRY_MILLIS);
@@ -482,7 +476,7 @@ public final class Formation {
     return false;
   }
 
-  /** A voter's life: founds the log if this node leads and it is not founded. */
+  /** A voter's main loop. On the leader, also founds the log if necessary. */
   private void watch(GroupMember started, NodeIdentity now) throws InterruptedException {
     long askedNanos = waits.nanoTime();
     long triedNanos = askedNanos;
@@ -490,7 +484,7 @@ public final class Formation {
       started.disk().noteSynced();
       if (started.leader().isEmpty()
           && waits.nanoTime() - triedNanos > TimeUnit.MILLISECONDS.toNanos(DISK_MILLIS)) {
-        // Ratis gives an election up for good when it cannot write this node's own vote.
+        // Ratis abandons elections permanently if it cannot persist this node's own vote.
         started.disk().onSuspicion(new IOException("no leader is elected"));
         if (isLeftBehind(started, now)) {
           leaveGroup(started);
@@ -511,7 +505,7 @@ public final class Formation {
       if (damage.found().isPresent() && caughtUp && leftForRepair(started, now)) {
         return;
       }
-      // Its peers may not have answered when it started; among strangers it never catches up.
+      // Peers that were down at start-up may turn out to belong to another cluster.
       if (!caughtUp
           && waits.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(STRANGERS_MILLIS)) {
         members.learn(strangers.refuse(now));
@@ -522,7 +516,7 @@ public final class Formation {
     leave(started);
   }
 
-  /** The same, but not said by one that led before the term this node is in. */
+  /** Whether a leader of this term or a later one reports a configuration without this node. */
   private boolean isOutsideGroup(GroupMember started, NodeIdentity now) {
     long term = started.term();
     return isOutsideGroup(
@@ -530,8 +524,8 @@ public final class Formation {
   }
 
   /**
-   * Whether a leader goes on without this node, which voted. It may have been removed and taken
-   * back while it could not hear of either; then it begins anew.
+   * Whether this voter is outside the leader's configuration; if so, declares its disk lost. It may
+   * have been removed and added again while it was unreachable.
    */
   private boolean isLeftBehind(GroupMember started, NodeIdentity now) {
     boolean outside = isOutsideGroup(started, now);
@@ -542,8 +536,8 @@ public final class Formation {
   }
 
   /**
-   * Whether the cluster has removed this node, and the group goes on without it: until then, its
-   * vote may be needed for the very change that leaves it out.
+   * Whether this node is removed and outside the Raft configuration. Until then its vote may be
+   * needed to commit the removal.
    */
   private boolean isLetGo(GroupMember started, NodeIdentity now) {
     return isRemoved() && isOutsideGroup(started, now);
@@ -560,7 +554,7 @@ public final class Formation {
     }
   }
 
-  /** A leader may have gone between noting a removal and carrying it out. */
+  /** Completes removals that an earlier leader recorded but did not carry out. */
   private void tidyGroup() {
     try {
       membership().dropRemoved();
@@ -580,9 +574,9 @@ public final class Formation {
   }
 
   /**
-   * The Raft server has ended, or its disk has failed. Ratis closes a server that finds itself
-   * outside the configuration, as a listener may that missed a change; it starts again. One whose
-   * disk has failed goes on answering its peers from memory until it is closed here.
+   * Handles a stopped Raft server or a failed disk. Ratis closes a server that finds itself outside
+   * the configuration, as a listener can after missing a change; that server is restarted. After a
+   * disk failure the server keeps answering peers from memory until it is closed here.
    */
   private void leave(GroupMember ended) throws InterruptedException {
     if (closed) {
@@ -603,7 +597,7 @@ public final class Formation {
             .identity()
             .ifPresent(now -> own.declareLost(now, damage.found().orElse("damaged")));
       } else {
-        // The disk may give back next time what it did not give now.
+        // The read error may be transient.
         storeIsStale = true;
         waits.pause(DISK_MILLIS);
       }
@@ -645,13 +639,13 @@ public final class Formation {
   }
 
   /**
-   * Leaves a group that can spare this node, to be given a fresh copy: what is damaged here is
-   * refused when it is read, and everything else goes on until then.
+   * Leaves the group for a refill if a majority remains without this node. Until then, only reads
+   * of the corrupt data fail.
    */
   private boolean leftForRepair(GroupMember started, NodeIdentity now) {
     Map<String, ProbeResponse> answers = probe();
     if (!othersCanSpareThisNode(answers)) {
-      // A leader may have gone before it let this node go.
+      // An earlier attempt may have lost its leader after declaring the disk lost.
       own.withdrawLost(now);
       return false;
     }
@@ -670,7 +664,7 @@ public final class Formation {
     return true;
   }
 
-  /** Whether a majority votes without this node; says so if not. */
+  /** Whether a majority of voters is available without this node; logs a warning if not. */
   private boolean othersCanSpareThisNode(Map<String, ProbeResponse> answers) {
     long voting = answers.values().stream().filter(Members::votes).count();
     if (voting <= members.voters() / 2) {
@@ -690,22 +684,22 @@ public final class Formation {
     return endings.size() > ENDINGS_A_MINUTE;
   }
 
-  // ---- the end ----
+  // ---- shutdown ----
 
-  /** The node will be closed: it takes no new part in anything, and goes on with what it does. */
+  /** Prepares for shutdown: a running Raft server continues, but no new one starts. */
   public void closeSoon() {
     closingSoon = true;
   }
 
   /**
-   * Ends the thread and the Raft server.
+   * Stops the thread and the Raft server.
    *
-   * @param callsEnd ends the calls that the thread may be waiting for
+   * @param callsEnd cancels the calls that the thread may be blocked in
    */
   public void close(Runnable callsEnd) {
     closed = true;
     waits.wake();
-    // Not interrupted: it may be writing. Whatever it waits for ends with the calls.
+    // Cancel the thread's calls instead of interrupting it: it may be writing.
     callsEnd.run();
     own.entriesLost("the node is closed");
     boolean interrupted = false;

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a cluster is founded. The member with the lowest id decides, once all have answered and have
- * no history, and tells each of them. An empty node votes only if it belongs to a founding: so two
- * that have lost their disks never form a cluster that buries the history of the third.
+ * Founds (bootstraps) a cluster. Once all members have reported empty disks, the one with the
+ * lowest id starts the founding and notifies the others. An empty node votes only as part of a
+ * founding, so two nodes that lost their disks cannot overwrite the third one's history.
  */
 final class FoundingSteps {
 
@@ -58,10 +58,10 @@ final class FoundingSteps {
   }
 
   /**
-   * Begins a founding, if this node is to and may.
+   * Starts a founding if this node is the founder and all members are ready.
    *
-   * @param answers those of the members that have answered
-   * @return whether it has begun
+   * @param answers the probe responses, by member id
+   * @return whether the founding has started
    */
   boolean beginIfDue(Map<String, ProbeResponse> answers) {
     if (!config.founds()
@@ -87,7 +87,7 @@ final class FoundingSteps {
     return true;
   }
 
-  /** The highest that all founding members know. */
+  /** The highest format level that all founding members support. */
   private int formatLevel(Collection<ProbeResponse> answers) {
     return answers.stream()
         .mapToInt(FormatLevels::known)
@@ -104,9 +104,9 @@ final class FoundingSteps {
   }
 
   /**
-   * Tells the others, if this node founds, and gets ready to vote.
+   * Notifies the others if this node is the founder, then formats the log and becomes a voter.
    *
-   * @return whether it votes now; if not, somebody has not heard yet
+   * @return false if a member has yet to be notified
    */
   boolean takePart(NodeIdentity now) {
     if (config.founder().equals(config.nodeId()) && !haveHeard(now)) {
@@ -118,11 +118,11 @@ final class FoundingSteps {
   }
 
   /**
-   * Tells the others. One that is empty is told only while nobody was elected: later, it may have
-   * voted already and lost its disk, and were it to vote again, acknowledged events could be lost.
-   * It comes in through the leader then.
+   * Notifies the other members, but only before the first election. After it, an empty member may
+   * have voted and lost its disk, and a second vote could lose acknowledged events. Such a member
+   * joins through the leader instead.
    *
-   * @return whether all have heard, or a majority goes on already
+   * @return whether all were notified, or a majority is already running
    */
   private boolean haveHeard(NodeIdentity now) {
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
@@ -134,7 +134,7 @@ final class FoundingSteps {
       return true;
     }
     if (told.stream().anyMatch(answer -> answer.getRole() == MemberRole.MEMBER_ROLE_WAITING)) {
-      // Its Raft server does not run yet, so it cannot say whether somebody was elected.
+      // That member's Raft server is not running yet, so its term is unknown.
       return false;
     }
     for (MemberConfig member : config.others()) {
@@ -162,7 +162,7 @@ final class FoundingSteps {
     return true;
   }
 
-  /** What the founder tells this node; durable when it returns. */
+  /** Handles the founder's request. The new identity is durable on return. */
   void heard(FoundRequest request) {
     UUID clusterId = NodeIdentity.uuid(request.getClusterId());
     synchronized (progress) {

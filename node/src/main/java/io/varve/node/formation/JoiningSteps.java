@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a node without a history comes into a cluster that has one, for the first time or after it
- * lost its disk: the leader forgets whatever it was before, takes it in as a listener, and lets it
- * vote once it has everything that was acknowledged before it asked.
+ * Joins an existing cluster as a new node or after a lost disk. The leader drops the node's old
+ * membership, adds it as a listener (learner), and promotes it once it has all entries that were
+ * acknowledged before its request.
  */
 public final class JoiningSteps {
 
@@ -55,9 +55,9 @@ public final class JoiningSteps {
   }
 
   /**
-   * Asks the leader to forget this node, so that it may begin anew.
+   * Asks the leader to drop this node's old membership, so that it can rejoin empty.
    *
-   * @return whether it has, and this node is {@link Stage#JOINING}
+   * @return whether this node is now {@link Stage#JOINING}
    */
   boolean beForgotten(UUID clusterId, Map<String, ProbeResponse> answers) {
     Optional<String> leader = leaderOf(answers, NodeIdentity.bytes(clusterId));
@@ -94,7 +94,7 @@ public final class JoiningSteps {
         .build();
   }
 
-  /** The peer that says it leads; a node outside the group knows it by that only. */
+  /** The peer that claims leadership in the highest term; all that a non-member can go by. */
   public static Optional<String> leaderOf(
       Map<String, ProbeResponse> answers, ByteString clusterId) {
     return answers.values().stream()
@@ -105,13 +105,13 @@ public final class JoiningSteps {
   }
 
   /**
-   * Joins as a listener, catches up, and asks to vote.
+   * Joins as a listener, catches up, and requests promotion.
    *
-   * @return whether this node votes now
+   * @return whether this node is now a voter
    */
   boolean winVote(GroupMember started, NodeIdentity now) throws InterruptedException {
     if (started.leads()) {
-      // The leader's answer was lost, and this node was elected since.
+      // The reply to the promotion was lost, and this node has since been elected.
       return vote(now);
     }
     Optional<String> leader = leaderOf(peers.probe(PROBE_DEADLINE), now.clusterIdBytes());

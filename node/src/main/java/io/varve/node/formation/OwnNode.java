@@ -6,42 +6,42 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * What the formation decides about on this node itself: its identity, its Raft log, its store and
- * its Raft server. Methods that write throw {@link java.io.UncheckedIOException} or {@link
+ * The local state that {@link Formation} controls: identity, Raft log, store and Raft server.
+ * Methods that write throw {@link java.io.UncheckedIOException} or {@link
  * io.varve.statemachine.StoreDiskException} when the disk fails.
  */
 interface OwnNode {
 
-  /** Keeps an identity; durable when it returns. */
+  /** Persists the identity; durable on return. */
   void keep(NodeIdentity identity);
 
   /**
-   * Makes the Raft log on the disk whole and durable.
+   * Recovers the Raft log and makes it durable.
    *
-   * @return why what lies there cannot be what this node once acknowledged; empty = it may be
-   * @throws IOException if it cannot be read or written: then nothing is known yet
+   * @return which acknowledged state is lost; empty if no loss was found
+   * @throws IOException if the log cannot be read or written; this does not prove a loss
    */
   Optional<String> lostDisk(NodeIdentity now) throws IOException;
 
-  /** How a leader has contradicted what this node knew as committed; empty = none has. */
+  /** Describes the conflict between a leader and this node's committed entries, if any. */
   Optional<String> diverged();
 
-  /** Begins with an empty Raft log. */
+  /** Replaces the Raft log by an empty one. */
   void format(NodeIdentity now);
 
-  /** The same, and without what the store still holds if that may be what is damaged. */
+  /** Like {@link #format}, but also clears the store if the disk was declared lost. */
   void beginAnew(NodeIdentity now);
 
-  /** From now on, until it is formatted, this counts as a lost disk. */
+  /** Marks the disk as lost until it is formatted. */
   void declareLost(NodeIdentity now, String why);
 
-  /** This was no lost disk after all. */
+  /** Undoes {@link #declareLost}. */
   void withdrawLost(NodeIdentity now);
 
   /**
-   * Looks for damage that keeps the Raft server from starting, and deals with it.
+   * Looks for a corrupt log segment, and either deletes it or declares the disk lost.
    *
-   * @return whether there was any: it may start now, or counts as a lost disk
+   * @return whether one was found
    */
   boolean mendLog(NodeIdentity now);
 
@@ -53,7 +53,7 @@ interface OwnNode {
    */
   GroupMember start(NodeIdentity now, Runnable onDiskFailure);
 
-  /** Nothing that was handed to the Raft server and is not answered will be. */
+  /** Fails all entries that were submitted to the Raft server and have no outcome yet. */
   void entriesLost(String why);
 
   /** Whether the log's founding command was applied here. */
@@ -68,9 +68,9 @@ interface OwnNode {
   /** The newest Raft index applied here; 0 = none. */
   long appliedIndex();
 
-  /** Opens the store anew, as a write to it may have failed. */
+  /** Reopens the store after a write may have failed. */
   void reopenStore();
 
-  /** Deletes the damaged store that was kept until there was another. */
+  /** Deletes the corrupt store that was kept until the refill completed. */
   void deleteDamagedStore();
 }

@@ -71,7 +71,7 @@ public final class OwnNodeOnDisk implements OwnNode {
 
   @Override
   public Optional<String> lostDisk(NodeIdentity now) throws IOException {
-    // A listener's log begins anew, behind what its store may still hold.
+    // A listener's log starts empty, so its store may be ahead of it.
     long storeIndex = votes(now) ? store.core().appliedIndex() : -1;
     try (SyncedMark mark = SyncedMark.open(config.layout().syncedMarkFile())) {
       return files(now).settle(storeIndex, mark.index());
@@ -90,7 +90,7 @@ public final class OwnNodeOnDisk implements OwnNode {
 
   @Override
   public void format(NodeIdentity now) {
-    // No memory of how far another log was synced or committed.
+    // The marks describe the old log.
     try (SyncedMark synced = SyncedMark.open(config.layout().syncedMarkFile());
         SyncedMark committed = SyncedMark.open(config.layout().committedMarkFile())) {
       synced.reset();
@@ -140,7 +140,7 @@ public final class OwnNodeOnDisk implements OwnNode {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    // One that was removed may be needed until the group goes on without it.
+    // Include this node even if it was removed: its vote may be needed to commit the removal.
     List<MemberConfig> group = new ArrayList<>(members.others());
     group.add(members.member(config.nodeId()).orElse(config.self()));
     return RaftMember.start(

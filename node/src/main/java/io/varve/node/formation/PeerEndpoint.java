@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The peer service. Probes are answered at once; whatever waits for Raft runs on the node's own
- * thread, so that it never occupies the caller's.
+ * The gRPC peer service. Probes are answered inline. Calls that block on Raft run on a worker,
+ * never on the transport's thread.
  */
 public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase {
 

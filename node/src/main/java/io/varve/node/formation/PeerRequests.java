@@ -21,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** What peers ask of this node. Thread-safe. */
+/** Handles requests from peers. Thread-safe. */
 public final class PeerRequests {
 
   private final ClusterConfig config;
@@ -55,7 +55,7 @@ public final class PeerRequests {
     this.formation = formation;
   }
 
-  /** How this node is. Never blocks. */
+  /** Returns this node's status. Never blocks. */
   public ProbeResponse probe() {
     Optional<NodeIdentity> identity = progress.identity();
     ProbeResponse.Builder response =
@@ -91,17 +91,16 @@ public final class PeerRequests {
     return response.build();
   }
 
-  /** A founder tells of its founding. */
   void found(FoundRequest request) {
     founding.heard(request);
   }
 
-  /** A node wants to be forgotten, or to listen. */
+  /** Drops a node's old membership if its disk is empty, or else adds it as a listener. */
   JoinResponse join(JoinRequest request) {
     Membership leading = formation.membership(request.getClusterId());
     MemberConfig asking =
         new MemberConfig(request.getNodeId(), request.getPeerAddress(), request.getClientAddress());
-    // No level is activated between the check and the change of membership.
+    // The lock prevents a format activation between the check and the membership change.
     synchronized (leading) {
       FormatLevels.requireKnown(request, own.formatLevel());
       if (request.getDiskEmpty()) {
@@ -112,12 +111,10 @@ public final class PeerRequests {
     }
   }
 
-  /** A listener wants to vote. */
   void promote(PromoteRequest request) {
     formation.membership().promote(request.getNodeId(), request.getAppliedIndex());
   }
 
-  /** A follower wants a read index. */
   CompletableFuture<Long> readIndex(ReadIndexRequest request) {
     ByteString asked = request.getClusterId();
     return progress.identity().filter(now -> now.clusterIdBytes().equals(asked)).isPresent()

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How far this node has come into its cluster, and what it waits for. Thread-safe. */
+/** This node's identity and formation stage, and what it is waiting for. Thread-safe. */
 final class Progress {
 
   private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
@@ -25,12 +25,12 @@ final class Progress {
     this.waits = waits;
   }
 
-  /** Who this node is; empty = it belongs to no cluster yet. */
+  /** Empty until the node belongs to a cluster. */
   Optional<NodeIdentity> identity() {
     return Optional.ofNullable(identity);
   }
 
-  /** Makes the next identity durable, unless another thread has been faster. */
+  /** Persists {@code next} if the identity still equals {@code before}. */
   synchronized void become(@Nullable NodeIdentity before, NodeIdentity next) {
     if (Objects.equals(identity, before)) {
       own.keep(next);
@@ -39,7 +39,7 @@ final class Progress {
     }
   }
 
-  /** Says what this node waits for, once, though it may say two things in turn. */
+  /** Records what the node is waiting for. Logs it unless it is one of the last two messages. */
   synchronized void report(String what) {
     if (!what.equals(reported) && !what.equals(reportedBefore)) {
       LOG.warn("{}", what);
@@ -50,7 +50,7 @@ final class Progress {
     }
   }
 
-  /** What was reported last; empty = nothing. */
+  /** The last reported message, or the empty string. */
   String reported() {
     return reported;
   }

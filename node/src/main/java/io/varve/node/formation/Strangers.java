@@ -12,10 +12,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Peers that belong to another cluster than this node: it was given the wrong addresses or the
- * wrong disk.
- */
+/** Detects peers of another cluster, a sign that this node has the wrong addresses or disk. */
 final class Strangers {
 
   private static final Logger LOG = LoggerFactory.getLogger(Strangers.class);
@@ -30,7 +27,7 @@ final class Strangers {
   }
 
   /**
-   * Asks the peers where they belong, for up to a second, and returns what they have answered.
+   * Probes the peers for up to a second, and returns their responses.
    *
    * @throws IllegalStateException if a majority of the members belongs to one other cluster
    */

@@ -3,20 +3,20 @@ package io.varve.node.memory;
 import io.varve.node.config.ConfigException;
 
 /**
- * Tells the launcher with what flags to start the JVM of a node or a gateway, as these cannot be
- * changed afterwards. A program of its own, so that the JVM says what memory there is and {@link
- * MemoryBudget} alone what becomes of it.
+ * Computes the JVM memory flags of a node or gateway for the launcher, since they cannot be changed
+ * after start-up. It is a separate Java program so that the JVM detects the available memory and
+ * only {@link MemoryBudget} divides it.
  */
 public final class JvmFlags {
 
   private static final long MIB = 1L << 20;
 
-  /** A gateway needs little at first, and the JVM refuses an -Xmx of the user's below -Xms. */
+  /** A gateway needs little at first, and the JVM rejects a user's -Xmx that is below -Xms. */
   private static final long MOST_INITIAL_GATEWAY_HEAP = 128 * MIB;
 
   private JvmFlags() {}
 
-  /** Prints them on one line, a node's young generation last, for "node" or "gateway". */
+  /** Prints the flags for "node" or "gateway" on one line. A node's -Xmn comes last. */
   public static void main(String[] args) {
     try {
       System.out.println(of(args[0], ProcessMemory.limit(System.getenv())));

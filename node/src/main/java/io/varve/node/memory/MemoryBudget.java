@@ -1,16 +1,15 @@
 package io.varve.node.memory;
 
 /**
- * What a process takes the memory for that it may take. A container is killed for a byte too much,
- * so everything that grows with use has a bound, and the bounds together stay below the limit, with
- * room for what cannot be bounded. All sizes in bytes.
+ * Divides a process's memory limit. A container is killed if it exceeds its limit, so everything
+ * that grows with load is capped, and the caps leave headroom for what cannot be. All sizes are in
+ * bytes.
  *
- * @param limit how much the process may take
- * @param heap the most that the JVM takes for its heap
- * @param direct the most that it takes for buffers outside it: the network's, the Raft log's
- * @param blockCache the bound of RocksDB's cache of what it read; 0 = there is no RocksDB
- * @param writeBuffers the bound of what RocksDB has not yet flushed; as much again is held while a
- *     flush runs
+ * @param limit the process's memory limit
+ * @param heap the maximum heap size
+ * @param direct the maximum size of direct buffers, for the network and the Raft log
+ * @param blockCache the size of RocksDB's block cache; 0 without RocksDB
+ * @param writeBuffers the limit of RocksDB's memtables; twice this is held during a flush
  */
 public record MemoryBudget(long limit, long heap, long direct, long blockCache, long writeBuffers) {
 
@@ -19,7 +18,7 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   /** Classes, compiled code, threads, collector: 115 to 140 MiB were measured under load. */
   private static final long JVM = 144 * MIB;
 
-  /** A node serves its defaults with this, and longer collections are all that more would bring. */
+  /** Enough for a node's default limits; more would only lengthen GC pauses. */
   private static final long MOST_NODE_HEAP = 1_024 * MIB;
 
   private static final long MOST_NODE_DIRECT = 512 * MIB;
@@ -30,18 +29,18 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   /** More would make a node slower to start, as the Raft log is replayed from the last flush. */
   private static final long MOST_WRITE_BUFFERS = 64 * MIB;
 
-  /** Beyond this the page cache, which holds the same compressed, does more for reads. */
+  /** Beyond this, reads gain more from the page cache, which holds the data compressed. */
   private static final long MOST_BLOCK_CACHE = 16L << 30;
 
   private static final long LEAST_STORE = 4 * MIB;
 
-  /** For a node within another program: full sizes in the heap, little beside it. */
+  /** The budget of an embedded node: full heap limits, and a small block cache. */
   public static MemoryBudget embedded() {
     return new MemoryBudget(
         2_048 * MIB, MOST_NODE_HEAP, MOST_NODE_DIRECT, 64 * MIB, MOST_WRITE_BUFFERS);
   }
 
-  /** The best division for a node that is yet to be started. */
+  /** The budget for a node whose JVM has yet to start. */
   public static MemoryBudget ofNode(long limit) {
     long bounded = bounded(limit);
     return ofNode(
@@ -50,7 +49,7 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
         aligned(clamp(bounded / 8, LEAST_DIRECT, MOST_NODE_DIRECT)));
   }
 
-  /** The best division of what a node's JVM leaves that was started with these bounds. */
+  /** The budget for a node whose JVM limits are fixed. RocksDB is sized from the remainder. */
   public static MemoryBudget ofNode(long limit, long heap, long direct) {
     long left = bounded(limit) - heap - direct;
     long writeBuffers = clamp(left / 4, LEAST_STORE, MOST_WRITE_BUFFERS);
@@ -59,7 +58,7 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     return new MemoryBudget(limit, heap, direct, blockCache, writeBuffers);
   }
 
-  /** The best division for a gateway that is yet to be started. */
+  /** The budget for a gateway whose JVM has yet to start. */
   public static MemoryBudget ofGateway(long limit) {
     long bounded = bounded(limit);
     return ofGateway(
@@ -68,19 +67,19 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
         aligned(clamp(bounded / 4, LEAST_DIRECT, MOST_GATEWAY_DIRECT)));
   }
 
-  /** That of a gateway whose JVM was started with these bounds. */
+  /** The budget for a gateway whose JVM limits are fixed. */
   public static MemoryBudget ofGateway(long limit, long heap, long direct) {
     return new MemoryBudget(limit, heap, direct, 0, 0);
   }
 
-  /** What there is for things that have a bound. */
+  /** The memory left for the heap, direct buffers and RocksDB. */
   private static long bounded(long limit) {
-    // The C library loses some between blocks, and the kernel keeps some for the process.
+    // Allow for malloc fragmentation and kernel memory.
     long unbounded = Math.min(512 * MIB, limit / 10);
     return Math.max(0, limit - JVM - unbounded);
   }
 
-  /** The JVM rounds up what is no multiple of a few MiB. */
+  /** Rounds down to a multiple of 4 MiB, since the JVM would round up. */
   private static long aligned(long size) {
     return size / (4 * MIB) * (4 * MIB);
   }
@@ -89,23 +88,17 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     return Math.max(least, Math.min(most, size));
   }
 
-  /** This, with sizes that somebody has chosen for RocksDB. */
+  /** Returns a copy with explicitly configured RocksDB sizes. */
   public MemoryBudget withStore(long chosenBlockCache, long chosenWriteBuffers) {
     return new MemoryBudget(limit, heap, direct, chosenBlockCache, chosenWriteBuffers);
   }
 
-  /** The most that the process takes, if every bound is reached at the same time. */
+  /** The peak usage if all caps are reached at once. */
   public long most() {
     return JVM + heap + direct + blockCache + 2 * writeBuffers;
   }
 
-  /**
-   * The bound of something in the heap.
-   *
-   * @param part it takes one of so many parts of the heap
-   * @param least but no less than this
-   * @param most and no more than this
-   */
+  /** Returns {@code heap / part}, clamped to the given range. */
   public long ofHeap(int part, long least, long most) {
     return clamp(heap / part, least, most);
   }

@@ -7,10 +7,10 @@ import io.varve.node.config.ConfigException;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 
-/** What this process may take, and what its JVM was started with. */
+/** Reads this process's memory limit and JVM memory settings. */
 public final class ProcessMemory {
 
-  /** How much a process may take of a machine that it shares with others. */
+  /** The environment variable that limits a process's memory on a shared machine. */
   public static final String VARIABLE = "VARVE_MEMORY";
 
   private static final long LEAST = 256L << 20;
@@ -18,13 +18,12 @@ public final class ProcessMemory {
   private ProcessMemory() {}
 
   /**
-   * How many bytes the process may take: as many as its container or its machine has, or as the
-   * environment says if that is less.
+   * Returns the container's or machine's memory in bytes, or {@link #VARIABLE} if that is less.
    *
-   * @throws ConfigException if the environment says something that cannot be
+   * @throws ConfigException if the variable is invalid
    */
   public static long limit(Map<String, String> environment) {
-    // Knows of containers' limits, cgroups of both versions.
+    // Respects cgroup v1 and v2 limits.
     long there =
         ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
     String said = environment.getOrDefault(VARIABLE, "").strip();
@@ -45,18 +44,18 @@ public final class ProcessMemory {
   }
 
   /**
-   * How a node that is this process divides that.
+   * Returns the budget for a node in this JVM.
    *
-   * @throws ConfigException if the environment says something that cannot be
+   * @throws ConfigException if {@link #VARIABLE} is invalid
    */
   public static MemoryBudget ofNode(Map<String, String> environment) {
     return MemoryBudget.ofNode(limit(environment), heap(), direct());
   }
 
   /**
-   * How a gateway that is this process divides that.
+   * Returns the budget for a gateway in this JVM.
    *
-   * @throws ConfigException if the environment says something that cannot be
+   * @throws ConfigException if {@link #VARIABLE} is invalid
    */
   public static MemoryBudget ofGateway(Map<String, String> environment) {
     return MemoryBudget.ofGateway(limit(environment), heap(), direct());
@@ -69,7 +68,7 @@ public final class ProcessMemory {
 
   private static long direct() {
     long direct = option("MaxDirectMemorySize");
-    // 0 is the JVM's way to say: as much as the heap.
+    // 0 means the same limit as the heap.
     return direct == 0 ? heap() : direct;
   }
 

@@ -1,4 +1,4 @@
-/** How much memory a process may take, and what it takes it for. */
+/** A process's memory limit, and its division among the heap, direct buffers and RocksDB. */
 @NullMarked
 package io.varve.node.memory;
 

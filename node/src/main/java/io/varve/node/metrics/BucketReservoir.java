@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Counts values by bucket. Unlike Dropwizard's own reservoirs it neither samples nor forgets, and
- * an update allocates nothing and takes no lock: it may stand in the way of every append.
+ * Counts values by bucket, without the sampling or decay of Dropwizard's reservoirs. Updates
+ * neither allocate nor lock, so they are safe on the hot path.
  */
 final class BucketReservoir implements Reservoir {
 

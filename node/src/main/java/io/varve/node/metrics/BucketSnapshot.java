@@ -6,10 +6,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * The buckets of a histogram at one time. Its statistics are as fine as the buckets are: a value
- * counts as its bucket's bound.
- */
+/** A snapshot of a histogram. Quantiles and extremes are rounded to bucket bounds. */
 final class BucketSnapshot extends Snapshot {
 
   private final Buckets buckets;
@@ -24,17 +21,15 @@ final class BucketSnapshot extends Snapshot {
     this.sum = sum;
   }
 
-  /** How many values a bucket holds. */
   long count(int bucket) {
     return counts[bucket];
   }
 
-  /** How many values there are. */
+  /** The number of recorded values. */
   long total() {
     return total;
   }
 
-  /** All values together. */
   long sum() {
     return sum;
   }

@@ -2,7 +2,7 @@ package io.varve.node.metrics;
 
 import java.util.Arrays;
 
-/** The bounds of a histogram's buckets, and how its values are written. Immutable. */
+/** A histogram's bucket bounds and exported unit. Immutable. */
 final class Buckets {
 
   private static final long MILLI = 1_000_000;
@@ -30,7 +30,7 @@ final class Buckets {
           },
           1e9);
 
-  /** How many of something, 1 to 4,096. */
+  /** Counts, 1 to 4,096. */
   static final Buckets COUNTS =
       new Buckets(new long[] {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 2_048, 4_096}, 1);
 
@@ -43,27 +43,25 @@ final class Buckets {
   private final double unit;
 
   /**
-   * Buckets.
-   *
-   * @param bounds the largest value of each bucket, rising; a last one takes what is larger
-   * @param unit how many recorded units make one exposed one: 10^9 for nanoseconds shown as seconds
+   * @param bounds inclusive upper bounds, ascending; an overflow bucket follows them
+   * @param unit recorded units per exported unit: 10^9 for nanoseconds shown as seconds
    */
   private Buckets(long[] bounds, double unit) {
     this.bounds = bounds;
     this.unit = unit;
   }
 
-  /** How many buckets there are, the one for what is larger than every bound included. */
+  /** The number of buckets, including the overflow bucket. */
   int size() {
     return bounds.length + 1;
   }
 
-  /** The largest value of a bucket; of the last one, the bound it begins behind. */
+  /** A bucket's upper bound; for the overflow bucket, its lower bound. */
   long bound(int bucket) {
     return bounds[Math.min(bucket, bounds.length - 1)];
   }
 
-  /** How many recorded units make an exposed one. */
+  /** Recorded units per exported unit. */
   double unit() {
     return unit;
   }

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes metrics as Prometheus reads them. Of our own: the bridges there are for Dropwizard know no
- * labels but those they cut out of dotted names, and no help, and turn histograms into quantiles,
- * which cannot be summed over nodes.
+ * Writes the Prometheus text format. The existing Dropwizard bridges derive labels only from dotted
+ * names, omit help texts, and export histograms as quantiles, which cannot be aggregated across
+ * nodes.
  */
 final class Exposition {
 
@@ -60,7 +60,7 @@ final class Exposition {
     }
   }
 
-  /** One that cannot be read is left out; the others are still of use. */
+  /** Skips a gauge that throws, so that the rest of the scrape succeeds. */
   private void write(Family family, String labels, Gauge<?> gauge) {
     Object value;
     try {

@@ -2,7 +2,7 @@ package io.varve.node.metrics;
 
 import java.util.Locale;
 
-/** What kind of numbers a family has. */
+/** The Prometheus type of a metric family. */
 public enum MetricType {
   /** Only grows while the process lives. */
   COUNTER,
@@ -11,7 +11,7 @@ public enum MetricType {
   /** How many values fell into each bucket, and their sum. */
   HISTOGRAM;
 
-  /** Its name in the exposition. */
+  /** The type's name in the text format. */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -12,32 +12,31 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
- * The metrics of one node. Instruments are Dropwizard's, kept in a registry under their name and
- * labels as the exposition writes them; beside it stands what Dropwizard does not know: a family's
- * type, help and unit.
+ * One node's metrics. The instruments are Dropwizard's, registered by Prometheus name and labels.
+ * This class adds each family's type, help text and unit.
  *
- * <p>A family is declared with its first instrument, and shown even before it has any value. Asking
- * twice for the same counter or histogram gives the same one. Thread-safe.
+ * <p>A family is declared with its first instrument, and exported even without values. Requesting a
+ * counter or histogram twice returns the same instance. Thread-safe.
  */
 public final class Metrics {
 
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9]*(_[a-z0-9]+)*");
 
-  /** What all members of a family share. */
+  /** The metadata of a metric family. */
   record Family(String name, MetricType type, String help, double unit) {}
 
   private final MetricRegistry registry = new MetricRegistry();
   private final Map<String, Family> families = new ConcurrentSkipListMap<>();
 
-  /** No metrics yet. */
+  /** Creates an empty registry. */
   public Metrics() {}
 
   /**
-   * A counter. Updating it takes no lock and allocates nothing.
+   * Returns a counter. Updates neither lock nor allocate.
    *
    * @param name ends with {@code _total}
-   * @param help one sentence, for people
-   * @param labels keys and values by turns
+   * @param help one sentence
+   * @param labels alternating names and values
    */
   public Counter counter(String name, String help, String... labels) {
     declare(name, MetricType.COUNTER, help, 1);
@@ -54,21 +53,21 @@ public final class Metrics {
     declare(name, MetricType.HISTOGRAM, help, Buckets.DURATIONS.unit());
   }
 
-  /** A counter that something else keeps. */
+  /** Registers a counter whose value is maintained elsewhere. */
   public void counted(String name, String help, LongSupplier value, String... labels) {
     declare(name, MetricType.COUNTER, help, 1);
     Gauge<Long> gauge = value::getAsLong;
     registry.register(name + PrometheusText.labels(labels), gauge);
   }
 
-  /** A value that goes up and down, read when it is asked for; must not block. */
+  /** Registers a gauge. The supplier is called at scrape time and must not block. */
   public void gauge(String name, String help, Supplier<? extends Number> value, String... labels) {
     declare(name, MetricType.GAUGE, help, 1);
     Gauge<Number> gauge = value::get;
     registry.register(name + PrometheusText.labels(labels), gauge);
   }
 
-  /** Values whose labels are only known when they are asked for; must not block. */
+  /** Registers a family whose labels are known only at scrape time. The supplier must not block. */
   public void samples(String name, MetricType type, String help, Supplier<Samples> values) {
     declare(name, type, help, 1);
     Gauge<Samples> gauge = values::get;
@@ -80,7 +79,7 @@ public final class Metrics {
     return histogram(name, help, Buckets.DURATIONS, labels);
   }
 
-  /** A histogram of how many there are of something. */
+  /** A histogram of counts. */
   public Histogram counts(String name, String help, String... labels) {
     return histogram(name, help, Buckets.COUNTS, labels);
   }
@@ -97,7 +96,7 @@ public final class Metrics {
         () -> new BucketHistogram(new BucketReservoir(buckets)));
   }
 
-  /** The Prometheus text exposition, format 0.0.4, of everything. */
+  /** Renders all metrics in the Prometheus text format 0.0.4. */
   public String text() {
     return new Exposition(families.values(), registry.getMetrics()).text();
   }
@@ -116,7 +115,7 @@ public final class Metrics {
     }
   }
 
-  /** A histogram whose buckets can be seen. */
+  /** A histogram that exposes its buckets. */
   static final class BucketHistogram extends Histogram {
     private final BucketReservoir reservoir;
 

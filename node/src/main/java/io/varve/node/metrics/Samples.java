@@ -12,13 +12,13 @@ public final class Samples {
 
   private final Map<String, Number> values = new LinkedHashMap<>();
 
-  /** None yet. */
+  /** Creates an empty set of samples. */
   public Samples() {}
 
   /**
-   * Adds a value.
+   * Adds a sample.
    *
-   * @param labels keys and values by turns
+   * @param labels alternating names and values
    */
   public Samples add(Number value, String... labels) {
     values.put(PrometheusText.labels(labels), value);

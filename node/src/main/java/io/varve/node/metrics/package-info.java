@@ -1,6 +1,6 @@
 /**
- * The metrics of a node: Dropwizard instruments with labels, help and units, and their Prometheus
- * text. What is measured stands in the rooms it is measured in, one {@code …Metrics} each.
+ * Dropwizard instruments with labels, help texts and units, and their Prometheus export. Each
+ * package defines its own metrics, in a {@code …Metrics} class.
  */
 @NullMarked
 package io.varve.node.metrics;

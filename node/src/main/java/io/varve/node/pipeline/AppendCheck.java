@@ -3,7 +3,7 @@ package io.varve.node.pipeline;
 import io.varve.proto.v1.Append;
 import java.util.Optional;
 
-/** Says which appends the leader must not admit for what their events hold. Thread-safe. */
+/** Validates an append's events before the leader admits it. Thread-safe. */
 public interface AppendCheck {
 
   /** Admits everything. */
@@ -20,13 +20,13 @@ public interface AppendCheck {
         }
       };
 
-  /** A number, 0 or more, that rises whenever {@link #check} may decide otherwise. Cheap. */
+  /** A non-negative number that increases whenever the rules of {@link #check} change. Cheap. */
   long revision();
 
   /**
-   * Why an append must be refused, if it must. Takes a bounded time.
+   * Returns the reason to reject an append, if any. Runs in bounded time.
    *
-   * @param log empty = the default one
+   * @param log empty for the default log
    * @param fromEvent the events before this index are ignored
    */
   Optional<Objection> check(String log, Append append, int fromEvent);

@@ -11,16 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one Raft entry of all appends that have queued.
+ * Batches queued appends into Raft entries.
  *
- * <p>One thread does everything after {@link #submit}: it drives a {@link Batcher}, which takes
- * what has queued, hands it over as one entry while fewer than {@code maxInFlight} are outstanding,
- * and answers the appends of settled entries. It sleeps when there is nothing to do, without a
- * timer; while appends wait for an answer it looks at their deadlines every {@code sweepInterval}.
+ * <p>After {@link #submit}, a single thread does all the work by driving a {@link Batcher}: it
+ * proposes the queued appends as one entry while fewer than {@code maxInFlight} are outstanding,
+ * and answers the appends of completed entries. The thread checks deadlines every {@code
+ * sweepInterval} while appends are pending, and otherwise parks without a timeout.
  *
- * <p>Appends reach the log in the order they were submitted. When an entry fails, everything still
- * queued is given back as not appended before anything else is handed over, so that nothing
- * submitted later overtakes what failed.
+ * <p>Appends reach the log in submission order. When an entry fails, all queued appends are
+ * rejected before the next entry is proposed, so that none overtakes the failed ones.
  *
  * <p>Thread-safe.
  */
@@ -38,10 +37,10 @@ public final class AppendPipeline implements AutoCloseable {
   private final Batcher batcher;
   private final Thread thread;
 
-  /** Set by close: how long what is in flight is still waited for, on the nanoTime scale. */
+  /** Set by close: the nanoTime deadline for entries in flight. */
   private volatile @Nullable Long closeByNanos;
 
-  /** Set as the thread's last act, so that a submit that raced with it answers for itself. */
+  /** Set when the thread exits, so that a racing submit rejects its own append. */
   private volatile boolean stopped;
 
   private AppendPipeline(
@@ -52,12 +51,11 @@ public final class AppendPipeline implements AutoCloseable {
     this.thread.setDaemon(true);
   }
 
-  /** Starts a pipeline in front of a Raft group, whose metrics nobody looks at. */
+  /** Starts a pipeline without an append check or exported metrics. */
   public static AppendPipeline start(Replicator replicator, PipelineOptions options) {
     return start(replicator, AppendCheck.NONE, options, new Metrics());
   }
 
-  /** Starts a pipeline in front of a Raft group. */
   public static AppendPipeline start(
       Replicator replicator, AppendCheck check, PipelineOptions options, Metrics metrics) {
     AppendPipeline pipeline = new AppendPipeline(replicator, check, options, metrics);
@@ -66,8 +64,8 @@ public final class AppendPipeline implements AutoCloseable {
   }
 
   /**
-   * Checks an append on this thread, and queues it. Never waits. The append is answered later on
-   * the pipeline's thread, or at once on this one when the queue is full or the pipeline closed.
+   * Checks an append on the calling thread and queues it, without blocking. The answer comes on the
+   * pipeline's thread, or at once on the caller's if the queue is full or the pipeline closed.
    */
   public void submit(PendingAppend append) {
     if (closeByNanos != null) {
@@ -82,7 +80,7 @@ public final class AppendPipeline implements AutoCloseable {
     }
   }
 
-  /** Whether it takes appends: false once it was closed or has failed. */
+  /** False once the pipeline is closed or has failed. */
   public boolean running() {
     return closeByNanos == null;
   }
@@ -93,8 +91,8 @@ public final class AppendPipeline implements AutoCloseable {
   }
 
   /**
-   * Stops. Queued appends are answered as not appended; what is in flight is waited for at most as
-   * long as given and then answered as unknown.
+   * Stops the pipeline. Queued appends are answered as not appended. Appends still in flight after
+   * {@code grace} are answered as unknown.
    */
   public void close(Duration grace) {
     closeByNanos = options.nanoTime().getAsLong() + grace.toNanos();
@@ -112,7 +110,7 @@ public final class AppendPipeline implements AutoCloseable {
     }
   }
 
-  /** Stops at once: nothing in flight is waited for. */
+  /** Stops without waiting for entries in flight. */
   @Override
   public void close() {
     close(Duration.ZERO);

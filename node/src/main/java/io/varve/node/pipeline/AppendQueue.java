@@ -10,9 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The appends that wait, in arrival order, bounded by number and bytes. Any thread adds; one takes.
- */
+/** A FIFO queue of appends, bounded by count and bytes. Many producers, one consumer. */
 final class AppendQueue {
 
   private final int maxAppends;
@@ -21,7 +19,7 @@ final class AppendQueue {
   private final AtomicInteger appends = new AtomicInteger();
   private final AtomicLong bytes = new AtomicLong();
 
-  /** Of each log beside the default one that has appends here, their {@link #weight}. */
+  /** The total {@link #weight} queued for each non-default log. */
   private final Map<String, Long> shares = new ConcurrentHashMap<>();
 
   AppendQueue(int maxAppends, long maxBytes) {
@@ -36,8 +34,7 @@ final class AppendQueue {
       appends.decrementAndGet();
       return false;
     }
-    // One append is let in whatever its size, so that a bound below the largest append cannot shut
-    // it out for ever.
+    // An empty queue accepts any size, so that a low limit cannot block a large append for ever.
     long total = bytes.addAndGet(size);
     if (total > maxBytes && total != size) {
       bytes.addAndGet(-size);
@@ -53,12 +50,10 @@ final class AppendQueue {
     return waiting.isEmpty();
   }
 
-  /** How many appends wait. */
   int size() {
     return appends.get();
   }
 
-  /** How many bytes they have. */
   long bytes() {
     return bytes.get();
   }
@@ -67,7 +62,7 @@ final class AppendQueue {
     return waiting.peek();
   }
 
-  /** Removes the append that {@link #peek()} just showed. */
+  /** Removes the append that {@link #peek()} just returned. */
   void remove(PendingAppend append) {
     waiting.poll();
     release(append);
@@ -82,7 +77,7 @@ final class AppendQueue {
     }
   }
 
-  /** Takes out those that a test picks, oldest first. */
+  /** Removes the matching appends, oldest first. */
   void removeIf(Predicate<PendingAppend> picked) {
     for (Iterator<PendingAppend> i = waiting.iterator(); i.hasNext(); ) {
       PendingAppend append = i.next();
@@ -93,17 +88,17 @@ final class AppendQueue {
     }
   }
 
-  /** Removes the append that {@link #peek()} just showed, but keeps its room. */
+  /** Removes the head of the queue, but keeps its capacity reserved. */
   void setAside() {
     waiting.poll();
   }
 
-  /** Lets an append that was set aside wait again, as the last. */
+  /** Requeues an append that was set aside, at the tail. */
   void putBack(PendingAppend append) {
     waiting.add(append);
   }
 
-  /** Frees the room of an append that was taken out or set aside. */
+  /** Frees the capacity of an append that was removed or set aside. */
   void release(PendingAppend append) {
     appends.decrementAndGet();
     bytes.addAndGet(-append.bytes());
@@ -111,8 +106,8 @@ final class AppendQueue {
   }
 
   /**
-   * Whether an append's log, if it is not the default one, holds as much as is still free. So
-   * however many logs are flooded, they leave room for a quiet one.
+   * Whether the append's log already uses as much capacity as remains free; never true of the
+   * default log. Any number of flooded logs thus leave capacity for a quiet one.
    */
   boolean hasHadItsShare(PendingAppend append) {
     Long held = shares.get(append.log());
@@ -120,7 +115,7 @@ final class AppendQueue {
         && held >= Math.min(maxBytes - bytes.get(), (maxAppends - appends.get()) * placeBytes());
   }
 
-  /** Its bytes, or what its place is worth if that is more. */
+  /** The append's size, but at least one slot's share of the byte limit. */
   private long weight(PendingAppend append) {
     return Math.max(append.bytes(), placeBytes());
   }

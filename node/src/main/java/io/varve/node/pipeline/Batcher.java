@@ -22,18 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes one Raft entry after the other of the appends that have queued, and answers them. Whoever
- * drives it calls {@link #turn} when there is news, one call at a time; {@link #submit} may be
- * called by any thread.
+ * Turns queued appends into Raft entries, and answers them. A single driver calls {@link #turn}
+ * whenever there is work; any thread may call {@link #submit}. An append is in one of these states:
  *
- * <table>
- * <caption>An append's way</caption>
- * <tr><th>where it is</th><th>what ends that</th></tr>
- * <tr><td>queued</td><td>its turn; its deadline, or that this node does not lead: not appended</td></tr>
- * <tr><td>set aside, for an objection</td><td>earlier entries are applied: refused, or queued as a retry</td></tr>
- * <tr><td>in flight, part of an entry</td><td>the entry is applied, or fails; its deadline: unknown</td></tr>
- * <tr><td>decided</td><td>its answer, in turns of {@value #ANSWERS_PER_TURN}</td></tr>
- * </table>
+ * <ul>
+ *   <li>Queued, until it enters an entry. Not appended if its deadline passes or this node is not
+ *       the leader.
+ *   <li>Set aside after failing admission, until earlier entries are applied. Then rejected, or
+ *       requeued if it is a retry.
+ *   <li>In flight, until its entry is applied or fails. Unknown if its deadline passes.
+ *   <li>Decided, until it is answered, at most {@value #ANSWERS_PER_TURN} per turn.
+ * </ul>
  */
 final class Batcher {
 
@@ -44,7 +43,7 @@ final class Batcher {
   private static final Unknown TOO_LATE =
       new Unknown("the deadline passed after the append was handed to the cluster");
 
-  /** How many appends are answered between two looks at what may be handed over next. */
+  /** How many appends are answered before checking whether the next entry can be proposed. */
   private static final int ANSWERS_PER_TURN = 256;
 
   private static final CompletableFuture<?> NO_ENTRY = CompletableFuture.completedFuture(null);
@@ -59,7 +58,7 @@ final class Batcher {
   private final PipelineMetrics metrics;
   private final ConcurrentLinkedQueue<InFlightEntry> settled = new ConcurrentLinkedQueue<>();
 
-  // Only whoever calls turn().
+  // Confined to the thread that calls turn().
   private final ArrayDeque<InFlightEntry> inFlight = new ArrayDeque<>();
   private final ArrayDeque<InFlightEntry> toAnswer = new ArrayDeque<>();
   private CompletableFuture<?> newestEntry = NO_ENTRY;
@@ -67,11 +66,11 @@ final class Batcher {
   private boolean commitUnannounced;
   private long lastSweepNanos;
 
-  /** How many entries are in flight, for those who look from outside. */
+  /** The size of {@link #inFlight}, published for metrics. */
   private volatile int inFlightShown;
 
   /**
-   * A batcher with nothing to do.
+   * Creates an idle batcher.
    *
    * @param whenSettled called on any thread when an entry was applied or has failed
    */
@@ -101,9 +100,9 @@ final class Batcher {
   // ---- any thread ----
 
   /**
-   * Queues an append, or answers it at once when there is no room for it. Never blocks.
+   * Queues an append, or rejects it at once for lack of capacity. Never blocks.
    *
-   * @return whether it is queued
+   * @return whether it was queued
    */
   boolean submit(PendingAppend append) {
     append.submittedAt(options.nanoTime().getAsLong());
@@ -133,21 +132,20 @@ final class Batcher {
     return true;
   }
 
-  /** Answers an append that still waits. */
+  /** Answers an append that has not been proposed. */
   void giveBack(PendingAppend append, PipelineAnswer answer) {
     if (append.answerQueued(answer)) {
       metrics.answered(answer, 0);
     }
   }
 
-  /** How many appends wait. */
   int queued() {
     return queue.size();
   }
 
-  // ---- whoever drives it ----
+  // ---- the driving thread ----
 
-  /** Revocations and the like are records of ours: room is kept for them. */
+  /** Whether all events are system records, such as revocations, which may use the disk reserve. */
   private static boolean protects(Append append) {
     return append.getEventsCount() > 0
         && append.getEventsList().stream()
@@ -160,7 +158,7 @@ final class Batcher {
     }
   }
 
-  /** Does whatever can be done now. */
+  /** Runs one iteration of the pipeline. */
   void turn() {
     takeSettled();
     objections.settle(this::giveBack, NOT_LEADER);
@@ -177,7 +175,7 @@ final class Batcher {
     sweepIfDue();
   }
 
-  /** Failures are answered at once, before anything behind them is handed over. */
+  /** Collects completed entries. Answers failed ones before any later append is proposed. */
   private void takeSettled() {
     InFlightEntry entry;
     while ((entry = settled.poll()) != null) {
@@ -189,7 +187,7 @@ final class Batcher {
         commitUnannounced = true;
         toAnswer.add(entry);
       } else {
-        // Taken out before the failure is told: what is submitted in answer to it is not behind it.
+        // Drain before reporting the failure, so that the retries it triggers are not rejected too.
         List<PendingAppend> behind = new ArrayList<>();
         objections.drain(behind::add);
         queue.drain(behind::add);
@@ -212,8 +210,8 @@ final class Batcher {
   }
 
   /**
-   * Beside another entry, only one that is at least as large: an entry costs as much as a hundred
-   * appends, and small ones would take the processors from those who could fill the next.
+   * While an entry is in flight, the next must be at least as large. An entry costs as much as a
+   * hundred appends, so small ones would take CPU from the callers that could fill the next.
    */
   private boolean mayHandOver() {
     InFlightEntry last = inFlight.peekLast();
@@ -242,7 +240,7 @@ final class Batcher {
     } catch (RuntimeException e) {
       outcomes = CompletableFuture.failedFuture(e);
     }
-    // Runs on the apply thread: it only passes the news on.
+    // Runs on the apply thread, so it only queues the result.
     newestEntry =
         outcomes.whenComplete(
             (decided, failure) -> {
@@ -269,7 +267,7 @@ final class Batcher {
     return null;
   }
 
-  /** Answers in turns, so that a large entry's answers do not keep the next entry waiting. */
+  /** Answers a limited number of appends, so that a large entry does not delay the next. */
   private void answerSome() {
     int left = ANSWERS_PER_TURN;
     long now = toAnswer.isEmpty() ? 0 : options.nanoTime().getAsLong();
@@ -312,7 +310,7 @@ final class Batcher {
     }
   }
 
-  /** After how long a turn is due without news, for deadlines; 0 = never. */
+  /** How long the driver may sleep before deadlines must be checked; 0 = indefinitely. */
   long sleepNanos() {
     return inFlight.isEmpty() && queue.isEmpty() && objections.isEmpty()
         ? 0
@@ -333,22 +331,22 @@ final class Batcher {
     return failure.getMessage() == null ? failure.toString() : failure.getMessage();
   }
 
-  /** Whether further appends could be handed over now, if enough come. */
+  /** Whether another entry may be in flight, so that new appends should wake the driver. */
   boolean hearsArrivals() {
     return inFlight.size() < options.maxInFlight();
   }
 
-  /** Whether a turn now would do something. */
+  /** Whether {@link #turn} has work to do. */
   boolean hasNews() {
     return owesAnswers() || objections.hasNews() || (mayHandOver() && !queue.isEmpty());
   }
 
-  /** Whether an entry has settled whose appends are not all answered. */
+  /** Whether a completed entry has unanswered appends. */
   boolean owesAnswers() {
     return !settled.isEmpty() || !toAnswer.isEmpty();
   }
 
-  /** Whether anything handed over is without an answer. */
+  /** Whether any proposed entry is in flight or unanswered. */
   boolean isBusy() {
     return !inFlight.isEmpty() || !toAnswer.isEmpty();
   }
@@ -359,13 +357,13 @@ final class Batcher {
     queue.drain(append -> giveBack(append, answer));
   }
 
-  /** Answers appends whose entries have settled, without handing over more. */
+  /** Answers appends of completed entries, without proposing new ones. */
   void answerSettled() {
     takeSettled();
     answerSome();
   }
 
-  /** Answers everything that was handed over, what has not settled as given. */
+  /** Answers all proposed appends; those still in flight get {@code unsettled}. */
   void answerAll(Unknown unsettled) {
     takeSettled();
     while (!toAnswer.isEmpty()) {

@@ -6,30 +6,30 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes one sleeping thread. Ringing costs one volatile read while that thread is awake, or while
- * it could do nothing about the news.
+ * Wakes one parked thread. Signalling an arrival costs only a volatile read while that thread is
+ * awake or ignores arrivals.
  */
 final class Doorbell {
 
   private static final int AWAKE = 0;
 
-  /** Asleep; anything wakes. */
+  /** Parked; any signal wakes the thread. */
   private static final int LISTENING = 1;
 
-  /** Asleep; only what must be heard wakes. */
+  /** Parked; only {@link #ring} wakes the thread. */
   private static final int DEAF_TO_ARRIVALS = 2;
 
   private final AtomicInteger state = new AtomicInteger(AWAKE);
   private volatile @Nullable Thread sleeper;
 
-  /** Something arrived. */
+  /** Wakes the thread if it is waiting for new appends. */
   void ringForArrival() {
     if (state.get() == LISTENING) {
       ring();
     }
   }
 
-  /** Something happened that must be heard. */
+  /** Wakes the thread unconditionally. */
   void ring() {
     if (state.getAndSet(AWAKE) != AWAKE) {
       LockSupport.unpark(sleeper);
@@ -37,11 +37,11 @@ final class Doorbell {
   }
 
   /**
-   * Sleeps until rung or until the time is up; may also return for no reason.
+   * Parks until a signal or the timeout; may return spuriously.
    *
-   * @param hearArrivals whether {@link #ringForArrival()} wakes
-   * @param timeoutNanos how long at most; 0 = for as long as it takes
-   * @param somethingToDo looked at after the bell is armed, so that no news is missed
+   * @param hearArrivals whether {@link #ringForArrival()} wakes the thread
+   * @param timeoutNanos 0 = no timeout
+   * @param somethingToDo checked just before parking, so that no wake-up is lost
    */
   void await(boolean hearArrivals, long timeoutNanos, BooleanSupplier somethingToDo) {
     sleeper = Thread.currentThread();

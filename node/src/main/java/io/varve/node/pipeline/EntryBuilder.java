@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Makes the next entry of whatever has queued, and stamps it. */
+/** Builds the next Raft entry from queued appends, with its timestamp and salt seed. */
 final class EntryBuilder {
 
   private static final NotAppended EXPIRED =
@@ -38,7 +38,7 @@ final class EntryBuilder {
     this.metrics = metrics;
   }
 
-  /** The next entry, or empty when no append waits that still wants to go. */
+  /** The next entry; empty if no queued append is eligible. */
   Optional<InFlightEntry> next() {
     List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), options.maxEntryAppends()));
     AppendBatch.Builder batch = AppendBatch.newBuilder();
@@ -107,7 +107,7 @@ final class EntryBuilder {
     return Command.newBuilder().setFormat(format(batch)).setAppendBatch(batch).build();
   }
 
-  /** Nodes that do not know what is in the batch stop at it. */
+  /** The format level that the batch needs. Nodes that do not support it halt at this entry. */
   private static int format(AppendBatch.Builder batch) {
     if (batch.getLogsCount() > 0) {
       return FormatLevel.LOGS.number();

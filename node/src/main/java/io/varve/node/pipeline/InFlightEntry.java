@@ -5,7 +5,7 @@ import io.varve.statemachine.Outcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One entry that was handed over: its appends, and in time how it went. */
+/** A proposed entry: its appends and, once it completes, their outcomes or its failure. */
 final class InFlightEntry {
 
   private final List<PendingAppend> appends;
@@ -16,12 +16,6 @@ final class InFlightEntry {
   private @Nullable List<Outcome> outcomes;
   private @Nullable Throwable failure;
 
-  /**
-   * An entry about to be handed over.
-   *
-   * @param bytes of its appends
-   * @param handedOverNanos now
-   */
   InFlightEntry(
       List<PendingAppend> appends,
       Command command,
@@ -43,17 +37,16 @@ final class InFlightEntry {
     return appends;
   }
 
-  /** The size of its appends. */
+  /** The total size of the appends. */
   int bytes() {
     return bytes;
   }
 
-  /** When it was handed over. */
   long handedOverNanos() {
     return handedOverNanos;
   }
 
-  /** Notes how it went. Called once, before the entry is passed to the pipeline's thread. */
+  /** Records the result. Called once, before the entry is passed to the pipeline's thread. */
   void settle(@Nullable List<Outcome> entryOutcomes, @Nullable Throwable entryFailure) {
     this.outcomes = entryOutcomes;
     this.failure = entryFailure;

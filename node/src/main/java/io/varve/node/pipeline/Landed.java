@@ -7,15 +7,15 @@ import io.varve.statemachine.LogReader;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 
-/** Finds out how much of an append has landed before, by its id, its origin or its reaction. */
+/** Detects retries: how much of an append has already landed, by its id, origin or reaction. */
 final class Landed {
 
-  /** All of the append: repeating it writes nothing. */
+  /** The whole append is a duplicate, so applying it writes nothing. */
   static final int ALL = Integer.MAX_VALUE;
 
   private Landed() {}
 
-  /** How many of its first events apply would skip, or {@link #ALL}. */
+  /** How many leading events the state machine would skip, or {@link #ALL}. */
   static int events(Append append, LogReader log) {
     if (append.hasOrigin()) {
       return ofRun(append.getOrigin(), append.getEventsCount(), log);
@@ -27,8 +27,8 @@ final class Landed {
   }
 
   /**
-   * An id that may be forgotten is answered as such by apply; a refusal would say that it never
-   * landed.
+   * Also true of an id that may have left the dedup window. The state machine must answer that
+   * case, because a rejection would claim that the append never landed.
    */
   private static boolean mayHaveLanded(AppendId id, LogReader log) {
     return log.append(uuid(id)).isPresent()

@@ -3,15 +3,15 @@ package io.varve.node.pipeline;
 import io.varve.node.config.OwnQuota;
 
 /**
- * What each log beside the default one may take.
+ * The quota of each non-default log.
  *
- * @param appendsPerSecond 0 = any number
- * @param bytes how large its events may become in the leader's store; 0 = any size
+ * @param appendsPerSecond 0 = unlimited
+ * @param bytes the maximum size of the log's events in the leader's store; 0 = unlimited
  */
 public record LogQuota(int appendsPerSecond, long bytes) {
   public static final LogQuota NONE = new LogQuota(0, 0);
 
-  /** This, but for what a log has of its own. */
+  /** Returns this quota with a log's overrides applied. */
   public LogQuota with(OwnQuota own) {
     return new LogQuota(
         (int)

@@ -12,20 +12,18 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/**
- * Holds the logs beside the default one to their quota. Keeps nothing of idle logs. Thread-safe.
- */
+/** Enforces the quotas of non-default logs. Keeps no state for idle logs. Thread-safe. */
 final class LogQuotas {
   private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
-  /** A caller that is refused comes back after about this long; it then gets what it has missed. */
+  /** About a rejected caller's retry delay, so that it can make up for the wait. */
   private static final long BURST = SECOND / 4;
 
   private static final int MOST_KEPT = 16_384;
 
   /** Guarded by itself. */
   private static final class Use {
-    /** Until when the appends that were let in have used the rate up. */
+    /** The time up to which admitted appends have consumed the rate limit. */
     long spentUntil;
 
     long measureAt;
@@ -55,7 +53,7 @@ final class LogQuotas {
             .build(CacheLoader.from(() -> new Use(nanoTime.getAsLong())));
   }
 
-  /** Counts an append, or says why it is refused. */
+  /** Charges an append to its log's quota, or returns the rejection. */
   Optional<NotAppended> admit(String log) {
     if (log.isEmpty()) {
       return Optional.empty();

@@ -1,13 +1,13 @@
 package io.varve.node.pipeline;
 
 /**
- * Why an append is refused, unless it proves to be a retry.
+ * The reason to reject an append, unless it proves to be a retry.
  *
- * @param event the index of the first event at fault, or {@link #WHOLE_APPEND}
- * @param answer what its caller is told
+ * @param event the index of the first offending event, or {@link #WHOLE_APPEND}
+ * @param answer the answer for the caller
  */
 public record Objection(int event, PipelineAnswer answer) {
 
-  /** No one event is at fault: only an append that has landed completely is spared. */
+  /** No single event is at fault, so only an append that has landed completely is exempt. */
   static final int WHOLE_APPEND = -1;
 }

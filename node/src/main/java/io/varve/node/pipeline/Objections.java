@@ -11,11 +11,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The appends that were not admitted, until it is certain that they are no retries. That is so once
- * the entries before them are applied, and a majority has confirmed that this node still leads.
- * They wait beside the queue, so that they hold up no other append, and keep their room in it.
+ * Holds appends that failed admission until it is known whether they are retries: all earlier
+ * entries must be applied, and a majority must confirm this node's leadership. They wait outside
+ * the queue, so that they block no other append, but still count against its capacity.
  *
- * <p>Used by the pipeline's thread only.
+ * <p>Confined to the pipeline's thread.
  */
 final class Objections {
 
@@ -29,9 +29,7 @@ final class Objections {
   private List<PendingAppend> gathered = new ArrayList<>();
 
   /**
-   * None yet.
-   *
-   * @param whenCertain called on any thread when {@link #settle} has something to do
+   * @param whenCertain called on any thread when {@link #settle} has work to do
    */
   Objections(Replicator replicator, AppendQueue queue, Screening screening, Runnable whenCertain) {
     this.replicator = replicator;
@@ -46,7 +44,7 @@ final class Objections {
     gathered.add(append);
   }
 
-  /** Lets those that were added since the last call wait for the newest entry in flight. */
+  /** Makes the appends added since the last call wait for this entry and a read barrier. */
   void waitFor(CompletableFuture<?> newestEntry) {
     if (!gathered.isEmpty()) {
       CompletableFuture<Void> certain =
@@ -66,7 +64,7 @@ final class Objections {
     return oldest != null && oldest.certain().isDone();
   }
 
-  /** Refuses those whose wait is over. Retries go back into the queue: apply has their answers. */
+  /** Rejects the appends whose wait is over. Requeues retries for the state machine to answer. */
   void settle(BiConsumer<PendingAppend, PipelineAnswer> answer, NotAppended notLeader) {
     while (hasNews()) {
       Round round = rounds.remove();
@@ -84,13 +82,11 @@ final class Objections {
     }
   }
 
-  /** Visits all that wait. */
   void forEach(Consumer<PendingAppend> visitor) {
     rounds.forEach(round -> round.appends().forEach(visitor));
     gathered.forEach(visitor);
   }
 
-  /** Takes all of them out. */
   void drain(Consumer<PendingAppend> to) {
     forEach(queue::release);
     forEach(to);

@@ -6,21 +6,20 @@ import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append on its way through the pipeline. Subclasses take the answer; each instance is
- * submitted once and answered exactly once.
+ * An append in the pipeline. Each instance is submitted once and answered exactly once.
  *
- * <p>It is its own promise, because one future and one lambda per append is what the pipeline would
- * otherwise mostly allocate.
+ * <p>Subclasses receive the answer directly, because a future and a lambda per append would
+ * dominate the pipeline's allocations.
  */
 public abstract class PendingAppend {
 
-  /** Waits for its turn. Nothing of it has left the pipeline. */
+  /** Not yet proposed to Raft. */
   private static final int QUEUED = 0;
 
   /** Part of an entry that was given to Raft. */
   private static final int HANDED_OVER = 1;
 
-  /** Answered, or withdrawn by whoever submitted it. */
+  /** Answered, or withdrawn by the submitter. */
   private static final int SETTLED = 2;
 
   private static final VarHandle STATE;
@@ -37,10 +36,10 @@ public abstract class PendingAppend {
   private final int bytes;
   private final long deadlineNanos;
 
-  /** When it was submitted; written before it is queued. */
+  /** Written before the append is queued. */
   private long submittedNanos;
 
-  // Written before it is queued, and afterwards by the pipeline's thread.
+  // The check's revision. Written before queueing, and then only by the pipeline's thread.
   private long screenedAt;
   private @Nullable Objection objection;
 
@@ -48,10 +47,10 @@ public abstract class PendingAppend {
   private volatile int state = QUEUED;
 
   /**
-   * An append to submit.
+   * Creates an append to submit.
    *
-   * @param append what to append; already validated
-   * @param deadlineNanos when its caller gives up, on the {@link System#nanoTime()} scale
+   * @param append already validated
+   * @param deadlineNanos the caller's deadline, on the {@link System#nanoTime()} scale
    */
   protected PendingAppend(Append append, long deadlineNanos) {
     this.append = append;
@@ -60,18 +59,18 @@ public abstract class PendingAppend {
   }
 
   /**
-   * Takes the answer. Called once, on the pipeline's thread or the submitting one; must be short
-   * and must not block or throw.
+   * Receives the answer. Called once, on the pipeline's or the submitter's thread; must return
+   * quickly and must not block or throw.
    */
   protected abstract void answered(PipelineAnswer answer);
 
   /**
-   * Called once its entry is decided and its neighbours there have their answers too, for those who
-   * pass answers on together. Must be short and must not block or throw.
+   * Called after this append and its neighbours in the entry are answered, so that responses can be
+   * flushed together. Must return quickly and must not block or throw.
    */
   protected void afterDecisions() {}
 
-  /** The name of its log; empty = the default one. */
+  /** The name of the target log; empty for the default log. */
   protected String log() {
     return "";
   }
@@ -82,21 +81,20 @@ public abstract class PendingAppend {
   }
 
   /**
-   * Takes the append back if nothing of it has left the pipeline yet.
+   * Cancels the append if it is still queued.
    *
-   * @return true if it was taken back: it was certainly not appended, and {@link #answered} will
-   *     not be called. False if it was handed over or answered before.
+   * @return true if cancelled: nothing was appended, and {@link #answered} will not be called.
+   *     False if it was already proposed or answered.
    */
   public final boolean withdraw() {
     return STATE.compareAndSet(this, QUEUED, SETTLED);
   }
 
-  /** The append. */
   public final Append append() {
     return append;
   }
 
-  /** Its encoded size. */
+  /** The append's encoded size. */
   public final int bytes() {
     return bytes;
   }
@@ -109,7 +107,7 @@ public abstract class PendingAppend {
     return submittedNanos;
   }
 
-  /** Notes what speaks against it, by a revision of the {@link AppendCheck}; null = nothing. */
+  /** Records the result of admission at a revision of the {@link AppendCheck}; null = passed. */
   final void screened(long revision, @Nullable Objection found) {
     screenedAt = revision;
     objection = found;
@@ -131,7 +129,7 @@ public abstract class PendingAppend {
     return deadlineNanos - nowNanos <= 0;
   }
 
-  /** From queued to handed over; false if it was withdrawn or answered meanwhile. */
+  /** Marks the append as proposed; false if it was already withdrawn or answered. */
   final boolean handOver() {
     return STATE.compareAndSet(this, QUEUED, HANDED_OVER);
   }
@@ -140,7 +138,7 @@ public abstract class PendingAppend {
     return (int) STATE.getVolatile(this) == QUEUED;
   }
 
-  /** Answers an append that still waits; does nothing otherwise. Returns whether it answered. */
+  /** Answers the append if it is still queued; returns whether it was. */
   final boolean answerQueued(PipelineAnswer answer) {
     if (!STATE.compareAndSet(this, QUEUED, SETTLED)) {
       return false;
@@ -149,10 +147,7 @@ public abstract class PendingAppend {
     return true;
   }
 
-  /**
-   * Answers an append that was handed over; does nothing if it was answered before. Returns whether
-   * it answered.
-   */
+  /** Answers the append if it is proposed and unanswered; returns whether it was. */
   final boolean answerHandedOver(PipelineAnswer answer) {
     if (!STATE.compareAndSet(this, HANDED_OVER, SETTLED)) {
       return false;

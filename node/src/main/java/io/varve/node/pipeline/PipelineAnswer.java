@@ -3,45 +3,31 @@ package io.varve.node.pipeline;
 import io.varve.proto.v1.Error;
 import io.varve.statemachine.Outcome;
 
-/** What became of an append that was given to the pipeline. */
+/** The result of submitting an append to the pipeline. */
 public sealed interface PipelineAnswer {
 
-  /**
-   * The state machine decided it.
-   *
-   * @param outcome the decision
-   */
+  /** The state machine decided the append. */
   record Decided(Outcome outcome) implements PipelineAnswer {}
 
-  /**
-   * Certain: this attempt appended nothing and never will.
-   *
-   * @param reason why
-   * @param message for people
-   */
+  /** This attempt appended nothing and never will. The message is human-readable. */
   record NotAppended(Reason reason, String message) implements PipelineAnswer {}
 
   /**
-   * It was handed over and its answer was lost: it may have landed, or may land yet.
-   *
-   * @param message for people
+   * The append was proposed but its outcome is unknown: it may have landed, or may still land. The
+   * message is human-readable.
    */
   record Unknown(String message) implements PipelineAnswer {}
 
-  /**
-   * Certain: an {@link AppendCheck} has kept this attempt out.
-   *
-   * @param error for its caller
-   */
+  /** An {@link AppendCheck} rejected this attempt, which appended nothing. */
   record Refused(Error error) implements PipelineAnswer {}
 
   /** Why an append was not appended. */
   enum Reason {
     /** This node does not lead, or no longer does. Another may take the append. */
     NOT_LEADER,
-    /** The queue is full. */
+    /** The queue is full, or the log exceeds its share of the queue or its rate quota. */
     OVERLOADED,
-    /** No majority of the nodes has room on its disks. */
+    /** No majority has enough disk space, or the log exceeds its size quota. */
     STORAGE_FULL,
     /** Too few members have the log yet. */
     HELD_BACK,

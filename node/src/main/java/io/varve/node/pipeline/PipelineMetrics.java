@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * What the pipeline has done. Everything here is updated in the way of appends: no update allocates
- * or locks.
- */
+/** The pipeline's metrics. Updates are on the hot path, and neither allocate nor lock. */
 final class PipelineMetrics {
 
   private static final String APPENDS = "varve_appends_total";
@@ -77,7 +74,7 @@ final class PipelineMetrics {
     entryBytes = metrics.sizes("varve_append_entry_bytes", "Bytes of an entry handed to Raft.");
   }
 
-  /** What the pipeline holds, as it is when it is asked. */
+  /** Registers the gauges for queued appends and entries in flight. */
   static void holds(
       Metrics metrics, IntSupplier queued, LongSupplier queuedBytes, IntSupplier inFlight) {
     metrics.gauge(
@@ -130,7 +127,7 @@ final class PipelineMetrics {
     failed.inc();
   }
 
-  /** An append was answered; with how long it took if it was decided. */
+  /** Counts an answer. The latency is recorded for decided appends only. */
   void answered(PipelineAnswer answer, long nanos) {
     if (answer instanceof Decided decided) {
       appendTime.update(nanos);

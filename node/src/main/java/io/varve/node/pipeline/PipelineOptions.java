@@ -7,19 +7,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The pipeline's bounds, and the outside things it stamps into entries.
+ * The pipeline's limits, clocks and source of randomness.
  *
- * @param maxQueuedAppends how many appends may wait; past it, callers are told to back off
- * @param maxQueuedBytes how many bytes of them; one append is always let in when none waits
- * @param maxEntryAppends how many appends one entry may hold
- * @param maxEntryBytes how many bytes of them; a single larger append goes alone
- * @param maxInFlight how many entries may be handed over and not yet settled
- * @param sweepInterval how often deadlines are looked at while appends wait for an answer; none is
- *     missed by more than this
- * @param clock what recorded times are taken from
- * @param nanoTime what deadlines are measured by
- * @param saltSeeds gives 16 unpredictable bytes per entry
- * @param logQuota what each further log may take
+ * @param maxQueuedAppends the queue's capacity; beyond it, callers are told to back off
+ * @param maxQueuedBytes the queue's capacity in bytes; an empty queue accepts any append
+ * @param maxEntryAppends the maximum number of appends per entry
+ * @param maxEntryBytes the maximum bytes per entry; a larger append gets its own entry
+ * @param maxInFlight the maximum number of outstanding entries
+ * @param sweepInterval how often deadlines are checked, and so how late a timeout can be
+ * @param clock the source of recorded times
+ * @param nanoTime the clock for deadlines
+ * @param saltSeeds supplies 16 unpredictable bytes per entry
+ * @param logQuota the quota of each non-default log
  */
 public record PipelineOptions(
     int maxQueuedAppends,
@@ -42,7 +41,7 @@ public record PipelineOptions(
     require(sweepInterval.toNanos() > 0, "sweepInterval");
   }
 
-  /** The bounds that were measured to serve well, the system's clock and its strong random. */
+  /** Limits chosen by measurement, the system clocks, and secure random salts. */
   public static PipelineOptions defaults() {
     return new PipelineOptions(
         65_536,
@@ -57,7 +56,6 @@ public record PipelineOptions(
         LogQuota.NONE);
   }
 
-  /** These, with another bound on the queue. */
   public PipelineOptions withQueue(int appends, long bytes) {
     return new PipelineOptions(
         appends,
@@ -72,7 +70,6 @@ public record PipelineOptions(
         logQuota);
   }
 
-  /** These, with another quota for each further log. */
   public PipelineOptions withLogQuota(LogQuota quota) {
     return new PipelineOptions(
         maxQueuedAppends,
@@ -87,7 +84,6 @@ public record PipelineOptions(
         quota);
   }
 
-  /** These, with another number of entries in flight. */
   public PipelineOptions withMaxInFlight(int entries) {
     return new PipelineOptions(
         maxQueuedAppends,
@@ -102,7 +98,7 @@ public record PipelineOptions(
         logQuota);
   }
 
-  /** These, with other outside things: clocks and salts that a test controls. */
+  /** Returns a copy with other clocks and another source of salts. */
   public PipelineOptions withOutside(
       InstantSource newClock, LongSupplier newNanoTime, Supplier<byte[]> newSaltSeeds) {
     return new PipelineOptions(

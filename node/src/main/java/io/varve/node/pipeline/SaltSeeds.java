@@ -4,10 +4,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
-/**
- * Unpredictable 16-byte seeds, drawn from the system in larger portions: the call costs, not the
- * bytes. Thread-safe.
- */
+/** Unpredictable 16-byte seeds, fetched in bulk to amortize the cost per call. Thread-safe. */
 final class SaltSeeds implements Supplier<byte[]> {
 
   private static final int SEED_BYTES = 16;

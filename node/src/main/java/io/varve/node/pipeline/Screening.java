@@ -7,16 +7,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Notes on each append what speaks against admitting it: its log's quota, or an {@link
- * AppendCheck}. Nothing speaks against what has landed before. Thread-safe; never throws.
+ * Checks each append against its log's quota and the {@link AppendCheck}, and records the result on
+ * it. Events that have already landed are exempt. Thread-safe; never throws.
  */
 final class Screening {
 
   private static final long UNREADABLE = -1;
 
   /**
-   * Later appends have passed this one, so it must not just be queued again. Its session sends it
-   * anew where that keeps the caller's order, as after a change of leader.
+   * Later appends have overtaken this one, so it cannot simply be requeued. Its session resends it
+   * if that preserves the caller's order, as after a leader change.
    */
   private static final NotAppended OUTDATED =
       new NotAppended(
@@ -33,7 +33,7 @@ final class Screening {
     this.check = check;
   }
 
-  /** On the submitting thread, so that a costly check does not hold up the pipeline. */
+  /** Runs on the submitting thread, so that a costly check does not stall the pipeline. */
   void onArrival(PendingAppend append) {
     Optional<NotAppended> overQuota = quotas.admit(append.log());
     if (overQuota.isPresent()) {
@@ -43,12 +43,11 @@ final class Screening {
     }
   }
 
-  /** The check's revision now. */
   long revision() {
     try {
       return check.revision();
     } catch (RuntimeException e) {
-      return UNREADABLE; // The check of the append meets the same fault, and tells its caller.
+      return UNREADABLE; // Checking the append hits the same error and reports it.
     }
   }
 
@@ -64,8 +63,8 @@ final class Screening {
   }
 
   /**
-   * The answer to an append that was not admitted, once all earlier entries are applied. Empty = it
-   * is a retry, which apply answers.
+   * Returns the answer to an append that failed admission; call once all earlier entries are
+   * applied. Empty for a retry, which the state machine answers.
    */
   Optional<PipelineAnswer> refusal(PendingAppend append) {
     Objection objection = Objects.requireNonNull(append.objection());

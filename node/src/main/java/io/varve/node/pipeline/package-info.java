@@ -1,11 +1,10 @@
 /**
- * The append pipeline: what has queued becomes the next Raft entry.
+ * The append pipeline, which batches appends into Raft entries (group commit).
  *
- * <p>One entry per append would spend a whole replication round and a whole fsync on each. So while
- * a few entries are in flight arriving appends queue, and everything that has queued goes out as
- * the next one. Nothing here knows gRPC or Ratis: an append comes in as a {@link
- * io.varve.node.pipeline.PendingAppend}, an entry goes out through {@link
- * io.varve.node.membership.Replicator}, and every append is answered exactly once.
+ * <p>One entry per append would cost a replication round and an fsync each. Instead, appends queue
+ * while a few entries are in flight, and then form the next entry. This package depends on neither
+ * gRPC nor Ratis: appends arrive as {@link io.varve.node.pipeline.PendingAppend}s, entries leave
+ * through {@link io.varve.node.membership.Replicator}, and every append is answered exactly once.
  */
 @NullMarked
 package io.varve.node.pipeline;

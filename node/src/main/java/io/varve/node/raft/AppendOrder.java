@@ -12,16 +12,17 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a follower take entries only if they continue those that it is writing. Others, sent again
- * or by another leader, wait until everything before them is written.
+ * Orders a follower's AppendEntries requests. A request proceeds at once only if it continues the
+ * entries being written. A retransmission, or a request from another leader, waits until all
+ * earlier writes finish.
  *
- * <p>Ratis tells entries that it is writing already by the index of the first. It would confirm
- * what follows the same first entry although it never received it, or received it from a leader
- * that was replaced, and could apply the latter. Thread-safe.
+ * <p>Ratis identifies a write in progress by its first index only. It would acknowledge further
+ * entries that it never received, or received from a deposed leader, and could apply the latter.
+ * Thread-safe.
  */
 final class AppendOrder {
 
-  /** The part of a Raft server that writes what its leader sends. */
+  /** A follower's AppendEntries handler. */
   @FunctionalInterface
   interface Follower {
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request)
@@ -37,27 +38,24 @@ final class AppendOrder {
   private final Queue<Turn> waiting = new ArrayDeque<>();
   private long waitingBytes;
 
-  /** How many requests were handed over and are not answered. */
+  /** Requests passed to the follower and not yet answered. */
   private int underWay;
 
-  /** Whether a thread is handing over what waits; the others leave it to that one. */
+  /** Whether a thread is draining the queue; only one does at a time. */
   private boolean handingOver;
 
   private long leaderTerm;
   private long nextIndex;
 
   /**
-   * @param maxWaitingBytes a request that would make more wait is refused; one may always wait
+   * @param maxWaitingBytes the queue's limit; a single request may exceed it
    */
   AppendOrder(Follower follower, long maxWaitingBytes) {
     this.follower = follower;
     this.maxWaitingBytes = maxWaitingBytes;
   }
 
-  /**
-   * A server that keeps this order, and takes only what the guard lets pass and the backlog has
-   * room for.
-   */
+  /** Wraps a server so that AppendEntries passes the backlog limit, this ordering and the guard. */
   static RaftServer keptBy(
       RaftServer server, CommitGuard guard, ApplyBacklog backlog, long maxWaitingBytes) {
     Follower guarded =
@@ -77,7 +75,6 @@ final class AppendOrder {
     return RatisInternals.interceptAppends(server, paced);
   }
 
-  /** The part of a server that a request is for. */
   static RaftServer.Division division(RaftServer server, AppendEntriesRequestProto request)
       throws IOException {
     return server.getDivision(
@@ -126,7 +123,7 @@ final class AppendOrder {
     }
   }
 
-  /** The next request to hand over, if it may be, and if no other thread is at it. */
+  /** Dequeues the next request; null if none may proceed or another thread is draining. */
   private synchronized @Nullable Turn next(boolean begins) {
     if (begins && handingOver) {
       return null;

@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/** Wakes whoever waits for a Raft index to be applied here. Thread-safe. */
+/** Futures that wait for this node to apply a Raft index. Thread-safe. */
 public final class AppliedIndexWaiters {
 
   private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
@@ -26,7 +26,7 @@ public final class AppliedIndexWaiters {
     }
   }
 
-  /** The store begins anew, with nothing applied. */
+  /** Resets the applied index because the store is being cleared. */
   synchronized void restart() {
     applied = -1;
   }

@@ -11,11 +11,11 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Keeps a follower from taking entries faster than it applies them. Ratis has each in the heap
- * until it is applied, and a link may be faster than a store. Thread-safe.
+ * Applies backpressure when a follower receives entries faster than it applies them. Ratis keeps
+ * each entry on the heap until it is applied. Thread-safe.
  */
 final class ApplyBacklog {
-  /** Less than the leader waits for an answer. */
+  /** Shorter than the leader's request timeout. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -34,9 +34,9 @@ final class ApplyBacklog {
   }
 
   /**
-   * Blocks the thread of the leader's stream until there is room for a request's entries.
+   * Blocks the thread of the leader's stream until the backlog can take the request's entries.
    *
-   * @throws IOException if there is none in time; the leader sends them again
+   * @throws IOException on timeout; the leader then resends them
    */
   void awaitRoom(AppendEntriesRequestProto request) throws IOException {
     RaftServer.Division own = AppendOrder.division(server, request);
@@ -58,7 +58,7 @@ final class ApplyBacklog {
     while (!unapplied.isEmpty() && unapplied.peek().lastIndex() <= applied) {
       bytes -= unapplied.remove().bytes();
     }
-    // With nothing left to apply, only further entries can make it go on.
+    // Once all committed entries are applied, only new entries allow progress.
     if (bytes > maxBytes && applied < own.getRaftLog().getLastCommittedIndex()) {
       return false;
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** This node's place in its Raft group. Read when asked for; nothing blocks. */
+/** The node's Raft metrics. Values are read at scrape time, without blocking. */
 public final class ClusterMetrics {
 
   private static final String ROLE_PREFIX = "MEMBER_ROLE_";
@@ -47,13 +47,11 @@ public final class ClusterMetrics {
     cluster.snapshots(metrics);
   }
 
-  /** How long applying an entry takes, whatever the node's role. */
   public static Histogram applyTime(Metrics metrics) {
     return metrics.durations(
         "varve_apply_seconds", "How long deciding and writing an entry took on this node.");
   }
 
-  /** How long it takes to learn that a read is linearizable. */
   public static Histogram readIndexTime(Metrics metrics) {
     return metrics.durations(
         "varve_read_index_seconds",

@@ -10,9 +10,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /**
- * Keeps a follower from dropping entries that it knows as committed. Raft never asks for that,
- * unless a majority has forgotten them: a disk was put back to an earlier state. Ratis would drop
- * them without a word after a restart, as it does not remember what was committed. Thread-safe.
+ * Prevents a follower from truncating committed entries. A leader asks for that only if a majority
+ * has lost them, because a disk was rolled back. After a restart Ratis would truncate silently,
+ * since it does not persist the commit index. Thread-safe.
  */
 final class CommitGuard {
   private final RaftServer server;
@@ -24,9 +24,9 @@ final class CommitGuard {
   }
 
   /**
-   * Lets a leader's request pass, or tells the disk that this node has diverged.
+   * Checks a leader's request, and marks this node as diverged on a conflict.
    *
-   * @throws IOException if the request contradicts a committed entry, or an earlier one did
+   * @throws IOException if this or an earlier request conflicts with a committed entry
    */
   void check(AppendEntriesRequestProto request) throws IOException {
     if (!disk.hasDiverged()) {
@@ -41,7 +41,7 @@ final class CommitGuard {
 
   private Optional<String> contradiction(AppendEntriesRequestProto request) throws IOException {
     RaftServer.Division own = AppendOrder.division(server, request);
-    // The leader of an earlier term may lack what was committed later; Ratis turns it away.
+    // A stale leader may lack later commits; Ratis rejects its request.
     if (!own.getInfo().isAlive() || request.getLeaderTerm() < own.getInfo().getCurrentTerm()) {
       return Optional.empty();
     }
@@ -68,7 +68,7 @@ final class CommitGuard {
     if (entry != null) {
       return entry.getTerm() != theirs.getTerm();
     }
-    // Terms only grow along a log: no entry within a snapshot has a later one than its last.
+    // Terms never decrease, so no entry in a snapshot has a higher term than its last one.
     SnapshotInfo snapshot = own.getStateMachine().getLatestSnapshot();
     return snapshot != null
         && theirs.getIndex() <= snapshot.getIndex()

@@ -3,31 +3,31 @@ package io.varve.node.raft;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a leader waits for the next entry to tell followers of a commit, before it sends them a
- * message for that alone. Their subscribers wait as long. Thread-safe.
+ * Decides how long a leader waits to piggyback a new commit index on the next entry before sending
+ * it separately. Subscribers on followers see the same delay. Thread-safe.
  */
 final class CommitHold {
-  /** Entries follow closely if they are sent so soon after the answer to those before. */
+  /** The log is busy if entries are sent within this time of the previous reply. */
   private static final long CLOSELY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private static final long HOLD_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /** An entry with so many appends has many callers, which take longer to come back. */
+  /** This many appends in an entry imply many callers, who take longer to send their next. */
   static final int CROWD = 16;
 
   private static final long CROWD_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
   private volatile boolean crowded;
 
-  /** The next entry has so many appends. */
+  /** Records the number of appends in the next entry. */
   void expect(int appends) {
     crowded = appends >= CROWD;
   }
 
   /**
-   * The wait after entries were sent; 0 on a quiet log.
+   * Returns how long to hold the commit index after sending entries; 0 on an idle log.
    *
-   * @param gapNanos since the answer to the entries before them; 0 if that is still to come
+   * @param gapNanos time since the reply to the previous entries; 0 if it is outstanding
    */
   long nanosAfter(long gapNanos) {
     if (crowded) {

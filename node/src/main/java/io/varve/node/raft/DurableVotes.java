@@ -10,8 +10,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Holds a vote back until it is on the disk. Ratis syncs the file that says for whom a node voted,
- * but not its name: after a power cut the node could vote a second time in the same term.
+ * Withholds a vote until it is durable. Ratis syncs the vote file but not its directory, so after a
+ * power cut the node could vote twice in one term.
  */
 final class DurableVotes implements ServerInterceptor {
 
@@ -60,7 +60,7 @@ final class DurableVotes implements ServerInterceptor {
       if (refused) {
         return;
       }
-      // Whatever Raft itself refuses has an exception of its own; what is left is the disk's.
+      // Protocol errors are RaftExceptions; any other IOException may be a disk failure.
       Throwable cause = status.getCause();
       if (cause instanceof IOException && !(cause instanceof RaftException)) {
         disk.onSuspicion(cause);

@@ -29,12 +29,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects a leader without waiting for the election timeout when the old one's process is gone.
+ * Starts an election before the election timeout if the leader's process has died.
  *
- * <p>A follower that loses a connection tries its leader's port. If that is refused, the machine is
- * there and the process is not; a leader that only pauses, or is cut off, refuses nothing. Once a
- * majority has seen the refusal, the one among them with the newest log stands for election. In
- * every other case the timeout applies as usual.
+ * <p>A follower that loses a connection connects to the leader's port. A refusal means that the
+ * host is up and the process is gone; a paused or partitioned leader does not refuse. Once a
+ * majority has seen the refusal, the one among them with the most up-to-date log becomes a
+ * candidate. Otherwise the usual timeout applies.
  */
 public final class EarlyElection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
@@ -65,10 +65,10 @@ public final class EarlyElection implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Begins to watch.
+   * Starts the monitoring thread.
    *
-   * @param isMajority whether these voters, with this node, are one
-   * @param connectionsEnded is released whenever a peer's connection to this node ends
+   * @param isMajority whether the given voters and this node form a majority
+   * @param connectionsEnded released whenever a peer's connection to this node closes
    */
   EarlyElection(
       RaftServer.Division division,
@@ -86,7 +86,7 @@ public final class EarlyElection implements AutoCloseable {
     thread.start();
   }
 
-  /** What this node tells its peers while its leader refuses connections. Any thread. */
+  /** The report for peers while the leader refuses connections, else empty. Thread-safe. */
   Optional<LeaderLoss> loss() {
     if (!follows(refusedTerm)) {
       return Optional.empty();
@@ -150,7 +150,7 @@ public final class EarlyElection implements AutoCloseable {
       if (!follows(term)) {
         return false;
       }
-      // Not the address in Ratis's configuration, which stays the first that the member had.
+      // Ratis's configuration keeps a member's original address, which may be stale.
       HostAndPort address = HostAndPort.parse(members.member(leader).orElseThrow().peerAddress());
       try (Socket socket = new Socket()) {
         socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS);
@@ -181,7 +181,7 @@ public final class EarlyElection implements AutoCloseable {
         && agreeing.stream().allMatch(peer -> BY_LOG.compare(peer, own.get()) < 0);
   }
 
-  /** As if the leader had handed over: the others vote although they have heard from it lately. */
+  /** Simulates a leadership transfer, so that peers vote despite a recent heartbeat. */
   private void stand(RaftPeerId leader) throws IOException {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     RaftGroupMemberId from = RaftGroupMemberId.valueOf(leader, division.getMemberId().getGroupId());

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * A signal for one thread that waits: it lasts until that thread has waited for it, also if it came
- * before. Several that come meanwhile are one. Thread-safe.
+ * A signal for a single waiter that is not lost if it arrives before the wait. Pending signals are
+ * coalesced. Thread-safe.
  */
 final class LastingSignal extends AwaitForSignal {
 

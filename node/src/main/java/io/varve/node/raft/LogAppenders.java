@@ -13,7 +13,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.server.leader.FollowerInfo;
 
-/** The leader's senders to its followers; empty on other roles. Thread-safe. */
+/** The leader's log appenders, one per follower; empty in other roles. Thread-safe. */
 final class LogAppenders {
 
   private final Set<TrackedAppender> appenders = ConcurrentHashMap.newKeySet();
@@ -26,7 +26,7 @@ final class LogAppenders {
     links.add(appender);
   }
 
-  /** What is known of each member, whether or not it has a sender now. */
+  /** The replication state of each member, even one without a running appender. */
   MemberLinks links() {
     return links;
   }
@@ -39,12 +39,11 @@ final class LogAppenders {
     appenders.remove(appender);
   }
 
-  /** Shows every follower. */
   void forEach(Consumer<FollowerInfo> action) {
     appenders.forEach(appender -> action.accept(appender.getFollower()));
   }
 
-  /** Has every follower told the commit index now that does not know it yet. */
+  /** Sends the commit index to each follower that is owed it. */
   void announceCommit() {
     for (TrackedAppender appender : appenders) {
       if (appender.owesCommitIndex()) {
@@ -54,12 +53,10 @@ final class LogAppenders {
   }
 
   /**
-   * Completes when followers that make a majority have recognized this leader, in its term, in
-   * answer to something sent after this call.
+   * Confirms leadership. Completes once a majority has acknowledged this leader in {@code term}, in
+   * reply to requests sent after this call.
    *
-   * @param term the leader's term
-   * @param isMajority whether these followers, with the leader, are one
-   * @param timeout when to give up
+   * @param isMajority whether the given followers and the leader form a majority
    */
   CompletableFuture<Void> confirm(long term, Predicate<Set<String>> isMajority, Duration timeout) {
     Confirmation confirmation = new Confirmation(term, isMajority);
@@ -82,13 +79,13 @@ final class LogAppenders {
     }
   }
 
-  /** One question to all followers. */
+  /** One round of leadership confirmation. */
   private static final class Confirmation {
     private final long term;
     private final Predicate<Set<String>> isMajority;
     private final CompletableFuture<Void> future = new CompletableFuture<>();
 
-    /** From which call id on an answer is to something sent later; by the very sender. */
+    /** Per appender instance, the first call id whose reply counts. */
     private final IdentityHashMap<TrackedAppender, Long> firstCallIds = new IdentityHashMap<>();
 
     private final Set<String> recognizedBy = new HashSet<>();
@@ -98,9 +95,9 @@ final class LogAppenders {
       this.isMajority = isMajority;
     }
 
-    /** From which call id on the sender's messages are sent later than this call. */
+    /** Records and returns the first call id that the appender uses after this call. */
     synchronized long ask(TrackedAppender appender) {
-      // Whatever has taken its call id before now may have been answered before now.
+      // A request with an earlier call id may already have been answered.
       long first = appender.getCallId();
       firstCallIds.put(appender, first);
       return first;

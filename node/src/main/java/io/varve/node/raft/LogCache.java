@@ -8,10 +8,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the part of the Raft log that a node has in its heap within its limit, until it is closed.
+ * Periodically evicts segments to keep the Raft log's heap cache within its limit.
  *
- * <p>While a follower or the store is behind, Ratis drops one file's entries for each file that it
- * begins or reads, and often those that it needs next. So the cache would grow with the log.
+ * <p>While a follower or the store lags, Ratis evicts just one segment for each that it creates or
+ * loads, often the one it needs next. The cache would grow with the log.
  */
 final class LogCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);

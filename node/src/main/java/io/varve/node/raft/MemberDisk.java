@@ -19,12 +19,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk beneath one running Raft server: makes durable what Ratis leaves to chance, the names of
- * files, and remembers the first failure. Thread-safe.
+ * The disk of one running Raft server. Syncs the directory, which Ratis does not, and records the
+ * first failure. Thread-safe.
  */
 public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoCloseable {
 
-  /** A file system may stamp two changes alike that are less than this apart. */
+  /** Changes closer together than this may get the same modification time. */
   private static final long STAMP_MILLIS = TimeUnit.SECONDS.toMillis(1);
 
   private final Path directory;
@@ -38,13 +38,13 @@ public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoClosea
   private volatile boolean unusable;
   private volatile boolean diverged;
 
-  /** When the directory had last changed as it was last synced, if nothing can hide behind it. */
+  /** The directory's mtime at its last sync; −1 if a later change could have the same mtime. */
   private long settledMillis = -1;
 
   /**
    * @param directory where Ratis keeps the log, the term and the vote
-   * @param damage is told of what cannot be read any more
-   * @param onFailure called at each failure, on any thread; must be short
+   * @param damage notified of corrupt data
+   * @param onFailure called on each failure, on any thread; must return quickly
    * @throws IOException if the marks cannot be opened
    */
   public MemberDisk(DataLayout layout, Path directory, DiskDamage damage, Runnable onFailure)
@@ -69,12 +69,12 @@ public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoClosea
     }
   }
 
-  /** The newest index that this node has ever known as committed, unless a power cut hid it. */
+  /** The highest commit index this node has seen; may be lower after a power cut. */
   long committedIndex() {
     return committed.index();
   }
 
-  /** A leader contradicts what is committed: this member must end, and never start again. */
+  /** Records that a leader contradicts a committed entry. This member must stop for good. */
   synchronized void onDiverged(String why) {
     if (diverged) {
       return;
@@ -92,7 +92,7 @@ public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoClosea
     return diverged;
   }
 
-  /** Where to ask up to which index the log is synced. */
+  /** Sets the source of the log's flush index. */
   void follow(LongSupplier index) {
     syncedIndex = index;
   }
@@ -135,10 +135,9 @@ public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoClosea
   }
 
   /**
-   * An entry at or soon after an index could not be read back from the log. Looks for the reason in
-   * the closed files there.
+   * Checks the closed segments at and just after {@code index} following a read error.
    *
-   * @return whether one of them is damaged, and nothing that needs it can go on
+   * @return whether one is corrupt, so that retrying is pointless
    */
   boolean isLogDamaged(long index) {
     Optional<String> damaged = new RaftLogFiles(directory).damagedFileAt(index);
@@ -171,8 +170,8 @@ public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoClosea
   }
 
   /**
-   * Makes the names in Ratis's directory durable: a new log file, or a vote, whose file is replaced
-   * by renaming. Costs a look at the directory's time when nothing has changed.
+   * Syncs Ratis's directory, which makes new segments and the renamed vote file durable. Costs only
+   * a stat if nothing has changed.
    */
   synchronized void syncNames() throws IOException {
     long changedMillis = Files.getLastModifiedTime(directory).toMillis();

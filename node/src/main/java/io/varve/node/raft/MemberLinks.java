@@ -17,20 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A leader's newest sender to each member, running or not, and when each member last answered.
- * Starts a sender again that Ratis has stopped although its member is in the group. Thread-safe.
+ * Tracks the leader's latest appender for each member, running or not, and the member's last reply.
+ * Restarts an appender that Ratis has stopped although its member is in the group. Thread-safe.
  */
 final class MemberLinks {
   private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
 
   private final Map<String, TrackedAppender> senders = new HashMap<>();
 
-  /** A member that has not answered in this term counts as silent since it was first missed. */
+  /** Each member's last reply in this term or, without one, when it was first tracked. */
   private final Map<String, Timestamp> heard = new HashMap<>();
 
   private long term;
 
-  /** Ratis has made a sender. */
   synchronized void add(TrackedAppender sender) {
     enter(sender.term());
     String id = sender.getFollowerId().toString();
@@ -54,7 +53,7 @@ final class MemberLinks {
     return heard.computeIfAbsent(id, missed -> Timestamp.currentTime());
   }
 
-  /** How these members take entries from the leader of a term, by id. */
+  /** Returns the members' replication state in {@code leaderTerm}, by id. */
   synchronized Map<String, MemberLink> of(long leaderTerm, Collection<String> members) {
     enter(leaderTerm);
     Map<String, MemberLink> links = new TreeMap<>();
@@ -89,7 +88,7 @@ final class MemberLinks {
     }
     boolean unused = sender.markIfMember();
     if (sender.isAbandoned()) {
-      // Ratis ends its leadership under this lock.
+      // Ratis steps down under this lock.
       synchronized (leader) {
         if (leader.getInfo().isLeader()
             && leader.getInfo().getCurrentTerm() == sender.term()

@@ -10,7 +10,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** A leader's state as a sender sees it, which also lets us see the answers. */
+/** Delegates to Ratis's leader state, and passes AppendEntries replies to a listener. */
 final class ObservedLeaderState implements LeaderState {
 
   private final LeaderState state;

@@ -8,16 +8,15 @@ import java.util.function.Supplier;
 import org.apache.ratis.util.Timestamp;
 
 /**
- * Hands out the requests of an installation no faster than they are answered, and ends it as soon
- * as it has failed.
+ * Paces InstallSnapshot requests by the follower's replies, and aborts once the stream fails.
  *
- * <p>Ratis's own window does not notice that its stream has failed: it waits for answers that
- * cannot come until everything times out, and sends the follower nothing meanwhile. So its window,
- * of twice {@link #WINDOW}, should not be what is waited for. What is known of answers is only when
- * the last one came, and one opens ours by up to {@code WINDOW} requests. With a follower that
- * answers as fast as it is sent to, no more than {@code WINDOW} are unanswered; with each answer
- * that comes after both open requests were sent, one more, so that a follower much slower than this
- * node can get Ratis's window filled after all, and a failure of its stream is noticed late.
+ * <p>Ratis's own window (twice {@link #WINDOW}) ignores a failed stream: it waits for the timeout
+ * and sends the follower nothing meanwhile. So the appender should block here instead.
+ *
+ * <p>Only the time of the last reply is known, and one reply releases up to {@code WINDOW}
+ * requests. If the follower keeps up, at most {@code WINDOW} are outstanding. Each reply that
+ * arrives after both open requests were sent adds one, so a much slower follower can still fill
+ * Ratis's window, and a failure is then detected late.
  */
 final class PacedRequests<T> implements Iterator<T> {
 
@@ -34,10 +33,9 @@ final class PacedRequests<T> implements Iterator<T> {
   private long count;
 
   /**
-   * @param requests what to send
-   * @param lastAnswer when the follower last answered
+   * @param lastAnswer the time of the follower's last reply
    * @param failed whether the stream has failed since the last call
-   * @param patience how long to wait for an answer
+   * @param patience how long to wait for a reply
    */
   PacedRequests(
       Iterator<T> requests,

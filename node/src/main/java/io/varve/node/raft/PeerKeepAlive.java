@@ -24,32 +24,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the peers whether they are there, over the connections on which Ratis sends them entries and
- * asks them for votes, and has a connection replaced over which no answer comes.
+ * Pings peers over Ratis's connections, and replaces a connection that gets no reply.
  *
- * <p>Ratis's connections have no keepalive of their own. When a machine vanishes without closing
- * them, TCP goes on sending to where it was for some fifteen minutes, even if it has long been back
- * under another address. A new connection also looks the peer's name up again.
+ * <p>Ratis's connections have no keepalive. If a host vanishes without closing them, TCP
+ * retransmits for about fifteen minutes, even if the peer is back at another address. Reconnecting
+ * also resolves the peer's name again.
  *
- * <p>The question is for a read index: whoever does not lead refuses it at once, whatever its disk
- * is busy with. The leader, who would have work with it, is heard from anyway and not asked.
+ * <p>The ping is a ReadIndex request, which a non-leader rejects at once, however busy its disk is.
+ * The leader would have to serve it and sends heartbeats anyway, so it is not pinged.
  */
 final class PeerKeepAlive implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerKeepAlive.class);
 
-  /** A busy machine may take so long over its first answer on a connection. */
+  /** A busy host may need this long for its first reply on a connection. */
   private static final long MIN_PATIENCE_MILLIS = 2_000;
 
   /**
-   * For how many looks a question may be open. More than one: at the first look after a pause of
-   * this process, answers may lie there unread.
+   * How many checks a ping may stay unanswered. More than one, because replies may still be unread
+   * at the first check after this process was paused.
    */
   private static final int LOOKS = 4;
 
   /**
-   * For how many at most. It grows with the time that a peer takes: a question waits behind what is
-   * under way to it, such as a snapshot on a slow line.
+   * The cap on that limit, which grows with the peer's latency: a ping queues behind other traffic,
+   * such as a snapshot on a slow link.
    */
   private static final int MAX_LOOKS = 10;
 
@@ -64,7 +63,7 @@ final class PeerKeepAlive implements AutoCloseable {
             return daemon;
           });
 
-  /** The thread's own. */
+  /** Confined to the keepalive thread. */
   private final Map<RaftPeerId, Peer> peers = new HashMap<>();
 
   private PeerKeepAlive(RaftServer server, RaftServer.Division division) {
@@ -73,11 +72,10 @@ final class PeerKeepAlive implements AutoCloseable {
   }
 
   /**
-   * Begins to ask.
+   * Starts pinging the other members of the division's group.
    *
    * @param server a running server
-   * @param division its part in the group whose members are asked
-   * @param patienceMillis after how long without an answer a connection is replaced; at least 2 s
+   * @param patienceMillis the silence after which a connection is replaced; raised to 2 s if less
    */
   static PeerKeepAlive start(RaftServer server, RaftServer.Division division, long patienceMillis) {
     PeerKeepAlive keepAlive = new PeerKeepAlive(server, division);
@@ -92,7 +90,7 @@ final class PeerKeepAlive implements AutoCloseable {
     try {
       look();
     } catch (RuntimeException e) {
-      // It would be the last look. A server that closes throws too.
+      // An exception would cancel the periodic task. One from a closing server is expected.
       if (division.getInfo().isAlive()) {
         LOG.warn("cannot look after the connections to the peers", e);
       }
@@ -156,7 +154,7 @@ final class PeerKeepAlive implements AutoCloseable {
   }
 
   private void reconnect(RaftPeerId peer) {
-    // Ratis gives open calls three seconds to end, which they cannot; not on an interrupted thread.
+    // Ratis waits three seconds for the stuck calls to finish, unless the thread is interrupted.
     Thread.currentThread().interrupt();
     try {
       server.getServerRpc().handleException(peer, new IOException("no answer"), true);
@@ -170,30 +168,29 @@ final class PeerKeepAlive implements AutoCloseable {
     thread.shutdownNow();
   }
 
-  /** What is known of a peer. */
   private static final class Peer {
     private static final CompletableFuture<ReadIndexReplyProto> ANSWERED =
         CompletableFuture.completedFuture(ReadIndexReplyProto.getDefaultInstance());
 
     private final RaftPeerId id;
 
-    /** To the newest question. */
+    /** The reply to the latest ping. */
     private CompletableFuture<ReadIndexReplyProto> answer = ANSWERED;
 
-    /** How often that was looked for in vain. */
+    /** How many checks have found no reply. */
     private int looks;
 
-    /** How often it may be. */
+    /** The limit for {@link #looks}. */
     private int patience = LOOKS;
 
-    /** Whether the question before had no answer. */
+    /** Whether the previous ping went unanswered. */
     private boolean silent;
 
     Peer(RaftPeerId id) {
       this.id = id;
     }
 
-    /** Whether the peer said anything, if only that something is wrong with it. */
+    /** Whether the peer replied, even with an error. */
     boolean isAnswering() {
       if (!answer.isDone()) {
         return false;

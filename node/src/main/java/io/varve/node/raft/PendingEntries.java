@@ -18,12 +18,12 @@ import org.apache.ratis.protocol.ClientInvocationId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries handed to Ratis by this process and not yet answered. Their outcomes come from apply, on
- * whatever role the node then has; Ratis's reply only matters when it is a failure.
+ * Entries that this process has submitted to Ratis and that have no outcome yet. Outcomes come from
+ * the state machine, whatever the node's role by then; Ratis's reply matters only on failure.
  *
- * <p>The client id is random for each process, and a call id is never used twice: were one
- * repeated, Ratis would answer it with the earlier one's success. Bounded by what Ratis lets in
- * ({@link RaftTuning#pendingEntries}). Thread-safe.
+ * <p>The client id is random per process and call ids are never reused, since Ratis's retry cache
+ * would answer a repeated id with the earlier success. Bounded by {@link
+ * RaftTuning#pendingEntries}. Thread-safe.
  */
 public final class PendingEntries implements ApplyListener {
 
@@ -34,7 +34,6 @@ public final class PendingEntries implements ApplyListener {
   private final AppliedIndexWaiters applied;
   private volatile @Nullable Histogram applyTime;
 
-  /** One entry. */
   static final class Pending {
     private final long callId;
     private final CompletableFuture<List<Outcome>> future = new CompletableFuture<>();
@@ -61,7 +60,7 @@ public final class PendingEntries implements ApplyListener {
     return clientId;
   }
 
-  /** A call id for a request that is no entry. */
+  /** Allocates a call id for an administrative request. */
   long nextCallId() {
     return callIds.incrementAndGet();
   }
@@ -73,8 +72,8 @@ public final class PendingEntries implements ApplyListener {
   }
 
   /**
-   * Ends an entry that Ratis has refused or given up. Must be called only after its submission has
-   * returned: then whether it was put into the log is settled.
+   * Fails an entry that Ratis has rejected or abandoned. Call only after its submission has
+   * returned: until then it is unknown whether the entry reached the log.
    */
   void fail(Pending entry, Throwable cause) {
     pending.remove(entry.callId, entry);
@@ -88,12 +87,12 @@ public final class PendingEntries implements ApplyListener {
     }
   }
 
-  /** Ends all entries: the node stops. */
+  /** Fails all entries when the Raft server stops. */
   public void failAll(Throwable cause) {
     pending.values().forEach(entry -> fail(entry, cause));
   }
 
-  /** The store begins anew, with nothing applied: reads wait until it has what they ask for. */
+  /** Resets the applied index because the store is being cleared; reads wait for it to catch up. */
   public void restart() {
     applied.restart();
   }
@@ -102,7 +101,7 @@ public final class PendingEntries implements ApplyListener {
     return pending.size();
   }
 
-  /** Where the time of applying entries is noted, before the first is applied. */
+  /** Sets the histogram of apply times. Call before the first entry is applied. */
   public void measure(Histogram histogram) {
     applyTime = histogram;
   }

@@ -8,35 +8,35 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * The few arrays that all pieces of snapshots share on their way to one follower.
+ * A ring of buffers for the snapshot chunks sent to one follower.
  *
- * <p>Ratis sets a timer for each piece, which keeps the piece until its timeout even if it was
- * answered at once. With an array of its own for each, a leader would need heap for all that it can
- * send in that time. For the sender's thread only.
+ * <p>Ratis's timeout task retains each chunk until it fires, even after a reply. With one array per
+ * chunk, the leader would need heap for all that it sends within one timeout. Confined to the
+ * appender's thread.
  */
 final class PieceBuffers {
-  /** Ratis sends no further piece while so many are unanswered. */
+  /** Ratis's limit on outstanding chunks. */
   static final int UNANSWERED = 2 * PacedRequests.WINDOW;
 
-  /** One more is being filled, and one is to spare. */
+  /** The outstanding chunks, one being filled, and one spare. */
   static final int COUNT = UNANSWERED + 2;
 
   private final int pieceBytes;
 
-  /** Weak, so that they go with the last timer. */
+  /** Weak, so that the arrays are collected after the last timeout task. */
   private final List<WeakReference<byte[]>> arrays =
       new ArrayList<>(Collections.nCopies(COUNT, new WeakReference<>(null)));
 
   private int next;
 
   /**
-   * @param pieceBytes the size of the largest piece
+   * @param pieceBytes the maximum chunk size
    */
   PieceBuffers(int pieceBytes) {
     this.pieceBytes = pieceBytes;
   }
 
-  /** A copy of a piece, which is overwritten {@link #COUNT} pieces later. */
+  /** Copies a chunk into a buffer that is overwritten {@link #COUNT} chunks later. */
   ByteString copy(ByteString piece) {
     byte[] array = arrays.get(next).get();
     if (array == null) {

@@ -38,13 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the files of a Raft log what Ratis takes them for, before Ratis reads them.
+ * Recovers the Raft log's segment files before Ratis opens them.
  *
- * <p>Ratis takes whatever it reads from the open file for synced. It may not be: the process was
- * killed before the sync, or the sync failed, after which a second one would succeed and prove
- * nothing. So the whole entries of the open file are copied, synced, and put in its place. What a
- * power cut left behind them, half an entry, is left out: nobody counted on it. For the same
- * reason, files whose names a power cut took back are brought into line.
+ * <p>Ratis assumes that all it reads from the open segment is durable. But the process may have
+ * died before the fsync, or the fsync may have failed, after which a second one succeeds and proves
+ * nothing. So the segment is replaced by a synced copy of its complete entries. A torn last entry
+ * is dropped: it was never acknowledged. Renames and deletions that a power cut undid are repeated.
  */
 public final class RaftLogFiles {
 
@@ -66,13 +65,12 @@ public final class RaftLogFiles {
     this.directory = directory;
   }
 
-  /** One file of the log and its entries. */
   private record Segment(Path path, long first, long last) {}
 
   /** The entries that a log holds; {@code last} is less than {@code first} when there are none. */
   record Range(long first, long last) {}
 
-  /** The log is not what this node has confirmed: the disk has lost something. */
+  /** The disk has lost entries that this node has acknowledged. */
   static final class LostEntriesException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -82,12 +80,11 @@ public final class RaftLogFiles {
   }
 
   /**
-   * Settles what lies there. Durable when it returns.
+   * Recovers the log. The result is durable on return.
    *
-   * @param synced up to which index the log was once synced, −1 = not known
+   * @param synced the highest index known to have been synced, −1 = unknown
    * @param snapshot the index of the newest snapshot, −1 = none
-   * @return what the log holds
-   * @throws LostEntriesException if this cannot be the log that this node has confirmed
+   * @throws LostEntriesException if acknowledged entries are missing
    * @throws IOException if the files cannot be read or written
    */
   Range settle(long synced, long snapshot) throws LostEntriesException, IOException {
@@ -129,8 +126,7 @@ public final class RaftLogFiles {
   }
 
   /**
-   * Reads the whole entries from an index on, in order, up to the first that is missing or damaged.
-   * Changes nothing.
+   * Reads entries in order, starting at {@code from}, until one is missing or corrupt. Read-only.
    */
   void forEachEntry(long from, Consumer<LogEntryProto> action) throws IOException {
     NavigableMap<Long, Path> files = new TreeMap<>();
@@ -167,12 +163,12 @@ public final class RaftLogFiles {
     return name.lookingAt() && Long.parseLong(name.group(1)) <= index;
   }
 
-  /** The closed files, each of which must hold the entries that its name says. */
+  /** The closed segments, each of which must hold the index range in its name. */
   public List<CheckedFile> closedFiles() {
     return List.copyOf(closed());
   }
 
-  /** In the order of their entries. */
+  /** The closed segments in index order. */
   private List<ClosedFile> closed() {
     List<ClosedFile> files = new ArrayList<>();
     for (Path path : FileTrees.children(directory)) {
@@ -186,22 +182,22 @@ public final class RaftLogFiles {
     return files;
   }
 
-  /** Names a closed file that is not as it was written. Reads them all. */
+  /** Scans the closed segments, and describes the first corrupt one. */
   Optional<String> damagedFile() {
     return damaged(closed()).map(Damaged::why);
   }
 
-  /** The same, of those two that hold the entry at an index and what follows it. */
+  /** Like {@link #damagedFile}, but scans only the segment with {@code index} and the next. */
   Optional<String> damagedFileAt(long index) {
     return damaged(closed().stream().filter(file -> file.last >= index).limit(2).toList())
         .map(Damaged::why);
   }
 
   /**
-   * Deletes a damaged file, and those before it, if the snapshot has all that they hold. Reads all
-   * closed files.
+   * Scans the closed segments. Deletes the first corrupt one and all before it, if the snapshot
+   * covers them.
    *
-   * @return whether there was one
+   * @return whether any were deleted
    */
   boolean dropDamaged(long snapshot) throws IOException {
     Optional<Damaged> damaged = damaged(closed()).filter(found -> found.file.last <= snapshot);
@@ -264,11 +260,11 @@ public final class RaftLogFiles {
   }
 
   /**
-   * Puts a synced copy of its whole entries in an open file's place.
+   * Replaces an open segment by a synced copy of its complete entries.
    *
-   * @param newest whether it is the log's last file. Another one had been closed, and a power cut
-   *     took its new name back
-   * @param synced a file that has lost an entry up to here stays as it is, for people to look at
+   * @param newest whether this is the last segment; any other was closed, and a power cut undid its
+   *     rename
+   * @param synced if the last segment ends before this index, it is left untouched for diagnosis
    */
   private Optional<Segment> rewrite(Path path, long first, boolean newest, long synced)
       throws IOException {
@@ -299,14 +295,14 @@ public final class RaftLogFiles {
     return Optional.of(new Segment(target, first, last));
   }
 
-  /** Copies entry after entry up to the first that is not whole; answers the newest one copied. */
+  /** Copies entries until one is incomplete; returns the last index copied. */
   private static long copyEntries(Path path, long first, InputStream from, OutputStream to)
       throws IOException {
     to.write(HEADER);
     return readEntries(path, first, from, (entry, bytes) -> to.write(bytes));
   }
 
-  /** Takes an entry, with its bytes as they lie in the file. */
+  /** Receives an entry and its raw frame. */
   private interface EntrySink {
     void take(LogEntryProto entry, byte[] bytes) throws IOException;
   }
@@ -335,16 +331,14 @@ public final class RaftLogFiles {
     }
   }
 
-  /**
-   * An entry as it lies in the file: its length as a varint, its bytes, and the CRC-32C of both.
-   */
+  /** An entry on disk: its length as a varint, its bytes, and the CRC-32C of both. */
   private static final class Frame {
 
     private static final int MAX_LENGTH_BYTES = 5;
 
     private final byte[] bytes;
 
-    /** How many bytes the length takes. */
+    /** The size of the length prefix. */
     private final int lengthBytes;
 
     private Frame(byte[] bytes, int lengthBytes) {
@@ -353,9 +347,9 @@ public final class RaftLogFiles {
     }
 
     /**
-     * The next one; empty where there is none or none that is whole.
+     * Reads the next frame; empty at the end, or if the frame is torn or corrupt.
      *
-     * @param left how many bytes the file has from here on
+     * @param left the bytes remaining in the file
      */
     static Optional<Frame> read(InputStream from, long left) throws IOException {
       byte[] prefix = new byte[MAX_LENGTH_BYTES];
@@ -364,7 +358,7 @@ public final class RaftLogFiles {
       int next;
       do {
         next = from.read();
-        // The file is filled with zeros ahead of what is written, and no entry has length 0.
+        // The file is preallocated with zeros, and no entry has length 0.
         boolean filling = lengthBytes == 0 && next == 0;
         if (next < 0 || filling || lengthBytes == MAX_LENGTH_BYTES) {
           return Optional.empty();
@@ -396,7 +390,7 @@ public final class RaftLogFiles {
     }
   }
 
-  /** Files before the snapshot that were deleted, some of which a power cut brought back. */
+  /** Deletes purged segments that reappeared after a power cut. */
   private static void dropPurged(List<Segment> segments, long snapshot) throws IOException {
     for (int i = segments.size() - 2; i >= 0; i--) {
       Segment segment = segments.get(i);
@@ -408,8 +402,8 @@ public final class RaftLogFiles {
   }
 
   /**
-   * All files, if the snapshot has more than they: a snapshot was installed, and the node ended
-   * before its log began anew. Ratis would refuse whatever follows the snapshot.
+   * Deletes all segments if they end before the snapshot: the node stopped between installing it
+   * and resetting its log. Ratis would reject the entries after the snapshot.
    */
   private static void dropCovered(List<Segment> segments, long snapshot) throws IOException {
     if (!segments.isEmpty() && segments.get(segments.size() - 1).last() < snapshot) {
@@ -425,7 +419,7 @@ public final class RaftLogFiles {
     segments.clear();
   }
 
-  /** Files that do not continue what is before them: their names were never synced. */
+  /** Deletes the segments after a discontinuity: their directory entries were never synced. */
   private static void dropUnconfirmed(List<Segment> segments, long synced)
       throws LostEntriesException, IOException {
     for (int i = 1; i < segments.size(); i++) {

@@ -74,7 +74,7 @@ public final class RaftMember implements GroupMember {
   private final InstantSource clock;
   private final EarlyElection earlyElection;
 
-  /** What a member needs of the rest of the cluster, beside Raft. */
+  /** A member's dependencies outside Raft. */
   public record Surroundings(Members members, PeerCalls peers, InstantSource clock) {}
 
   private RaftMember(
@@ -114,13 +114,12 @@ public final class RaftMember implements GroupMember {
   }
 
   /**
-   * Starts the server on a storage that exists.
+   * Starts the server on formatted storage.
    *
-   * @param members who takes part, unless the storage knows better
-   * @param votes whether this node starts as a voter, unless the storage knows better, or as a
-   *     listener
-   * @param disk looks after what is written; closed with the member
-   * @throws IllegalStateException if the server cannot start; the disk is closed then
+   * @param members the initial group; a stored configuration takes precedence
+   * @param votes whether to start as a voter or a listener; a stored configuration takes precedence
+   * @param disk closed with the member
+   * @throws IllegalStateException if the server cannot start; {@code disk} is then closed
    */
   public static RaftMember start(
       ClusterConfig config,
@@ -168,7 +167,7 @@ public final class RaftMember implements GroupMember {
               .build();
       try {
         RaftServer.Division division = server.getDivision(groupId);
-        // Asked once entries are written: before that, there is no log.
+        // Evaluated lazily: the log does not exist yet.
         disk.follow(() -> division.getRaftLog().getFlushIndex());
         server.start();
         return new RaftMember(
@@ -220,23 +219,22 @@ public final class RaftMember implements GroupMember {
     return division.getInfo().getLastAppliedIndex();
   }
 
-  /** The newest entry known to be committed. */
   public long commitIndex() {
     return Math.max(0, division.getRaftLog().getLastCommittedIndex());
   }
 
-  /** The newest entry in the log. */
+  /** The index of the last log entry; 0 if there is none. */
   public long lastIndex() {
     TermIndex last = division.getRaftLog().getLastEntryTermIndex();
     return last == null ? 0 : last.getIndex();
   }
 
-  /** The newest entry that is on this node's disk for good. */
+  /** The highest index that is durable on this node. */
   public long syncedIndex() {
     return division.getRaftLog().getFlushIndex();
   }
 
-  /** Closes the open file of the Raft log; returns the newest index in a closed file. */
+  /** Closes the open log segment; returns the last index in a closed segment. */
   public long closeLogFile() {
     // A snapshot installation closes the file too, under this lock and without the log's.
     synchronized (division) {
@@ -245,9 +243,9 @@ public final class RaftMember implements GroupMember {
   }
 
   /**
-   * Deletes the closed files of the Raft log up to an index that a snapshot has.
+   * Starts deleting the closed segments up to {@code index}, which a snapshot must cover.
    *
-   * @return the files that are left of them: deleting takes a moment
+   * @return the segments that still exist, since deletion is asynchronous
    */
   public List<Path> deleteLogUpTo(long index) {
     var unused = division.getRaftLog().purge(index);
@@ -257,9 +255,7 @@ public final class RaftMember implements GroupMember {
         .toList();
   }
 
-  /**
-   * By how many entries each follower lags behind this log; empty where this node does not lead.
-   */
+  /** Each follower's lag in entries; empty unless this node is the leader. */
   Samples peerLags() {
     Samples samples = new Samples();
     long last = lastIndex();
@@ -294,7 +290,7 @@ public final class RaftMember implements GroupMember {
     return clock.instant();
   }
 
-  /** What Ratis measures. */
+  /** Ratis's own metrics. */
   public RatisFigures figures() {
     return figures;
   }
@@ -317,7 +313,7 @@ public final class RaftMember implements GroupMember {
     return server.getLifeCycleState() == LifeCycle.State.CLOSED;
   }
 
-  /** How many snapshots this node was sent and has adopted. */
+  /** How many snapshots this node has installed from a leader. */
   public long snapshotsInstalled() {
     return stateMachine.snapshotsInstalled();
   }
@@ -381,7 +377,7 @@ public final class RaftMember implements GroupMember {
     return replicate(command.toByteArray(), 0);
   }
 
-  /** The same for a command that has so many appends. Its array must not change any more. */
+  /** Replicates a command of {@code appends} appends. The array must not be modified afterwards. */
   public CompletableFuture<List<Outcome>> replicate(byte[] command, int appends) {
     appenders.commitHold().expect(appends);
     if (command.length > config.tuning().entryBytes() - 1024) {
@@ -424,13 +420,12 @@ public final class RaftMember implements GroupMember {
   }
 
   /**
-   * A read index: the commit index at the time of the call, once a majority has confirmed that this
-   * node led after that. Fails at once where it does not lead, and in the time of an election when
-   * no majority answers.
+   * Returns the commit index at the time of the call, once a majority has confirmed this node's
+   * leadership after that time. Fails at once on a non-leader, and after the election timeout if no
+   * majority replies.
    *
-   * <p>Not Ratis's own: that one answers at once if the same index was ever confirmed before, so
-   * that a leader that was cut off, or stopped for a while, and was replaced meanwhile serves what
-   * is no longer the newest.
+   * <p>Ratis's ReadIndex is not used: it skips the confirmation if the same index was confirmed
+   * before, so a partitioned or paused leader that was deposed would serve stale reads.
    */
   @Override
   public CompletableFuture<Long> readIndex() {
@@ -444,8 +439,8 @@ public final class RaftMember implements GroupMember {
         .confirm(term, this::isMajority, config.tuning().electionTimeoutMin())
         .thenApply(
             nothing -> {
-              // It led in that term before the index was read, and a majority knows of no later
-              // one.
+              // This node led in that term before it read the index; a majority knows no later
+              // term.
               if (term() != term) {
                 throw new IllegalStateException("the term has changed");
               }
@@ -453,10 +448,7 @@ public final class RaftMember implements GroupMember {
             });
   }
 
-  /**
-   * Whether these followers, with this node, are a majority of the voters, before and after any
-   * change.
-   */
+  /** Whether these followers and this node are a majority of both the old and the new voters. */
   private boolean isMajority(Set<String> followers) {
     RaftConfiguration conf = division.getRaftConf();
     return isMajority(conf.getCurrentPeers(), followers)
@@ -529,7 +521,7 @@ public final class RaftMember implements GroupMember {
     }
   }
 
-  /** Those that take part already as the group knows them, others as members are known. */
+  /** Resolves ids from the Raft configuration or, for new peers, from {@code members}. */
   private static List<RaftPeer> peers(
       List<String> ids, RaftPeerRole role, RaftConfiguration now, Members members) {
     List<RaftPeer> peers = new ArrayList<>();
@@ -548,7 +540,7 @@ public final class RaftMember implements GroupMember {
     return peers;
   }
 
-  /** Ratis waits for its threads, and one of them may never end after the log has failed. */
+  /** Closes on another thread: Ratis joins its threads, and one may hang after a log failure. */
   @Override
   public boolean closeWithin(Duration patience) {
     keepAlive.close();

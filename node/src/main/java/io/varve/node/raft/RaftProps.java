@@ -13,10 +13,10 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Every setting of Ratis that matters here, in one place. */
+/** Builds Ratis's configuration. */
 final class RaftProps {
 
-  /** What gRPC adds around the largest message. */
+  /** Allowance for gRPC framing around the largest message. */
   private static final long MESSAGE_OVERHEAD_BYTES = 2L << 20;
 
   private RaftProps() {}
@@ -50,24 +50,24 @@ final class RaftProps {
     GrpcConfigKeys.setMessageSizeMax(p, SizeInBytes.valueOf(message));
     GrpcConfigKeys.setFlowControlWindow(p, SizeInBytes.valueOf("4MB"));
     RaftServerConfigKeys.Rpc.setRequestTimeout(p, millis(Duration.ofSeconds(3)));
-    // A follower that is merely slow is no reason to do anything here.
+    // A slow follower needs no action.
     RaftServerConfigKeys.Rpc.setSlownessTimeout(p, millis(Duration.ofSeconds(60)));
   }
 
   private static void elections(RaftProperties p, RaftTuning tuning) {
     RaftServerConfigKeys.Rpc.setTimeoutMin(p, millis(tuning.electionTimeoutMin()));
     RaftServerConfigKeys.Rpc.setTimeoutMax(p, millis(tuning.electionTimeoutMax()));
-    // After a start there is nobody to wait for; a leader that is alive stops this at the pre-vote.
+    // Elect quickly after a start. If a leader exists, the pre-vote fails.
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
         p, millis(tuning.electionTimeoutMin().dividedBy(3)));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
         p, millis(tuning.electionTimeoutMax().dividedBy(2)));
     RaftServerConfigKeys.LeaderElection.setPreVote(p, true);
-    // How long one that lost its majority stays out of elections. Ratis's 10 s would keep a cluster
-    // of which another node is down without a leader for as long.
+    // How long a leader that lost its majority stays out of elections. If another node is down,
+    // Ratis's default would leave the cluster leaderless for 10 s.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         p, millis(tuning.electionTimeoutMax()));
-    // A process that was stopped for a while goes on afterwards; by default Ratis would close.
+    // By default Ratis closes the server after a long process pause.
     RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(365, TimeUnit.DAYS));
   }
 
@@ -78,29 +78,27 @@ final class RaftProps {
         p, SizeInBytes.valueOf(tuning.logPreallocatedBytes()));
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(p, SizeInBytes.valueOf(tuning.logCacheBytes()));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(p, 2);
-    // Never acknowledged before the disk has it.
+    // Never acknowledge an entry before it is synced.
     RaftServerConfigKeys.Log.setUnsafeFlushEnabled(p, false);
     RaftServerConfigKeys.Log.setAsyncFlushEnabled(p, false);
-    // One entry per commit saved; the price is not to know the commit index while a majority is
-    // away.
+    // Saves one entry per commit, but the commit index is unknown while a majority is down.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(p, false);
-    // Without this a follower confirms an entry that is sent again while the first copy is still
-    // being written, and the acknowledgement counts a copy that no disk has. Entries then pass
-    // through the JVM's common pool, which nothing in a node's process may keep busy.
+    // Otherwise a follower acknowledges a resent entry while the first copy is still being written.
+    // With this, entries pass through the common ForkJoinPool, so nothing in a node's process may
+    // saturate that pool.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(p, true);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(
         p, SizeInBytes.valueOf(tuning.entryBytes()));
-    // A follower that catches up has all of these in its heap, which is taken to be like this one.
+    // A lagging follower holds all of these on its heap, assumed to be as large as this node's.
     GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(
         p, (int) Math.max(2, Math.min(8, 2 * tuning.pendingBytes() / tuning.entryBytes())));
     // The write buffer must hold the largest entry and its frame.
     RaftServerConfigKeys.Log.setWriteBufferSize(
         p, SizeInBytes.valueOf(tuning.entryBytes() + MESSAGE_OVERHEAD_BYTES));
-    // A message goes out when there is one, not a millisecond after the last.
+    // No minimum delay between messages; the default is a millisecond.
     RaftServerConfigKeys.Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
-    // How long to leave a follower alone after errors. Ratis's default comes to 5 s, so that a node
-    // that returns after a while away would wait that long, several times over, for each step of
-    // its way back.
+    // Backoff after errors. Ratis's default reaches 5 s, which a returning node would wait at each
+    // step of its recovery.
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(p, "1ms,10, 50ms,20, 200ms,1000000");
   }
 
@@ -110,15 +108,15 @@ final class RaftProps {
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(p, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(p, false);
     RaftServerConfigKeys.Snapshot.setCreationGap(p, 1);
-    // Up to the index the state machine names, which lies behind the last complete snapshot.
+    // Purge up to the index the state machine returns, which a complete snapshot covers.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(p, true);
     RaftServerConfigKeys.Log.setPurgeGap(p, 1);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         p, SizeInBytes.valueOf(Refill.pieceBytes(tuning)));
     GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, PieceBuffers.UNANSWERED);
-    // Times the limit above: when an unanswered installation fails. The last piece is answered only
-    // when the received files are durable.
+    // An unanswered installation fails after this timeout times the limit above. The last chunk is
+    // answered only when the received files are durable.
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(
         p, TimeDuration.valueOf(2_500, TimeUnit.MILLISECONDS));
   }

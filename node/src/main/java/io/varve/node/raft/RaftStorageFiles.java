@@ -22,8 +22,8 @@ import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Looks at Ratis's storage directory before Ratis does, and formats it when that is right: Ratis
- * itself would format whatever is empty, and vote.
+ * Checks and formats Ratis's storage directory before Ratis opens it. Ratis would format any empty
+ * directory and then vote.
  */
 public final class RaftStorageFiles {
 
@@ -41,12 +41,12 @@ public final class RaftStorageFiles {
   }
 
   /**
-   * Makes the files of the Raft log durable and whole.
+   * Recovers the Raft log, and checks it against the vote, the snapshots and the store.
    *
-   * @param storeIndex the newest Raft index in the store, −1 = none
-   * @param synced up to which index the log was once synced, −1 = not known
-   * @return why what lies there cannot be what this node once acknowledged; empty when it may be
-   * @throws IOException if it cannot be read or written: then nothing is known yet
+   * @param storeIndex the store's applied index, −1 = none
+   * @param synced the highest index known to have been synced, −1 = unknown
+   * @return which acknowledged state is lost; empty if no loss was found
+   * @throws IOException if the files cannot be read or written; this does not prove a loss
    */
   public Optional<String> settle(long storeIndex, long synced) throws IOException {
     if (Files.exists(lost())) {
@@ -84,16 +84,15 @@ public final class RaftStorageFiles {
     return group.resolve("lost");
   }
 
-  /** Names a closed file of the log that is not as it was written. Reads them all. */
+  /** Scans the closed segments, and describes the first corrupt one. */
   public Optional<String> damagedFile() {
     return new RaftLogFiles(current()).damagedFile();
   }
 
   /**
-   * Deletes a damaged closed file of the log, and those before it, if a snapshot has all that they
-   * hold.
+   * Deletes the first corrupt closed segment and all before it, if a snapshot covers them.
    *
-   * @return whether there was one
+   * @return whether any were deleted
    */
   public boolean dropDamagedFile() {
     try {
@@ -103,7 +102,7 @@ public final class RaftStorageFiles {
     }
   }
 
-  /** From now on, until it is formatted, this counts as a lost disk. Durable when it returns. */
+  /** Durably marks this storage as lost until it is formatted. */
   public void declareLost(String why) {
     try {
       Files.createDirectories(group);
@@ -113,7 +112,7 @@ public final class RaftStorageFiles {
     FileTrees.write(lost(), why);
   }
 
-  /** This was no lost disk after all, or the others cannot do without it. */
+  /** Undoes {@link #declareLost}: the disk is intact, or the cluster cannot spare this node. */
   public void withdrawLost() {
     if (isDeclaredLost()) {
       FileTrees.delete(lost());
@@ -146,7 +145,7 @@ public final class RaftStorageFiles {
     return directories().stream().mapToLong(SnapshotDirectory::newestIndex).max().orElse(-1);
   }
 
-  /** The directory of snapshots; while an installation is half done, also the one renamed away. */
+  /** The snapshot directory or, during an installation, its renamed predecessor. */
   private List<Path> directories() {
     if (Files.exists(group.resolve("sm"))) {
       return List.of(group.resolve("sm"));
@@ -156,21 +155,21 @@ public final class RaftStorageFiles {
         .toList();
   }
 
-  /** The snapshots, when no Raft server runs. */
+  /** Opens the snapshots. No Raft server may be running. */
   public SnapshotDirectory snapshots() {
     return SnapshotDirectory.open(group.resolve("sm"), group.resolve("tmp"));
   }
 
-  /** Makes an empty, formatted storage, deleting what was there. Durable when it returns. */
+  /** Deletes and formats the storage. Durable on return. */
   public void format() {
     format(storage -> {});
   }
 
   /**
-   * The same, for a group in which one node takes part.
+   * Formats the storage for a single-member group.
    *
-   * @param term the term of the entry that says so
-   * @param index its index
+   * @param term the term of the configuration entry
+   * @param index the index of that entry
    */
   public void formatFor(MemberConfig only, long term, long index) {
     LogEntryProto configuration =
@@ -190,7 +189,7 @@ public final class RaftStorageFiles {
         });
   }
 
-  /** What else is written into a formatted storage. */
+  /** Writes the initial contents of newly formatted storage. */
   private interface Contents {
     void write(RaftStorageImpl storage) throws IOException;
   }

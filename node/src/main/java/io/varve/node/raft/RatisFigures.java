@@ -12,8 +12,8 @@ import org.apache.ratis.thirdparty.com.codahale.metrics.Metric;
 import org.apache.ratis.thirdparty.com.codahale.metrics.Timer;
 
 /**
- * What Ratis itself measures of one member. Its metrics lie in a registry of the whole process,
- * under names of its own; a figure it does not have is left out. Thread-safe.
+ * Reads one member's metrics from Ratis's process-wide registry. A missing metric yields no sample.
+ * Thread-safe.
  */
 public final class RatisFigures {
 

@@ -14,9 +14,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads. A read index is the leader's commit index, once a majority has confirmed,
- * after it was asked for, that it leads. Every node waits until it has applied that far. Both the
- * asking and, on the leader, the confirming are shared by all who wait. Thread-safe.
+ * Linearizable reads by Raft's ReadIndex protocol: the leader returns its commit index after a
+ * majority has confirmed its leadership, and the reading node waits until it has applied that
+ * index. Concurrent readers share both the request and the confirmation. Thread-safe.
  */
 public final class ReadIndexes implements Reads, AutoCloseable {
 
@@ -29,7 +29,7 @@ public final class ReadIndexes implements Reads, AutoCloseable {
 
   private volatile @Nullable Place place;
 
-  /** The running Raft server and the cluster it is of. */
+  /** The running Raft server and its cluster id. */
   private record Place(ByteString clusterId, GroupMember raft) {}
 
   public ReadIndexes(
@@ -41,7 +41,7 @@ public final class ReadIndexes implements Reads, AutoCloseable {
     this.time = time;
     this.peers = peers;
     this.applied = applied;
-    // A majority that does not answer within the time of an election will not.
+    // A majority that is silent for an election timeout counts as unreachable.
     this.roundTimeout = tuning.electionTimeoutMin();
     this.confirmations = new SharedRounds<>(this::confirm, timer, Duration.ZERO, roundTimeout);
     this.barriers =

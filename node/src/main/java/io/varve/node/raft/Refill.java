@@ -7,11 +7,11 @@ import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
- * One snapshot on its way to a follower: hands out its pieces in shared buffers, no faster than the
- * limit, and counts them. Any thread may ask how far it is.
+ * One snapshot transfer to a follower. Yields the chunks in reused buffers, at a limited rate. Any
+ * thread may read the progress.
  */
 final class Refill implements Iterator<InstallSnapshotRequestProto> {
-  /** The follower hears no heartbeats meanwhile: the pieces must keep it from an election. */
+  /** No heartbeats are sent meanwhile, so the chunks must reset the follower's election timer. */
   private static final int PIECES_AN_ELECTION_TIMEOUT = 4;
 
   private static final int LEAST_PIECE_BYTES = 1 << 10;
@@ -32,7 +32,7 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /** The size of the largest piece: smaller if the speed is limited. */
+  /** The maximum chunk size; smaller under a rate limit. */
   static int pieceBytes(RaftTuning tuning) {
     if (tuning.refillBytesPerSecond() == 0) {
       return tuning.snapshotChunkBytes();
@@ -44,12 +44,11 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
     return (int) Math.min(tuning.snapshotChunkBytes(), Math.max(LEAST_PIECE_BYTES, inTime));
   }
 
-  /** The size of the snapshot; 0 before its first piece. */
+  /** The size of the snapshot; 0 before the first chunk. */
   long bytes() {
     return bytes;
   }
 
-  /** How much of it was handed out. */
   long sentBytes() {
     return sentBytes;
   }

@@ -24,12 +24,12 @@ import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
- * Makes a store of everything that one node has on its disk, without asking any other: a copy of
- * its store, with the rest of its Raft log applied. The store alone lacks what came since its last
- * flush, and what was acknowledged without this node hearing of it.
+ * Recovers a store from one node's disk alone, by replaying its Raft log onto a copy of its store.
+ * The store by itself lacks the entries since its last flush, and those whose commit this node
+ * never learned of.
  */
 public final class Salvage {
-  /** Small: it may run beside the node's own store. */
+  /** Small, because the node's own store may be open at the same time. */
   private static final StoreOptions OPTIONS =
       StoreOptions.defaults().withBlockCacheBytes(8 << 20).withWriteBufferBytes(16 << 20);
 
@@ -42,18 +42,18 @@ public final class Salvage {
   private Map<String, Long> confirmedHeads = Map.of();
 
   /**
-   * What is known of a salvaged store.
+   * Describes a salvaged store.
    *
-   * @param unconfirmedFrom by log, from which position on events may not have been acknowledged;
-   *     lacks the logs whose events were all committed
-   * @param lacks why it lacks entries that the node once had; empty = it lacks none
+   * @param unconfirmedFrom per log, the first position that may not have been acknowledged; omits
+   *     fully committed logs
+   * @param lacks why entries that the node once had are missing; empty if none are
    */
   public record Result(Map<String, Long> unconfirmedFrom, String lacks) {}
 
   /**
-   * Looks at a node's data directory.
+   * Reads the node's identity.
    *
-   * @throws IOException if it is none
+   * @throws IOException if the path is not a node's data directory
    */
   public Salvage(Path dataDirectory) throws IOException {
     layout = new DataLayout(dataDirectory);
@@ -65,21 +65,20 @@ public final class Salvage {
                         dataDirectory + " is no node's data directory: it has no file 'identity'"));
   }
 
-  /** The id of the node. */
   public String nodeId() {
     return identity.nodeId();
   }
 
-  /** The id of its cluster, 16 bytes. */
+  /** The 16-byte cluster id. */
   public ByteString clusterId() {
     return identity.clusterIdBytes();
   }
 
   /**
-   * Copies the store of a node that does not run, by hard links where possible.
+   * Copies a stopped node's store, using hard links where possible.
    *
-   * @param copy a directory that does not exist
-   * @throws IOException if the node runs
+   * @param copy a directory that does not exist yet
+   * @throws IOException if the node is running
    */
   public void copyStoppedStore(Path copy) throws IOException {
     Path store =
@@ -108,8 +107,8 @@ public final class Salvage {
   /**
    * Applies the rest of the node's Raft log to a copy of its store.
    *
-   * @param copy the copy; replaced by the result
-   * @param reader is shown the result while it is open
+   * @param copy replaced by the result
+   * @param reader called with the result while it is open
    */
   public Result complete(Path copy, Consumer<LogReader> reader) throws IOException {
     Path generations = copy.resolveSibling(copy.getFileName() + ".salvage");
@@ -132,7 +131,7 @@ public final class Salvage {
     if (raft.newestSnapshot() > store.core().appliedIndex()) {
       raft.snapshots().latest().ifPresent(store::replace);
     }
-    // Read first: a node that runs may write more, but has then had no less.
+    // Read the marks before the log, since a running node may advance both.
     long synced = SyncedMark.peek(layout.syncedMarkFile());
     long committed = SyncedMark.peek(layout.committedMarkFile());
     StoreCore core = store.core();

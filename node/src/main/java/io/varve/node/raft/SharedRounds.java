@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Something that many want, done once for all who wait. One round runs at a time; whoever arrives
- * while it does is served by the next, for the running one may have begun too early for the call. A
- * round that fails is tried again until each waiter's time is over. Thread-safe.
+ * Coalesces concurrent calls of an asynchronous operation into rounds, one at a time. A caller that
+ * arrives during a round waits for the next, since the current result may be too old for it. Failed
+ * rounds are retried until each caller's timeout. Thread-safe.
  */
 final class SharedRounds<T> {
 
@@ -25,7 +25,7 @@ final class SharedRounds<T> {
 
   private List<Waiter<T>> waiting = new ArrayList<>();
 
-  /** Those the running round is for. */
+  /** The waiters of the current round. */
   private List<Waiter<T>> served = List.of();
 
   private boolean running;
@@ -34,10 +34,10 @@ final class SharedRounds<T> {
   private record Waiter<T>(CompletableFuture<T> future, long deadlineNanos) {}
 
   /**
-   * @param round what to do
-   * @param timer for retries and time limits
-   * @param timeout how long a caller waits
-   * @param roundTimeout after how long a round counts as failed
+   * @param round starts the operation
+   * @param timer schedules further rounds and retries
+   * @param timeout how long failed rounds are retried for a caller
+   * @param roundTimeout the time limit of one round
    */
   SharedRounds(
       Supplier<CompletableFuture<T>> round,
@@ -50,10 +50,7 @@ final class SharedRounds<T> {
     this.roundMillis = roundTimeout.toMillis();
   }
 
-  /**
-   * The result of a round that begins after this call. Fails with what the last round in the
-   * caller's time failed with.
-   */
+  /** Returns the result of a round that starts after this call or, on timeout, the last failure. */
   CompletableFuture<T> await() {
     CompletableFuture<T> future = new CompletableFuture<>();
     boolean start;
@@ -94,7 +91,7 @@ final class SharedRounds<T> {
             .whenComplete(
                 (result, e) -> {
                   if (e == null) {
-                    // The next round first: those completed here may take their time.
+                    // Schedule the next round first: the waiters' callbacks may be slow.
                     runRoundLater(0);
                     now.forEach(waiter -> waiter.future.complete(result));
                   } else {
@@ -129,7 +126,7 @@ final class SharedRounds<T> {
     }
   }
 
-  /** Fails whoever waits. */
+  /** Fails all waiters. */
   void close() {
     List<Waiter<T>> left;
     synchronized (this) {

@@ -25,50 +25,39 @@ import org.apache.ratis.util.Timestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's sender to one follower, with some of its habits changed.
+ * Ratis's log appender for one follower, with these changes:
  *
- * <p>A follower that has everything learns a new commit index at once. Ratis wakes the sender for
- * it, but the sender then finds no entries and sends nothing until the next heartbeat. Only while
- * entries follow each other closely is it left to the next one, for as long as {@link CommitHold}
- * says: a message of its own costs nearly as much as an entry.
- *
- * <p>The sender is woken only if it has something to send. Ratis wakes it for every answer.
- *
- * <p>What is asked of the sender while it is busy is done when it is free. Ratis's forgets a
- * heartbeat that is wanted after a message was composed and before it is sent, and a signal that
- * comes before it waits for one; either was then left to the next heartbeat, half a second later.
- *
- * <p>Entries whose answers were lost with a connection are sent again. Ratis's sender takes them
- * for received; if the follower does have them, it has nothing to complain about, its heartbeats
- * confirm no entry, and what waits for these entries would wait until the next one.
- *
- * <p>A snapshot is sent only to a follower that has answered just now. When the first connection
- * fails (and after a node was down, it does: gRPC is still backing off) Ratis's sender fills its
- * window, and waits for answers to come until the whole request times out; that is why an
- * installation of a few megabytes could take half a minute. See {@link PacedRequests} for what
- * happens when the follower goes away in the middle.
- *
- * <p>What is damaged on the disk is sent to nobody, neither a snapshot nor the Raft log, and is not
- * tried again and again: the follower hears heartbeats until the node is repaired.
- *
- * <p>A sender without a stream and without anything to send rests. Ratis's looks again at once, and
- * keeps a processor busy until the next heartbeat is due.
+ * <ul>
+ *   <li>An up-to-date follower gets a new commit index at once, not with the next heartbeat. On a
+ *       busy log it is piggybacked on the next entry instead (see {@link CommitHold}), since a
+ *       separate message costs nearly as much as an entry.
+ *   <li>The appender wakes only if it has something to send, not on every reply.
+ *   <li>No wake-up is lost. Ratis drops a heartbeat requested between building and sending a
+ *       message, and a signal that precedes the wait. Either costs up to a heartbeat interval.
+ *   <li>Entries whose replies were lost with a connection are resent. If the follower has them,
+ *       Ratis would leave them unconfirmed until the next entry, since heartbeats confirm none.
+ *   <li>A snapshot goes only to a follower that has replied recently. After an outage gRPC is still
+ *       backing off, so the first attempt would fail, and Ratis would wait with a full window until
+ *       the request times out. {@link PacedRequests} handles failures in mid-transfer.
+ *   <li>A corrupt snapshot or log segment is neither sent nor retried. The follower gets heartbeats
+ *       until this node is repaired.
+ *   <li>With no stream and nothing to send, the appender sleeps. Ratis spins until the next
+ *       heartbeat.
+ * </ul>
  */
 final class TrackedAppender extends GrpcLogAppender {
 
-  /**
-   * How long an installation waits for the answer to one piece: for the follower's disk, mostly.
-   */
+  /** The timeout for the reply to a snapshot chunk, mostly for the follower's disk. */
   private static final Duration INSTALL_PATIENCE = Duration.ofSeconds(10);
 
   private static final long NONE = -1;
 
   private static final long REPLACEMENT_MILLIS = 500;
 
-  /** How long entries may be unconfirmed without a question about them being under way. */
+  /** Unconfirmed entries are resent after this long with no request outstanding. */
   private static final long SEND_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How long the sender waits after it found nothing to send; it is woken earlier if there is. */
+  /** How long the appender sleeps when it has nothing to send, unless woken. */
   private static final long IDLE_MILLIS = 5;
 
   private final LogAppenders appenders;
@@ -79,21 +68,20 @@ final class TrackedAppender extends GrpcLogAppender {
   private final PieceBuffers pieceBuffers;
   private final long refillBytesPerSecond;
 
-  /** What Ratis takes for the time of the last answer as long as there has been none. */
+  /** Ratis's initial value for the time of the last reply. */
   private final Timestamp neverAnswered;
 
   private volatile @Nullable Timestamp stoppedAt;
 
-  /** The snapshot that is being sent, if one is. */
   private volatile @Nullable Refill refill;
 
-  /** An answer is waited for to a message with this call id, or a later one. */
+  /** A leadership confirmation needs a request with at least this call id. */
   private final AtomicLong awaitedCallId = new AtomicLong();
 
-  /** Of the message that is under way; the sender's own. */
+  /** The call id of the last request built. Confined to the appender's thread. */
   private long composedCallId;
 
-  /** How far the follower was told that it may apply. If that is lost, heartbeats repeat it. */
+  /** The commit index last sent to the follower. Heartbeats repeat it in case it is lost. */
   private volatile long toldCommitIndex = NONE;
 
   private volatile long heldUntilNanos = System.nanoTime();
@@ -102,7 +90,7 @@ final class TrackedAppender extends GrpcLogAppender {
   /** The oldest entry that was sent since the follower had last confirmed everything. */
   private long unconfirmedIndex = NONE;
 
-  /** Since when no answer is on its way although entries are not confirmed. */
+  /** Since when entries have been unconfirmed with no request outstanding. */
   private long unansweredNanos;
 
   private volatile boolean idle;
@@ -131,40 +119,40 @@ final class TrackedAppender extends GrpcLogAppender {
     this.refillBytesPerSecond = tuning.refillBytesPerSecond();
     this.neverAnswered = follower.getLastRpcResponseTime();
     if (markIfMember()) {
-      // It replaces one that has ended. Ratis would begin with the whole snapshot.
+      // This replaces a stopped appender. Ratis would start by sending a snapshot.
       follower.setNextIndex(server.getRaftLog().getNextIndex());
     }
     appenders.add(this);
   }
 
-  /** Whether it was stopped so long ago that Ratis would have made another, if it were to. */
+  /** Whether this appender stopped so long ago that Ratis is not going to replace it. */
   boolean isAbandoned() {
     Timestamp stopped = stoppedAt;
     return stopped != null && stopped.elapsedTimeMs() > REPLACEMENT_MILLIS;
   }
 
-  /** The term of the leader that it sends for. */
+  /** The leader's term when this appender was created. */
   long term() {
     return term;
   }
 
-  /** When the follower last answered this sender; empty = it has not. */
+  /** The time of the follower's last reply to this appender, if any. */
   Optional<Timestamp> lastAnswer() {
     return Optional.of(getFollower().getLastRpcResponseTime())
         .filter(time -> !time.equals(neverAnswered));
   }
 
-  /** The snapshot that is being sent, if one is. */
+  /** The snapshot transfer in progress, if any. */
   Optional<Refill> refill() {
     return Optional.ofNullable(refill);
   }
 
   /**
-   * Tells Ratis that a follower which is in the group has caught up. Ratis notes that only of those
-   * that come as voters. It waits for all others at each later addition, and stops their senders if
-   * that fails.
+   * Marks the follower as caught up if it is a group member. Ratis marks only peers that join as
+   * voters. It waits for unmarked ones whenever a member is added, and stops their appenders if the
+   * addition fails.
    *
-   * @return whether Ratis did not know
+   * @return whether the follower was newly marked
    */
   boolean markIfMember() {
     FollowerInfo follower = getFollower();
@@ -198,13 +186,13 @@ final class TrackedAppender extends GrpcLogAppender {
     }
   }
 
-  /** Sends the follower something with this call id or a later one, as soon as may be. */
+  /** Triggers a request with at least this call id. */
   void sendFrom(long callId) {
     awaitedCallId.accumulateAndGet(callId, (a, b) -> b - a > 0 ? b : a);
     triggerHeartbeat();
   }
 
-  /** Called by the sender's own thread, when it sends what was composed. */
+  /** Called on the appender's thread when it sends the request it has built. */
   @Override
   protected void resetHeartbeatTrigger() {
     super.resetHeartbeatTrigger();
@@ -246,7 +234,7 @@ final class TrackedAppender extends GrpcLogAppender {
       long gap = hasPendingDataRequests() ? 0 : now - entriesAnsweredNanos;
       heldUntilNanos = now + appenders.commitHold().nanosAfter(gap);
     }
-    // A heartbeat beside entries names no place in the log, and commits nothing.
+    // A heartbeat sent alongside entries has no previous log index, and so commits nothing.
     if (entries > 0 || request.hasPreviousLog()) {
       toldCommitIndex =
           Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + entries);
@@ -278,7 +266,7 @@ final class TrackedAppender extends GrpcLogAppender {
 
   private void sendAgainWhatWasLost() {
     FollowerInfo follower = getFollower();
-    // What it has committed it has, though it may have learnt of that from a heartbeat.
+    // The follower's commit index confirms entries too, even if a heartbeat advanced it.
     long confirmed = Math.max(follower.getMatchIndex(), follower.getCommitIndex());
     if (confirmed >= follower.getNextIndex() - 1) {
       unconfirmedIndex = NONE;
@@ -315,7 +303,7 @@ final class TrackedAppender extends GrpcLogAppender {
     Iterable<InstallSnapshotRequestProto> requests =
         super.newInstallSnapshotRequests(requestId, snapshot);
     FollowerInfo follower = getFollower();
-    // Each error is reported once: those from before are not this installation's.
+    // Reading the count resets it, so that earlier errors do not abort this installation.
     var unused = follower.getErrorState().getErrorCountToDelay();
     return () -> {
       Refill begun =
@@ -330,30 +318,30 @@ final class TrackedAppender extends GrpcLogAppender {
     };
   }
 
-  /** Called by the sender's own thread, before it waits for something to do. */
+  /** Called on the appender's thread before it sleeps. */
   @Override
   public long getWaitTimeMs() {
     long millis = Math.max(super.getWaitTimeMs(), idle ? IDLE_MILLIS : 0);
     long held = heldUntilNanos - System.nanoTime();
-    // Nobody wakes it when the hold ends.
+    // Nothing signals the end of the commit hold, so wake up in time.
     return held > 0 || owesCommitIndex()
         ? Math.min(millis, 1 + TimeUnit.NANOSECONDS.toMillis(Math.max(0, held)))
         : millis;
   }
 
-  /** Whether the follower has answered within the time after which it would miss its leader. */
+  /** Whether the follower has replied within the minimum election timeout. */
   private boolean isInContact() {
     return getFollower().getLastRpcResponseTime().elapsedTimeMs()
         < getServer().properties().minRpcTimeoutMs();
   }
 
-  /** Whether a follower that can only be sent heartbeats was sent one just now. */
+  /** Whether a heartbeat was just sent. Throttles an appender that can send nothing else. */
   private boolean isKnocking() {
     return getFollower().getLastHeartbeatSendTime().elapsedTimeMs()
         < getServer().properties().minRpcTimeoutMs() / 8;
   }
 
-  /** Whether there is nothing to tell the follower but how far it may apply. */
+  /** Whether a new commit index is due, and is all that there is to send. */
   boolean owesCommitIndex() {
     return heldUntilNanos - System.nanoTime() <= 0
         && Math.max(toldCommitIndex, getFollower().getCommitIndex())

@@ -17,9 +17,8 @@ import org.apache.ratis.thirdparty.io.grpc.Attributes;
 import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 
 /**
- * Ratis's gRPC transport with three things more: the leader's log appenders can be reached (there
- * is no other way to tell followers a new commit index before the next heartbeat), votes are on the
- * disk before they count, and followers keep an {@link AppendOrder}. Made by Ratis, by reflection.
+ * Extends Ratis's gRPC transport with {@link TrackedAppender} (the only way to send a commit index
+ * before the next heartbeat), {@link DurableVotes} and {@link AppendOrder}.
  */
 final class TrackingRpcType implements RpcType {
 
@@ -28,18 +27,18 @@ final class TrackingRpcType implements RpcType {
   private static final String TUNING = "varve.tuning";
   private static final int KEEPALIVE_SECONDS = 30;
 
-  /** How many of the largest messages with entries may wait for the disk. */
+  /** How many AppendEntries requests of maximum size may wait for the disk. */
   private static final int WAITING_MESSAGES = 4;
 
-  /** Called by reflection. */
+  /** Ratis calls this by reflection. */
   TrackingRpcType() {}
 
   /**
-   * Parameters for a Raft server.
+   * Creates the transport parameters of a Raft server.
    *
-   * @param appenders shall know the server's
-   * @param disk has this node's votes before they count
-   * @param onConnectionEnded called on a network thread when a peer's connection has ended
+   * @param appenders collects the server's log appenders
+   * @param disk makes this node's votes durable
+   * @param onConnectionEnded called on a network thread when a peer's connection closes
    */
   static Parameters parameters(
       ClusterConfig config, LogAppenders appenders, MemberDisk disk, Runnable onConnectionEnded) {
@@ -54,7 +53,7 @@ final class TrackingRpcType implements RpcType {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (server, types) ->
-            // A peer that vanished leaves connections that nobody else closes.
+            // Keepalive closes the connections of a peer that has vanished.
             server
                 .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
@@ -97,7 +96,7 @@ final class TrackingRpcType implements RpcType {
       @Override
       public LogAppender newLogAppender(
           RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        // A new leader makes its senders first: with them its vote for itself begins to count.
+        // A new leader first creates its appenders. Its own vote must be durable before they send.
         disk.requireDurableVote();
         return new TrackedAppender(server, state, follower, appenders, disk, tuning);
       }

@@ -1,4 +1,7 @@
-/** All that calls Ratis or works around it. No other package of the node knows Ratis. */
+/**
+ * The Ratis integration and its workarounds, listed in {@code docs/library-workarounds.md}. No
+ * other package of the node depends on Ratis.
+ */
 @NullMarked
 package io.varve.node.raft;
 

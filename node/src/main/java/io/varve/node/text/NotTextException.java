@@ -3,7 +3,7 @@ package io.varve.node.text;
 import java.io.IOException;
 import java.nio.charset.Charset;
 
-/** A file is not text in its encoding. The message names the line and says what to do. */
+/** A file is not valid in its encoding. The message names the line and the remedy. */
 public final class NotTextException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * Text of one encoding in UTF-8, a block at a time. A byte that UTF-8 never has stands for each
- * piece that is no text. Not thread-safe.
+ * Transcodes a stream to UTF-8, block by block. Each malformed sequence becomes 0xFF, which is
+ * invalid in UTF-8. Not thread-safe.
  */
 final class RecodedStream extends InputStream {
   private static final int BLOCK_BYTES = 16 << 10;
@@ -60,15 +60,15 @@ final class RecodedStream extends InputStream {
     in.close();
   }
 
-  /** Whether there is more. */
+  /** Decodes more input if necessary; returns false at the end of the stream. */
   private boolean fill() throws IOException {
     while (!ready.hasRemaining()) {
       CoderResult result = decoder.decode(undecoded, characters.clear(), ended);
       if (characters.flip().hasRemaining()) {
-        // A decoder never ends between the two halves of a character.
+        // A decoder never splits a surrogate pair.
         ready = StandardCharsets.UTF_8.encode(characters);
       } else if (result.isError()) {
-        // Some decoders count what follows half a character as part of the mistake.
+        // Some decoders include the unit after a lone surrogate in the error's length.
         int wrong = Math.min(result.length(), LONGEST_UNIT);
         undecoded.position(undecoded.position() + wrong);
         ready = ByteBuffer.wrap(NO_TEXT);

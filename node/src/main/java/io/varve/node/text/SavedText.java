@@ -11,8 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Text as people save it: UTF-8, or what a byte-order mark at its beginning says (UTF-8 or UTF-16,
- * in either order), as editors and shells on Windows write it. The mark is no part of the text.
+ * Decodes text files as UTF-8, or as their byte-order mark (BOM) indicates: UTF-8, UTF-16LE or
+ * UTF-16BE, which Windows editors and shells write. The BOM is stripped.
  */
 public final class SavedText {
   private static final int LONGEST_MARK = 3;
@@ -20,10 +20,9 @@ public final class SavedText {
   private SavedText() {}
 
   /**
-   * A whole file, in memory.
+   * Reads a whole file.
    *
-   * @throws NotTextException if it is not text in its encoding; the message names the line and says
-   *     what to do
+   * @throws NotTextException if the file is not valid in its encoding
    * @throws IOException if it cannot be read
    */
   public static String read(Path file) throws IOException {
@@ -31,10 +30,9 @@ public final class SavedText {
   }
 
   /**
-   * The text that these bytes are.
+   * Decodes a file's contents.
    *
-   * @throws NotTextException if they are not text in their encoding; the message names the line and
-   *     says what to do
+   * @throws NotTextException if they are not valid in their encoding
    */
   public static String decode(byte[] bytes) throws NotTextException {
     Mark mark = Mark.of(bytes);
@@ -42,7 +40,7 @@ public final class SavedText {
     try {
       return mark.charset.newDecoder().decode(text).toString();
     } catch (CharacterCodingException e) {
-      // What could be decoded stands before the buffer's position.
+      // The buffer's position is at the first malformed byte.
       String before = new String(bytes, mark.length, text.position() - mark.length, mark.charset);
       long line = before.chars().filter(character -> character == '\n').count() + 1;
       throw new NotTextException(line, mark.charset);
@@ -50,9 +48,8 @@ public final class SavedText {
   }
 
   /**
-   * The same text in UTF-8 without a mark, decoded as it is read. Whatever is no text in its
-   * encoding comes out as bytes that are not UTF-8 either, so that who decodes it finds the place.
-   * Closing the result closes {@code in}.
+   * Transcodes a stream to UTF-8 without a BOM. Malformed input becomes invalid UTF-8, so that the
+   * consumer can locate the error. Closing the result closes {@code in}.
    *
    * @throws IOException if the first bytes cannot be read
    */
@@ -61,9 +58,9 @@ public final class SavedText {
   }
 
   /**
-   * The same, of text that is in another encoding where no mark says otherwise.
+   * Like {@link #utf8(InputStream)}, with another default encoding.
    *
-   * @param unmarked the encoding of text without a mark
+   * @param unmarked the encoding of text without a BOM
    * @throws IOException if the first bytes cannot be read
    */
   public static InputStream utf8(InputStream in, Charset unmarked) throws IOException {
@@ -75,7 +72,7 @@ public final class SavedText {
     return charset.equals(StandardCharsets.UTF_8) ? all : new RecodedStream(all, charset);
   }
 
-  /** What a text begins with: bytes, a character each. */
+  /** Byte-order marks, written with one character per byte. */
   private enum Mark {
     UTF_8(StandardCharsets.UTF_8, "\u00ef\u00bb\u00bf"),
     UTF_16_LITTLE(StandardCharsets.UTF_16LE, "\u00ff\u00fe"),

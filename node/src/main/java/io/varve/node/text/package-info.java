@@ -1,4 +1,4 @@
-/** Text files as people and their programs save them. */
+/** Encoding detection and decoding for user-supplied text files. */
 @NullMarked
 package io.varve.node.text;
 
