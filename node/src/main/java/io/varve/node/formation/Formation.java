@@ -559,7 +559,7 @@ public final class Formation {
     try {
       membership().dropRemoved();
     } catch (StatusRuntimeException e) {
-      LOG.debug("a removed member still takes part in the group: {}", e.toString());
+      LOG.debug("a removed member is still in the Raft configuration: {}", e.toString());
     }
   }
 
@@ -615,7 +615,7 @@ public final class Formation {
     if (now.stage() == Stage.VOTER && isLeftBehind(ended, now)) {
       return;
     }
-    LOG.warn("the Raft server has ended by itself; starting it again");
+    LOG.warn("the Raft server stopped unexpectedly; restarting it");
     if (endsTooOften()) {
       closed = true;
       halt.halt(
@@ -710,7 +710,7 @@ public final class Formation {
     }
     GroupMember running = member;
     if (running != null && !running.closeWithin(Duration.ofMinutes(1))) {
-      LOG.error("the Raft server does not end");
+      LOG.error("the Raft server did not stop within a minute");
     }
     if (interrupted) {
       Thread.currentThread().interrupt();

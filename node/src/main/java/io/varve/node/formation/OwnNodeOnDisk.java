@@ -185,7 +185,7 @@ public final class OwnNodeOnDisk implements OwnNode {
     try {
       FileTrees.delete(config.damagedStoreDirectory());
     } catch (UncheckedIOException e) {
-      LOG.warn("cannot delete {}, which is of no use any more", config.damagedStoreDirectory(), e);
+      LOG.warn("cannot delete the damaged store {}", config.damagedStoreDirectory(), e);
     }
   }
 }

@@ -128,7 +128,7 @@ public final class AppendPipeline implements AutoCloseable {
       drainToClose();
     } catch (Throwable e) {
       // Without its thread the pipeline would accept appends and never answer them.
-      LOG.error("The append pipeline failed; every append it holds is answered now", e);
+      LOG.error("The append pipeline failed; answering all pending appends", e);
       closeByNanos = options.nanoTime().getAsLong();
     } finally {
       batcher.answerAll(CLOSED_IN_FLIGHT);

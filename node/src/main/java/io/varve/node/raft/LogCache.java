@@ -40,7 +40,7 @@ final class LogCache implements AutoCloseable {
         RatisInternals.evictCache(log);
       }
     } catch (IllegalStateException e) {
-      LOG.debug("the log's cache was not trimmed", e);
+      LOG.debug("cannot evict from the Raft log cache", e);
     }
   }
 

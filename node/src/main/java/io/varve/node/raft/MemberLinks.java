@@ -93,7 +93,7 @@ final class MemberLinks {
         if (leader.getInfo().isLeader()
             && leader.getInfo().getCurrentTerm() == sender.term()
             && senderTo(peer) == sender) {
-          LOG.warn("the sender to {} had stopped; starting it again", peer.getId());
+          LOG.warn("the log appender for {} had stopped; restarting it", peer.getId());
           sender.getLeaderState().restart(sender);
         }
       }

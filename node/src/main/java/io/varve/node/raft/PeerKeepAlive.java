@@ -92,7 +92,7 @@ final class PeerKeepAlive implements AutoCloseable {
     } catch (RuntimeException e) {
       // An exception would cancel the periodic task. One from a closing server is expected.
       if (division.getInfo().isAlive()) {
-        LOG.warn("cannot look after the connections to the peers", e);
+        LOG.warn("peer keepalive check failed", e);
       }
     }
   }
@@ -118,7 +118,7 @@ final class PeerKeepAlive implements AutoCloseable {
       return;
     } else {
       if (!peer.silent) {
-        LOG.debug("{} does not answer; connecting to it anew until it does", peer.id);
+        LOG.debug("{} does not answer; reconnecting until it does", peer.id);
       }
       peer.silent = true;
       peer.patience = Math.min(peer.patience + 1, MAX_LOOKS);

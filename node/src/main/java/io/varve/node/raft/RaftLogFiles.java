@@ -322,7 +322,7 @@ public final class RaftLogFiles {
       LogEntryProto entry = frame.get().entry();
       long index = entry.getIndex();
       if (index != last + 1) {
-        LOG.warn("{}: entry {} follows entry {}; it is left out", path, index, last);
+        LOG.warn("{}: entry {} follows entry {}; ignoring the rest of the file", path, index, last);
         return last;
       }
       to.take(entry, frame.get().bytes);
