@@ -1,8 +1,8 @@
 package io.varve.node.raft;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
+import java.time.Duration;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,22 +16,15 @@ import org.slf4j.LoggerFactory;
 final class LogCache implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogCache.class);
 
-  private static final long INTERVAL_MILLIS = 200;
+  private static final Duration INTERVAL = Duration.ofMillis(200);
 
   /** More files than are written or read in an interval. */
   private static final int FILES_AT_A_TIME = 8;
 
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "varve-log-cache");
-            thread.setDaemon(true);
-            return thread;
-          });
+  private final Job job = Scheduler.SYSTEM.job("log-cache");
 
   LogCache(RaftLog log) {
-    var unused =
-        timer.scheduleWithFixedDelay(() -> trim(log), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    job.every(INTERVAL, () -> trim(log));
   }
 
   private static void trim(RaftLog log) {
@@ -46,6 +39,6 @@ final class LogCache implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdown();
+    job.stop();
   }
 }

@@ -1,12 +1,12 @@
 package io.varve.node.raft;
 
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -55,13 +55,8 @@ final class PeerKeepAlive implements AutoCloseable {
   private final RaftServer server;
   private final RaftServer.Division division;
   private final ClientId clientId = ClientId.randomId();
-  private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread daemon = new Thread(task, "varve-peer-keepalive");
-            daemon.setDaemon(true);
-            return daemon;
-          });
+
+  private final Job job = Scheduler.SYSTEM.job("peer-keepalive");
 
   /** Confined to the keepalive thread. */
   private final Map<RaftPeerId, Peer> peers = new HashMap<>();
@@ -80,9 +75,7 @@ final class PeerKeepAlive implements AutoCloseable {
   static PeerKeepAlive start(RaftServer server, RaftServer.Division division, long patienceMillis) {
     PeerKeepAlive keepAlive = new PeerKeepAlive(server, division);
     long period = Math.max(patienceMillis, MIN_PATIENCE_MILLIS) / LOOKS;
-    var unused =
-        keepAlive.thread.scheduleWithFixedDelay(
-            keepAlive::lookGuarded, period, period, TimeUnit.MILLISECONDS);
+    keepAlive.job.every(Duration.ofMillis(period), keepAlive::lookGuarded);
     return keepAlive;
   }
 
@@ -90,7 +83,7 @@ final class PeerKeepAlive implements AutoCloseable {
     try {
       look();
     } catch (RuntimeException e) {
-      // An exception would cancel the periodic task. One from a closing server is expected.
+      // A closing server throws too.
       if (division.getInfo().isAlive()) {
         LOG.warn("peer keepalive check failed", e);
       }
@@ -165,7 +158,7 @@ final class PeerKeepAlive implements AutoCloseable {
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    job.stop();
   }
 
   private static final class Peer {
