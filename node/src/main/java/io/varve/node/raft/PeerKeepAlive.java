@@ -75,7 +75,13 @@ final class PeerKeepAlive implements AutoCloseable {
   static PeerKeepAlive start(RaftServer server, RaftServer.Division division, long patienceMillis) {
     PeerKeepAlive keepAlive = new PeerKeepAlive(server, division);
     long period = Math.max(patienceMillis, MIN_PATIENCE_MILLIS) / LOOKS;
-    keepAlive.job.every(Duration.ofMillis(period), keepAlive::lookGuarded);
+    keepAlive.job.every(
+        Duration.ZERO,
+        () -> {
+          // Sleeps first: at start-up the peers may not be listening yet.
+          keepAlive.job.sleep(Duration.ofMillis(period));
+          keepAlive.lookGuarded();
+        });
     return keepAlive;
   }
 
