@@ -3,6 +3,7 @@ package io.varve.backup;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -37,12 +38,14 @@ final class Mark implements AutoCloseable {
             thread.setDaemon(true);
             return thread;
           });
+  private final InstantSource clock;
   private volatile Instant renewed;
 
-  private Mark(BackupTarget target, String kind) throws IOException {
+  Mark(BackupTarget target, String kind, InstantSource clock) throws IOException {
+    this.clock = clock;
     this.target = target;
     this.name = kind + UUID.randomUUID();
-    this.renewed = Instant.now();
+    this.renewed = clock.instant();
     target.write(name, new byte[0]);
     var unused =
         timer.scheduleWithFixedDelay(
@@ -51,7 +54,7 @@ final class Mark implements AutoCloseable {
 
   /** Acquires a write lease, waiting for running deletions to end. */
   static Mark writing(BackupTarget target) throws IOException, InterruptedException {
-    Mark mark = new Mark(target, WRITES);
+    Mark mark = new Mark(target, WRITES, InstantSource.system());
     try {
       while (!mark.others(DELETES).isEmpty()) {
         Thread.sleep(POLL_MILLIS);
@@ -65,7 +68,7 @@ final class Mark implements AutoCloseable {
 
   /** Acquires a deletion lease, or returns empty if a backup is in progress. */
   static Optional<Mark> deleting(BackupTarget target) throws IOException {
-    Mark mark = new Mark(target, DELETES);
+    Mark mark = new Mark(target, DELETES, InstantSource.system());
     boolean free = false;
     try {
       free = mark.others(WRITES).isEmpty();
@@ -92,23 +95,21 @@ final class Mark implements AutoCloseable {
         .toList();
   }
 
-  private void renew() {
+  void renew() {
     try {
-      Instant now = Instant.now();
+      Instant now = clock.instant();
       target.write(name, new byte[0]);
+      // A renewal after a lapse must not hide it.
+      requireKept();
       renewed = now;
     } catch (IOException e) {
       // The next renewal retries, and requireKept() detects a stale lease.
     }
   }
 
-  /**
-   * Checks that the lease was renewed recently.
-   *
-   * @throws IOException if it may have expired
-   */
+  /** Throws if the lease may have lapsed at any time since it was taken. */
   void requireKept() throws IOException {
-    if (Duration.between(renewed, Instant.now()).compareTo(LIFE.dividedBy(2)) > 0) {
+    if (Duration.between(renewed, clock.instant()).compareTo(LIFE.dividedBy(2)) > 0) {
       throw new IOException("this process was held up for too long; run it again");
     }
   }

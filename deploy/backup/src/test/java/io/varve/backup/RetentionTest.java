@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -218,5 +219,22 @@ class RetentionTest {
 
     assertThat(names()).containsExactly(sound.name(), broken.name());
     requireWhole(sound);
+  }
+
+  @Test
+  void renewalDoesNotHideALapsedLease() throws IOException {
+    AtomicLong minutes = new AtomicLong();
+    try (Mark lease =
+        new Mark(target, "marks/writes-", () -> Instant.ofEpochSecond(60 * minutes.get()))) {
+      minutes.set(4);
+      lease.renew();
+      minutes.set(8);
+      lease.requireKept();
+
+      minutes.set(20);
+      lease.renew();
+
+      assertThatThrownBy(lease::requireKept).hasMessageContaining("held up for too long");
+    }
   }
 }
