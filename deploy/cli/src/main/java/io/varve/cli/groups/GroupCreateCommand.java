@@ -62,7 +62,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
   @Option(
       names = "--max-backoff",
       paramLabel = "TIME",
-      description = "Maximum delay between retries. Default: 1m.")
+      description = "Maximum delay between retries. Default: 1m, or --backoff if that is longer.")
   private @Nullable String maxBackoff;
 
   @Option(

@@ -19,6 +19,7 @@ import java.nio.file.StandardOpenOption;
  * export. Not thread-safe.
  */
 final class ExportFile implements Closeable {
+  private static final String LINE_START = "{\"position\":";
   private static final int BLOCK_BYTES = 64 << 10;
 
   /** No valid event produces a longer line. */
@@ -39,7 +40,7 @@ final class ExportFile implements Closeable {
   /**
    * Opens a file, or makes it.
    *
-   * @throws CommandException if its last whole line is not an exported event
+   * @throws CommandException if the file is not an export
    */
   static ExportFile open(Path path) throws IOException {
     FileChannel file =
@@ -61,6 +62,9 @@ final class ExportFile implements Closeable {
           throw CommandException.refused(
               "the last line of " + path + " is no exported event: " + e.getMessage());
         }
+      } else if (!LINE_START.startsWith(
+          read(file, 0, (int) Math.min(file.size(), LINE_START.length())))) {
+        throw CommandException.refused("the only line of " + path + " is no exported event");
       }
       file.truncate(end);
       file.position(end);
