@@ -27,14 +27,17 @@ public record Rule(String prefix, Optional<Duration> maxAge, long maxCount, bool
     return new Rule(prefix, Optional.empty(), 0, false);
   }
 
+  /** Returns a copy that expires events at this age: whole seconds, from a minute to 100 years. */
   public Rule withMaxAge(Duration age) {
     return new Rule(prefix, Optional.of(age), maxCount, newestPerKey);
   }
 
+  /** Returns a copy that keeps at most this many events of each source; 0 = no limit. */
   public Rule withMaxCount(long count) {
     return new Rule(prefix, maxAge, count, newestPerKey);
   }
 
+  /** Returns a copy that expires the events that a newer event of their key has superseded. */
   public Rule withNewestPerKey() {
     return new Rule(prefix, maxAge, maxCount, true);
   }

@@ -67,6 +67,13 @@ final class Outbox {
     long unused = append(intent, EventJson.writeExactly(intent));
   }
 
+  /**
+   * Queues an intent that the log has lost. It was accepted before, so the limit does not apply.
+   */
+  void requeue(NewEvent intent) {
+    long unused = enqueue(intent, EventJson.writeExactly(intent));
+  }
+
   // --- pushing ---
 
   /**

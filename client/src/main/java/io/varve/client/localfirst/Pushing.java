@@ -201,7 +201,7 @@ final class Pushing implements SyncLoop.Round {
           ledger -> {
             IntentBook intents = ledger.sources().intents();
             if (answer.byName().containsKey("lost")) {
-              intents.lost(id).ifPresent(ledger.outbox()::append);
+              intents.lost(id).ifPresent(ledger.outbox()::requeue);
             }
             ledger.sources().together(() -> intents.answered(id, decided, verdict));
             return true;

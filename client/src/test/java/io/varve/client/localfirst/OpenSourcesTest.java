@@ -139,4 +139,17 @@ class OpenSourcesTest {
     Event event = log.events().get(position - 1);
     return new Pulled.Recorded(event, EventJson.write(event));
   }
+
+  @Test
+  void intentThatARestoreLostIsQueuedAlthoughTheBufferIsFull(@TempDir Path directory) {
+    NewEvent event = NewEvent.builder("s", "Wished").build();
+    try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
+      Outbox outbox = Ledger.open(store, "client", 1).outbox();
+      outbox.append(event);
+
+      outbox.requeue(event);
+
+      assertThat(outbox.nextRun(10, 1 << 20).events()).hasSize(2);
+    }
+  }
 }

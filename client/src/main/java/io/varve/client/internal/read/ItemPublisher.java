@@ -183,6 +183,8 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
         current = null;
         return false;
       }
+      // In this order: failed() sets the error first, and a failure must not look like completion.
+      boolean last = over;
       Throwable failure = error;
       if (failure instanceof IllegalArgumentException) {
         // Report an invalid request() immediately, ahead of buffered items.
@@ -190,7 +192,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
         subscriber.onError(failure);
         return false;
       }
-      boolean last = over;
+
       Chunk from = current;
       if (from == null || !from.hasNext()) {
         if (from != null) {
