@@ -23,27 +23,25 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Everything a node is told.
+ * A node's configuration.
  *
  * @param nodeId this node's id
- * @param dataDirectory where everything of this node lies, on one file system
- * @param listen where its gRPC API listens; usually the port of its own client address
- * @param peerListen where its Raft server listens, if not at its own peer address
- * @param members those that found the cluster, the same on every node; from the first change of the
- *     membership on, the cluster itself knows who its members are
- * @param joining how this node comes into a cluster that there is; needed if it is none of the
- *     members
- * @param founding what is fixed for ever if this node's cluster has yet to be founded
- * @param limits how large one append may be
- * @param pipeline bounds of the append pipeline
- * @param routing bounds of what is held for callers
- * @param reads bounds of reads and subscriptions
- * @param api bounds of the gRPC server
- * @param admin where its admin port listens, and its bounds
- * @param raft timeouts, sizes and bounds of its part in the Raft group
- * @param scrubBytesPerSecond how fast everything on the disk is read again and compared with what
- *     was written, at most; 0 = it is not
- * @param security its certificates, and whether it asks for tokens
+ * @param dataDirectory holds all of the node's files, on one file system
+ * @param listen the bind address of the gRPC API; usually the port of the client address
+ * @param peerListen the bind address of the Raft server, if it differs from the peer address
+ * @param members the founding members, identical on every node; after the first membership change,
+ *     the cluster's stored membership applies instead
+ * @param joining how to join an existing cluster; required if this node is not in {@code members}
+ * @param founding settings that become permanent when the cluster is founded
+ * @param limits size limits of one append
+ * @param pipeline limits of the append pipeline
+ * @param routing limits of the appends buffered for callers
+ * @param reads limits of reads and subscriptions
+ * @param api limits of the gRPC server
+ * @param admin the address and limits of the admin port
+ * @param raft Raft timeouts, sizes and limits
+ * @param scrubBytesPerSecond the maximum read rate of the background checksum scrub; 0 = disabled
+ * @param security TLS and token settings
  */
 public record NodeConfig(
     String nodeId,
@@ -64,8 +62,8 @@ public record NodeConfig(
     Security security) {
 
   /**
-   * A terabyte in less than three days, and about a thirtieth of what the slowest of today's disks
-   * read: no append waits noticeably longer.
+   * Scrubs a terabyte in under three days, with about a thirtieth of a slow disk's bandwidth, so
+   * append latency is barely affected.
    */
   static final long DEFAULT_SCRUB_BYTES_PER_SECOND = 4 << 20;
 
@@ -74,9 +72,9 @@ public record NodeConfig(
   }
 
   /**
-   * A node that listens at its own addresses, with the documented defaults.
+   * Returns the defaults for a founding member that binds to its advertised addresses.
    *
-   * @throws IllegalArgumentException if the members do not include the node, or an address is none
+   * @throws IllegalArgumentException if the node is not a member, or an address is invalid
    */
   public static NodeConfig of(String nodeId, Path dataDirectory, List<MemberConfig> members) {
     MemberConfig self =
@@ -88,7 +86,7 @@ public record NodeConfig(
     return of(self, dataDirectory, members, Optional.empty());
   }
 
-  /** A node that joins a cluster, listens at its own addresses, with the documented defaults. */
+  /** Returns the defaults for a joining node that binds to its advertised addresses. */
   public static NodeConfig of(Joining joining, Path dataDirectory) {
     return of(joining.self(), dataDirectory, List.of(), Optional.of(joining));
   }
@@ -118,44 +116,43 @@ public record NodeConfig(
   }
 
   /**
-   * Reads a configuration file; {@link NodeConfigFile} documents it.
+   * Reads a configuration file; see {@link NodeConfigFile}.
    *
-   * @throws ConfigException if it cannot be read or says something that cannot be
+   * @throws ConfigException if the file is unreadable or invalid
    */
   public static NodeConfig load(Path file) {
     return load(file, overrides());
   }
 
   /**
-   * The same, with values from elsewhere over those of the file.
+   * Reads a configuration file and applies overrides.
    *
-   * @throws ConfigException if something cannot be read, is not known, or cannot be
+   * @throws ConfigException if the file is unreadable, a key unknown or a value invalid
    */
   public static NodeConfig load(Path file, Overrides overrides) {
     return load(file, overrides, MemoryBudget.embedded());
   }
 
   /**
-   * The same, for a node that has a process of its own.
+   * Reads the configuration of a node that runs in its own process.
    *
-   * @param memory what sizes depend on that nobody has set
-   * @throws ConfigException if something cannot be read, is not known, or cannot be
+   * @param memory determines the default sizes
+   * @throws ConfigException if the file is unreadable, a key unknown or a value invalid
    */
   public static NodeConfig load(Path file, Overrides overrides, MemoryBudget memory) {
     return NodeConfigFile.load(file, overrides, memory);
   }
 
-  /** No overrides yet, of the keys a node has. */
+  /** Returns an empty set of overrides for a node's keys. */
   public static Overrides overrides() {
     return new Overrides(keys());
   }
 
-  /** Every key of a node's configuration, those of a member apart. */
+  /** Returns all configuration keys, except those inside a member entry. */
   public static List<ConfigKey> keys() {
     return NodeConfigFile.keys();
   }
 
-  /** These, with another part in the Raft group. */
   public NodeConfig withRaft(UnaryOperator<RaftTuning> change) {
     return new NodeConfig(
         nodeId,
@@ -176,7 +173,7 @@ public record NodeConfig(
         security);
   }
 
-  /** These, with another pace at which the disk is read again; 0 = not at all. */
+  /** Returns a copy with the given scrub rate; 0 disables the scrub. */
   public NodeConfig withScrubBytesPerSecond(long bytes) {
     return new NodeConfig(
         nodeId,
@@ -197,7 +194,6 @@ public record NodeConfig(
         security);
   }
 
-  /** These, with another founding. */
   public NodeConfig withFounding(FoundingSettings settings) {
     return new NodeConfig(
         nodeId,
@@ -218,7 +214,6 @@ public record NodeConfig(
         security);
   }
 
-  /** These, with another append pipeline. */
   public NodeConfig withPipeline(UnaryOperator<PipelineOptions> change) {
     return new NodeConfig(
         nodeId,
@@ -239,7 +234,6 @@ public record NodeConfig(
         security);
   }
 
-  /** These, with other bounds of the gRPC server. */
   public NodeConfig withApi(UnaryOperator<ApiOptions> change) {
     return new NodeConfig(
         nodeId,
@@ -260,7 +254,6 @@ public record NodeConfig(
         security);
   }
 
-  /** These, with another admin port. */
   public NodeConfig withAdmin(UnaryOperator<AdminOptions> change) {
     return new NodeConfig(
         nodeId,
@@ -281,7 +274,7 @@ public record NodeConfig(
         security);
   }
 
-  /** What the cluster's part of the node is told. */
+  /** Returns the settings that the cluster layer needs. */
   public ClusterConfig cluster() {
     return new ClusterConfig(
         nodeId, dataDirectory, peerListen, members, joining, founding, raft, security.tls());

@@ -35,32 +35,32 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The configuration file of a node: YAML. docs/configuration.md is its page for people. Sizes may
- * be written {@code 64KiB}, {@code 4MiB}, {@code 1GiB}, durations {@code 500ms}, {@code 2s}, {@code
- * 1m}. An unknown key is refused.
+ * Parses a node's YAML configuration, documented in docs/configuration.md. Sizes may be written
+ * {@code 64KiB}, {@code 4MiB}, {@code 1GiB}, durations {@code 500ms}, {@code 2s}, {@code 1m}.
+ * Unknown keys are rejected.
  */
 final class NodeConfigFile {
 
   private static final int MIB = 1 << 20;
 
-  /** Fits the buffers of the Raft log whatever their labels add. */
+  /** An append of this size fits the Raft log's buffers, including its labels. */
   private static final int MAX_APPEND_BYTES = 4 * MIB;
 
-  /** The default of what depends on the memory there is. */
+  /** Describes a default that depends on the available memory. */
   private static final String BY_MEMORY = "by memory";
 
-  /** How much heap there must be for each source, or label, that is kept in memory. */
+  /** Heap bytes required per cached source or label. */
   private static final int HEAP_PER_CACHED = 16 << 10;
 
   private static final int LEAST_CACHED = 4_096;
 
-  /** The least there can be: whatever reads it asks for every key. */
+  /** A minimal configuration. Parsing it looks up every key. */
   private static final String LEAST =
       "nodeId: n\ndataDirectory: d\nmembers: [{id: n, peerAddress: 'h:1', clientAddress: 'h:2'}]";
 
   private NodeConfigFile() {}
 
-  /** Every key there is, in the order it is asked for; those of a member apart. */
+  /** Returns all keys in parsing order, except those inside a member entry. */
   static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
     NodeConfig unused = read(ConfigSection.recorded(LEAST, keys::add), MemoryBudget.embedded());
@@ -68,25 +68,25 @@ final class NodeConfigFile {
   }
 
   /**
-   * Reads the text of a file.
+   * Parses YAML text.
    *
-   * @throws ConfigException if it says something that cannot be, or lacks something it must say
+   * @throws ConfigException if a value is invalid or missing
    */
   static NodeConfig parse(String yaml) {
     return parse(yaml, new Overrides(List.of()), MemoryBudget.embedded());
   }
 
   /**
-   * Reads the text of a file, with values from elsewhere over it.
+   * Parses YAML text and applies overrides.
    *
-   * @param memory what sizes depend on that nobody has set
-   * @throws ConfigException if one says something that cannot be, or something is missing
+   * @param memory determines the default sizes
+   * @throws ConfigException if a value is invalid or missing
    */
   static NodeConfig parse(String yaml, Overrides overrides, MemoryBudget memory) {
     return read(ConfigSection.ofYaml(yaml, "", overrides), memory);
   }
 
-  /** The same of a file; what is wrong is named with the file and the line. */
+  /** Parses a file and applies overrides. Errors name the file and line. */
   static NodeConfig load(Path file, Overrides overrides, MemoryBudget memory) {
     return read(ConfigSection.ofFile(file, overrides), memory);
   }
@@ -145,7 +145,7 @@ final class NodeConfigFile {
     return contacts;
   }
 
-  /** This node, as the list of members says, or its own keys if it joins them. */
+  /** Returns this node's member entry; a joining node's is built from the top-level keys. */
   private static MemberConfig self(
       ConfigSection file, String nodeId, List<MemberConfig> members, boolean joins) {
     String peerAddress = address(file, "peerAddress");
@@ -215,7 +215,7 @@ final class NodeConfigFile {
     return members;
   }
 
-  /** No address serves two members, nor both clients and peers. */
+  /** Rejects an address shared by two members, or by the client and peer ports. */
   private static void requireOwn(
       ConfigSection section, String key, String address, String id, Map<String, String> taken) {
     String before =
@@ -246,7 +246,7 @@ final class NodeConfigFile {
     }
   }
 
-  /** Where to listen; empty if the file does not say. */
+  /** Returns the bind address, if configured. */
   private static Optional<HostAndPort> listen(ConfigSection file, String key) {
     String text = file.text(key, "");
     try {

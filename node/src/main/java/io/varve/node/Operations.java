@@ -11,7 +11,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node's operators see of it, from before its store opens until after it has closed. */
+/**
+ * A node's health, metrics, status log and admin port. Started before the store, closed after it.
+ */
 final class Operations implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Operations.class);

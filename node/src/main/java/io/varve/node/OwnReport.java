@@ -11,12 +11,12 @@ import java.lang.management.RuntimeMXBean;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** What a node tells its operators of itself, whoever they ask it through. */
+/** Builds a node's status report for operators. */
 final class OwnReport {
 
   private OwnReport() {}
 
-  /** As it is now. Asks the operating system and the store; cheap. */
+  /** Queries the operating system and the store; cheap. */
   static NodeReport of(ClusterNode cluster, Operations operations, Path dataDirectory) {
     RuntimeMXBean process = ManagementFactory.getRuntimeMXBean();
     File directory = dataDirectory.toFile();
@@ -37,7 +37,7 @@ final class OwnReport {
         .build();
   }
 
-  /** That of the jar; empty where there is none. */
+  /** Returns the jar's version, or "" outside a jar. */
   static String version() {
     return Optional.ofNullable(OwnReport.class.getPackage().getImplementationVersion()).orElse("");
   }
@@ -46,7 +46,7 @@ final class OwnReport {
     try {
       return cluster.reader().statistics().sstBytes();
     } catch (LogClosedException | StoreException e) {
-      return 0; // It is replaced by a copy just now.
+      return 0; // A snapshot is replacing the store.
     }
   }
 }

@@ -55,7 +55,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One Varve node, from its start to its stop. Thread-safe. */
+/** A running Varve node: wires, starts and stops its components. Thread-safe. */
 public final class VarveNode implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(VarveNode.class);
@@ -78,7 +78,7 @@ public final class VarveNode implements AutoCloseable {
   private final HealthMonitor health;
   private final ApiServer api;
 
-  /** All that is running, newest first. */
+  /** The running components, newest first. */
   private final Deque<AutoCloseable> opened;
 
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -116,8 +116,8 @@ public final class VarveNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node. Returns once it serves its API; founding, joining and electing go on in the
-   * background: see {@link #ready()}.
+   * Starts a node and returns once it serves its API. Founding, joining and leader election
+   * continue in the background: see {@link #ready()}.
    *
    * @throws RuntimeException if the data directory or the address cannot be used
    */
@@ -126,9 +126,9 @@ public final class VarveNode implements AutoCloseable {
   }
 
   /**
-   * The same, with something else than ending the process to do when the node must not go on.
+   * Starts a node with a custom handler for fatal errors.
    *
-   * @param halt what to do; may be called on any thread
+   * @param halt called instead of exiting the process, on any thread
    */
   public static VarveNode start(NodeConfig config, Halt halt) {
     return start(config, halt, Scheduler.SYSTEM);
@@ -251,42 +251,40 @@ public final class VarveNode implements AutoCloseable {
     return security.tls().map(tls -> new Admission(tls, tokens, router, scheduler));
   }
 
-  /** What the node was told. */
   public NodeConfig config() {
     return config;
   }
 
-  /** The port its API listens on. */
+  /** Returns the port of the gRPC API. */
   public int port() {
     return api.port();
   }
 
-  /** Where its admin port listens, if it has one. */
+  /** Returns the address of the admin port, if enabled. */
   public Optional<HostAndPort> adminAddress() {
     return operations.adminAddress();
   }
 
   /**
-   * Whether it is of use: it votes, knows a leader, and has once applied everything that was
-   * acknowledged before it started.
+   * Whether the node votes, knows a leader, and has caught up with everything that was acknowledged
+   * before it started.
    */
   public boolean ready() {
     return cluster.ready();
   }
 
-  /** Whether it leads now. */
+  /** Whether this node is the leader. */
   public boolean leads() {
     return cluster.leads();
   }
 
-  /** The node's part in its cluster. */
   public ClusterNode cluster() {
     return cluster;
   }
 
   /**
-   * Stops: takes no new calls, lets what is in flight be answered for a bounded time, tells every
-   * stream to go elsewhere, leaves the cluster, closes the store.
+   * Shuts down gracefully: rejects new calls, drains in-flight calls for a bounded time, ends
+   * streams so that clients reconnect elsewhere, stops Raft and closes the store.
    */
   @Override
   public void close() {
@@ -311,13 +309,13 @@ public final class VarveNode implements AutoCloseable {
     LOG.info("Node {} has stopped", config.nodeId());
   }
 
-  /** A connection over which appends are forwarded. */
+  /** Opens a channel for forwarding appends. */
   private static ManagedChannel connect(String address, NodeConfig config) {
     ApiOptions options = config.api();
     return NodeChannels.open(
         NodeChannels.to(address, config.security().tls())
             .maxInboundMessageSize(options.maxMessageBytes())
-            // This node has found its callers entitled: the leader need not know them.
+            // This node has already authorized its callers, so it sends its own token.
             .intercept(options.gateways().own().map(BearerHeader::showing).stream().toList()));
   }
 

@@ -1,4 +1,4 @@
-/** A Varve server process: its start, its stop and its configuration. */
+/** Start-up, shutdown and configuration of a Varve server. */
 @NullMarked
 package io.varve.node;
 

@@ -17,9 +17,7 @@ import io.varve.sources.OwnSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Puts into the log who has administered what. Such events have the metadata {@code {"by":NAME}}.
- */
+/** Writes the audit log. Audit events name the caller in the metadata {@code {"by":NAME}}. */
 final class AdministrativeActs implements AppendSession.Sink {
   private static final Logger LOG = LoggerFactory.getLogger(AdministrativeActs.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
@@ -30,7 +28,7 @@ final class AdministrativeActs implements AppendSession.Sink {
     this.router = router;
   }
 
-  /** The same append, with its author on the events that make and revoke tokens. */
+  /** Adds the caller's name to the events that create or revoke tokens. */
   static Append attributed(Append append, String name) {
     Append result = append;
     for (int i = 0; i < append.getEventsCount(); i++) {
@@ -44,10 +42,7 @@ final class AdministrativeActs implements AppendSession.Sink {
     return result;
   }
 
-  /**
-   * Notes a call that has ended. A cluster without a leader cannot, so the node's own log has it
-   * too.
-   */
+  /** Records a completed call. Also logs it locally, because the append fails without a leader. */
   void note(String method, Message request, Status outcome, String name) {
     String data =
         RecordJson.object()

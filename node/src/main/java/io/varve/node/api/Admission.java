@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits calls to a node that speaks TLS, by certificate and token, and ends the open ones of
- * tokens that it no longer takes. Thread-safe.
+ * Authenticates calls to a TLS node by certificate and token, and closes streams whose token is no
+ * longer valid. Thread-safe.
  */
 public final class Admission extends ServerTransportFilter
     implements ServerInterceptor, AutoCloseable {
@@ -50,9 +50,9 @@ public final class Admission extends ServerTransportFilter
   private final Job job;
 
   /**
-   * Starts its thread.
+   * Starts the job that rechecks tokens.
    *
-   * @param tokens empty = a certificate is all that is asked for
+   * @param tokens empty = only certificates are checked
    */
   public Admission(
       NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router, Scheduler scheduler) {
@@ -63,7 +63,7 @@ public final class Admission extends ServerTransportFilter
     job.every(REVIEW_INTERVAL, this::review);
   }
 
-  /** Makes a server speak TLS and ask this before any service. */
+  /** Enables TLS on a server and installs this interceptor. */
   void guard(NettyServerBuilder server) {
     try {
       server
@@ -75,9 +75,7 @@ public final class Admission extends ServerTransportFilter
     }
   }
 
-  /**
-   * Once for a connection, as TLS has it: one that is open outlives a renewal of its certificate.
-   */
+  /** Checks the certificate once per connection, so open connections survive its renewal. */
   @Override
   public Attributes transportReady(Attributes connection) {
     return connection.toBuilder()
@@ -102,7 +100,7 @@ public final class Admission extends ServerTransportFilter
     if (grant.isEmpty()) {
       return next.startCall(call, headers);
     }
-    // Of a forwarded call, the node that was asked first knows who acts.
+    // For a forwarded call, only the forwarding node knows the caller.
     Optional<String> name =
         now.filter(
                 caller -> !(caller.equals(Grant.NODE) && headers.containsKey(Forwarding.FORWARDED)))
@@ -110,7 +108,7 @@ public final class Admission extends ServerTransportFilter
     return new AdmittedCall<>(call, grant.get(), name, acts).start(headers, next, streams);
   }
 
-  /** What a caller may do, whenever that is asked; empty = the call needs no token. */
+  /** Returns a supplier of the caller's current permissions; empty = the call needs no token. */
   private Optional<Supplier<Grant>> admit(ServerCall<?, ?> call, Metadata headers) {
 
     Optional<String> notANode = requireCertificate(call.getAttributes()).notANode();

@@ -22,10 +22,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A call whose caller has a token: each of its requests is checked against what that allows by
- * then.
- */
+/** An authenticated call. Each request is authorized against the token's current permissions. */
 final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   private static final Context.Key<AdmittedCall<?, ?>> CURRENT = Context.key("varve-admitted");
 
@@ -37,8 +34,8 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   /**
    * Wraps a call.
    *
-   * @param grant throws a {@link StatusRuntimeException} once the token allows nothing
-   * @param tokenName who acts; empty for a call that another node has forwarded
+   * @param grant throws a {@link StatusRuntimeException} once the token is invalid
+   * @param tokenName the caller's name; empty for a call forwarded by another node
    */
   AdmittedCall(
       ServerCall<Q, A> call,
@@ -51,12 +48,12 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
     this.acts = acts;
   }
 
-  /** The one that is being handled on this thread; empty where no tokens are checked. */
+  /** Returns the call that this thread is handling; empty if tokens are not checked. */
   static Optional<AdmittedCall<?, ?>> current() {
     return Optional.ofNullable(CURRENT.get());
   }
 
-  /** What the caller may do now. */
+  /** Returns the caller's current permissions. */
   Grant grant() {
     return grant.get();
   }
@@ -66,9 +63,9 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
   }
 
   /**
-   * Hands it to its service.
+   * Passes the call to its service.
    *
-   * @param reviewed has it for as long as it must be {@linkplain #review reviewed}
+   * @param reviewed holds the call while its token must be {@linkplain #review rechecked}
    */
   ServerCall.Listener<Q> start(
       Metadata headers, ServerCallHandler<Q, A> next, Set<AdmittedCall<?, ?>> reviewed) {
@@ -77,7 +74,7 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
     if (getMethodDescriptor()
         .getFullMethodName()
         .equals(LogServiceGrpc.getAppendStreamMethod().getFullMethodName())) {
-      // It refuses append by append: ending it would leave those under way without their answers.
+      // Appends are rejected individually: closing the stream would lose in-flight responses.
       return service;
     }
     if (!getMethodDescriptor().getType().serverSendsOneMessage()) {
@@ -96,7 +93,7 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
     return request;
   }
 
-  /** Why one append of a stream is refused, if it is. */
+  /** Authorizes one append of a stream; returns the error if it is denied. */
   Optional<Error> check(String log, Append append) {
     try {
       return Permissions.append(grant.get(), log, append);
@@ -110,12 +107,12 @@ final class AdmittedCall<Q, A> extends RefusableCall<Q, A> {
     }
   }
 
-  /** The append as it enters the log: administrative events say who wrote them. */
+  /** Adds the caller's name to the append's administrative events. */
   Append attributed(Append append) {
     return tokenName.isPresent() ? AdministrativeActs.attributed(append, tokenName.get()) : append;
   }
 
-  /** Ends the call if its token allows nothing any more. */
+  /** Closes the call if its token is no longer valid. */
   void review() {
     try {
       Grant unused = grant.get();

@@ -4,17 +4,16 @@ import io.varve.node.security.GatewayTokens;
 import java.time.Duration;
 
 /**
- * Bounds of the gRPC server.
+ * Options of the gRPC server.
  *
- * @param maxMessageBytes the largest message it reads. Larger than the largest append, so that an
- *     append over its limit is still answered precisely; what is larger than this is answered by
- *     gRPC itself, with RESOURCE_EXHAUSTED
- * @param maxCallsPerConnection how many calls one connection may have open
- * @param blockingThreads how many calls that may block are served at a time
- * @param drain how long open calls may go on when the server stops
- * @param connections how connections are kept and bounded
- * @param gateways who may do what only gateways may
- * @param clientDomain what clients are told behind the members' host names; empty = nothing
+ * @param maxMessageBytes the inbound message limit. It exceeds the append limit, so that an
+ *     oversized append gets a precise error; gRPC rejects larger messages with RESOURCE_EXHAUSTED
+ * @param maxCallsPerConnection the limit of concurrent calls per connection
+ * @param blockingThreads the size of each thread pool for blocking calls
+ * @param drain the grace period for open calls at shutdown
+ * @param connections connection limits and keepalive
+ * @param gateways the tokens that authorize gateway-only operations
+ * @param clientDomain the suffix of the host names advertised to clients; empty = none
  */
 public record ApiOptions(
     int maxMessageBytes,
@@ -37,7 +36,6 @@ public record ApiOptions(
         "");
   }
 
-  /** These, with other patience when the server stops. */
   public ApiOptions withDrain(Duration newDrain) {
     return new ApiOptions(
         maxMessageBytes,
@@ -49,7 +47,6 @@ public record ApiOptions(
         clientDomain);
   }
 
-  /** These, with other connections. */
   public ApiOptions withConnections(ConnectionOptions newConnections) {
     return new ApiOptions(
         maxMessageBytes,
@@ -61,7 +58,6 @@ public record ApiOptions(
         clientDomain);
   }
 
-  /** These, with other tokens of gateways. */
   public ApiOptions withGateways(GatewayTokens tokens) {
     return new ApiOptions(
         maxMessageBytes,

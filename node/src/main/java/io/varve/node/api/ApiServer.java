@@ -21,8 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The one gRPC server of a node: the log, groups, schemas, the cluster, its peers' calls, health
- * and reflection.
+ * A node's gRPC server: log, group, schema, cluster, peer, backup, health and reflection services.
  */
 public final class ApiServer implements AutoCloseable {
 
@@ -87,8 +86,8 @@ public final class ApiServer implements AutoCloseable {
     ConnectionLimit limit = new ConnectionLimit(connections.maxConnections(), metrics);
     transport
         .directExecutor()
-        // When all come back at once, the kernel would turn away what is past gRPC's 128, and
-        // they would try again after a second, three, seven.
+        // In a reconnect storm, the kernel would drop connections beyond gRPC's backlog of 128,
+        // and clients would retry only after 1, 3 and 7 seconds.
         .withOption(ChannelOption.SO_BACKLOG, connections.maxConnections())
         .intercept(limit)
         .intercept(new RpcMetrics(metrics)) // added last, called first: it counts refusals too
@@ -124,18 +123,17 @@ public final class ApiServer implements AutoCloseable {
     transport.addService(services.health()).addService(ProtoReflectionServiceV1.newInstance());
   }
 
-  /** The port it listens on. */
   public int port() {
     return server.getPort();
   }
 
-  /** Takes no new calls; open ones go on, but for those of consumers that are forwarded. */
+  /** Rejects new calls and ends forwarded consumer calls. Other open calls continue. */
   public void beginStop() {
     server.shutdown();
     consumers.close();
   }
 
-  /** Stops; open calls may go on for as long as the options say. */
+  /** Stops the server, giving open calls the drain period to finish. */
   @Override
   public void close() {
     server.shutdown();

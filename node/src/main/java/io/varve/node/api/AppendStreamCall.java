@@ -20,21 +20,20 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One AppendStream call. Takes no more appends than its bounds allow until some are answered. */
+/** One AppendStream call. Applies backpressure when too many appends are in flight. */
 final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
     implements AppendSession.Sink {
 
-  /** How many appends of a stream may be unanswered before it is slowed. */
+  /** In-flight appends per stream before backpressure starts. */
   private static final int MAX_UNANSWERED = 1_024;
 
-  /** How many bytes of them. */
   private static final long MAX_UNANSWERED_BYTES = 16L << 20;
 
-  // How many messages may come after the decision to slow a stream.
+  // Messages that may still arrive after backpressure starts.
   private static final int SINGLES_AHEAD = 128;
   private static final int FRAMES_AHEAD = 16;
 
-  /** A message takes no further answer once it has so many bytes. */
+  /** A batch of responses is flushed at this size. */
   private static final int ANSWER_BYTES = 64 << 10;
 
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
@@ -46,10 +45,12 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
 
   private final boolean frames;
 
-  /** Why the stream takes no more, and ends with an error once everything before is answered. */
+  /**
+   * Once set, further requests are ignored; the stream fails with it after the pending responses.
+   */
   private volatile @Nullable Error broken;
 
-  // Only whoever answers.
+  // Accessed only by the thread that is sending responses.
   private boolean headersSent;
   private final List<AppendStreamResponse> answers = new ArrayList<>();
   private int answerBytes;

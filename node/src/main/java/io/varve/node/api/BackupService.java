@@ -20,7 +20,7 @@ import io.varve.proto.v1.NoteBackupResponse;
 import io.varve.sources.LogNames;
 import java.util.Optional;
 
-/** The calls of those who make backups. Where gateways need a token, so do they. */
+/** The backup RPCs. They require a gateway token if gateway tokens are configured. */
 public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase {
 
   private final LogGate gate;
@@ -33,7 +33,9 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     this.copies = copies;
   }
 
-  /** A lone node may have applied nothing since its start, and have everything in its Raft log. */
+  /**
+   * A local copy needs no log identity: a node without quorum may have data only in its Raft log.
+   */
   private Optional<Error> checkLog(CopyStoreRequest request) {
     BeginCopy begin = request.getBegin();
     boolean anyLog = begin.getLog().isEmpty() && begin.getLogIdentity().isEmpty();

@@ -17,7 +17,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps what a call's headers say about its caller, for the thread that handles the call. */
+/** Exposes the caller information from a call's headers through the gRPC context. */
 final class CallContext implements ServerInterceptor {
 
   /**
@@ -29,7 +29,7 @@ final class CallContext implements ServerInterceptor {
   private record Caller(
       boolean isGateway, boolean isForwarded, List<String> logs, String address) {}
 
-  /** Most calls are like this, and need no context of their own. */
+  /** The common case, which needs no context of its own. */
   private static final Caller USUAL = new Caller(true, false, Grant.EVERY_LOG, "");
 
   private static final Context.Key<Caller> CALLER = Context.keyWithDefault("varve-caller", USUAL);
@@ -40,7 +40,7 @@ final class CallContext implements ServerInterceptor {
     this.tokens = tokens;
   }
 
-  /** Whether the caller may do what only gateways may. */
+  /** Whether the caller may use gateway-only operations. */
   static boolean isGateway() {
     return CALLER.get().isGateway();
   }

@@ -5,17 +5,17 @@ import io.grpc.Deadline;
 import io.varve.node.routing.Deadlines;
 import java.util.concurrent.TimeUnit;
 
-/** When a call must have its answer, on the {@link System#nanoTime()} scale. */
+/** Computes call deadlines on the {@link System#nanoTime()} scale. */
 final class CallDeadline {
 
-  /** What a caller gets that names no deadline. */
+  /** The timeout of a call without a deadline. */
   static final long DEFAULT_MILLIS = 10_000;
 
   private CallDeadline() {}
 
   /**
-   * Of the current unary call or stream opening: a little before the gRPC deadline, so that the
-   * precise answer reaches the caller before its own library gives up.
+   * Returns the deadline of the current unary call or stream start. It is slightly before the gRPC
+   * deadline, so that the precise error arrives before the client times out.
    */
   static long ofCurrentCall() {
     Deadline deadline = Context.current().getDeadline();
@@ -26,7 +26,7 @@ final class CallDeadline {
     return inMillis(left - Deadlines.marginMillis(left));
   }
 
-  /** Of an append on a stream that arrived now. */
+  /** Returns the deadline of a streamed append that has just arrived. */
   static long ofStreamed(int timeoutMillis) {
     return inMillis(timeoutMillis == 0 ? DEFAULT_MILLIS : Integer.toUnsignedLong(timeoutMillis));
   }

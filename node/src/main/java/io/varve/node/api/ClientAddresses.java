@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members' addresses as clients are told them: with a domain behind the host names, for clients
- * that do not search it. Among themselves the nodes keep the short names, so the domain can come
- * and go in a running cluster. Thread-safe.
+ * Appends a domain to the host names advertised to clients, for those that lack it in their DNS
+ * search path. Nodes keep using short names among themselves, so the domain can be added or removed
+ * in a running cluster. Thread-safe.
  */
 public final class ClientAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ClientAddresses.class);
@@ -26,26 +26,26 @@ public final class ClientAddresses {
 
   private static final int MAX_REMEMBERED = 64;
 
-  /** What was found for one certificate. */
+  /** Caches whether a certificate covers the qualified name. */
   private record Fit(X509Certificate certificate, boolean fits) {}
 
   private final String domain;
   private final String ownHost;
   private final Optional<OwnCertificate> own;
 
-  /** Every answer names the leader and the members. */
+  /** Cached, because every response names the leader and the members. */
   private final LoadingCache<String, String> lengthened =
       CacheBuilder.newBuilder().maximumSize(MAX_REMEMBERED).build(CacheLoader.from(this::lengthen));
 
   private volatile @Nullable Fit fit;
 
   /**
-   * For one node.
+   * Creates the mapping for one node.
    *
    * @param domain empty = none
-   * @param ownHost of this node's client address
-   * @param own while it lacks this node's long name, clients would refuse that name, and are told
-   *     the short ones
+   * @param ownHost the host of this node's client address
+   * @param own this node's certificate. While it lacks the qualified name, which clients would then
+   *     reject, short names are advertised
    */
   public ClientAddresses(String domain, String ownHost, Optional<OwnCertificate> own) {
     this.domain = domain;
@@ -53,7 +53,7 @@ public final class ClientAddresses {
     this.own = own;
   }
 
-  /** A text with each HOST:PORT in it as clients are told it; blanks or commas stand between. */
+  /** Rewrites each HOST:PORT in a space- or comma-separated list to its advertised form. */
   public String told(String addresses) {
     return domain.isEmpty() || !certificateFits() ? addresses : lengthened.getUnchecked(addresses);
   }

@@ -11,22 +11,21 @@ import io.varve.node.routing.AppendRouter;
 import io.varve.proto.features.Feature;
 
 /**
- * Tells callers who leads and where the members are, in the headers and trailers of every answer,
- * and in its headers which features this node has. On one connection, HTTP/2 sends what stays the
- * same as one byte.
+ * Adds the leader's and members' addresses to the headers and trailers of every response, and this
+ * node's features to the headers. HTTP/2 compresses an unchanged header to one byte.
  */
 public final class ClusterHeaders implements ServerInterceptor {
 
   /**
-   * Where the leader's API is, HOST:PORT, as the answering node knows it; absent while it knows no
-   * leader. A caller that goes there directly saves its appends a hop.
+   * The leader's client address, HOST:PORT; absent while this node knows no leader. Clients that
+   * connect to it save a hop per append.
    */
   static final Metadata.Key<String> LEADER =
       Metadata.Key.of("varve-leader", Metadata.ASCII_STRING_MARSHALLER);
 
   /**
-   * {@link Administration#memberAddresses()}. A caller that remembers those of the highest version
-   * goes on when every node that it was told of has been replaced.
+   * The value of {@link Administration#memberAddresses()}. A client that keeps the highest version
+   * survives the replacement of all its seed nodes.
    */
   static final Metadata.Key<String> MEMBERS =
       Metadata.Key.of("varve-members", Metadata.ASCII_STRING_MARSHALLER);

@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds connections. gRPC cannot turn one away, so those past the bound have their calls refused
- * until another one ends; if they never have one, they are closed as idle. Thread-safe.
+ * Limits connections. gRPC cannot reject a connection, so calls on excess connections are rejected
+ * until a slot is free. Connections without calls are closed as idle. Thread-safe.
  */
 final class ConnectionLimit extends ServerTransportFilter implements ServerInterceptor {
 
@@ -43,7 +43,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
 
   @Override
   public void transportTerminated(@Nullable Attributes attributes) {
-    // There are none if it ended before it was ready.
+    // Attributes are null if the connection closed before it was ready.
     Place place = attributes == null ? null : attributes.get(PLACE);
     if (place != null) {
       place.leave();
@@ -67,12 +67,12 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
     return new ServerCall.Listener<>() {};
   }
 
-  /** A connection's place among those that are served, once there was room for it. */
+  /** A connection's claim on one of the limited slots. */
   private final class Place {
     private volatile boolean taken;
     private boolean left;
 
-    /** Takes it if there is room; true if the connection has it. */
+    /** Tries to acquire a slot; returns whether the connection holds one. */
     boolean take() {
       if (taken) {
         return true;

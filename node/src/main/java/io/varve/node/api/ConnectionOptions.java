@@ -3,16 +3,16 @@ package io.varve.node.api;
 import java.time.Duration;
 
 /**
- * How connections to the gRPC server are kept and bounded. A connection that works is never closed
- * for its age: subscriptions may last for months.
+ * Connection limits and keepalive of the gRPC server. There is no maximum connection age, because
+ * subscriptions may last for months.
  *
- * @param maxConnections how many there may be; calls over further ones are refused with
- *     RESOURCE_EXHAUSTED until another one ends
- * @param keepAliveTime after so long without a word from a client it is asked whether it is there
- * @param keepAliveTimeout how long it may take to answer, before its connection is closed and its
+ * @param maxConnections calls on connections beyond this limit fail with RESOURCE_EXHAUSTED until
+ *     another connection closes
+ * @param keepAliveTime a client that is silent for this long is pinged
+ * @param keepAliveTimeout if a ping is unanswered for this long, the connection is closed and its
  *     calls are cancelled
- * @param minClientKeepAlive a client that asks the same more often than this is sent away
- * @param connectionIdle a connection without a call is closed after so long
+ * @param minClientKeepAlive a client that pings more often than this is disconnected
+ * @param connectionIdle a connection without calls is closed after this time
  */
 public record ConnectionOptions(
     int maxConnections,
@@ -31,7 +31,7 @@ public record ConnectionOptions(
     }
   }
 
-  /** 4,096 connections; asked after 30 s, answered in 10 s; asking at most each 1 s; 15 min. */
+  /** 4,096 connections; ping after 30 s, timeout 10 s; client pings 1 s apart; idle 15 min. */
   public static ConnectionOptions defaults() {
     return new ConnectionOptions(
         4_096,
@@ -41,19 +41,16 @@ public record ConnectionOptions(
         Duration.ofMinutes(15));
   }
 
-  /** These, with another number of connections. */
   public ConnectionOptions withMaxConnections(int connections) {
     return new ConnectionOptions(
         connections, keepAliveTime, keepAliveTimeout, minClientKeepAlive, connectionIdle);
   }
 
-  /** These, with other patience for connections nobody uses. */
   public ConnectionOptions withConnectionIdle(Duration idle) {
     return new ConnectionOptions(
         maxConnections, keepAliveTime, keepAliveTimeout, minClientKeepAlive, idle);
   }
 
-  /** These, with other patience for clients that say nothing. */
   public ConnectionOptions withKeepAlive(Duration time, Duration timeout) {
     return new ConnectionOptions(maxConnections, time, timeout, minClientKeepAlive, connectionIdle);
   }

@@ -12,9 +12,9 @@ import io.varve.proto.v1.Join;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Checks what a consumer sends on its stream, and hands it on no faster than it is taken. */
+/** Validates a consumer's stream messages and passes them on with flow control. */
 final class ConsumeCall implements StreamObserver<ConsumeRequest> {
-  /** So many messages may wait for a round: some clients send each answer by itself. */
+  /** Messages that may queue for a coordinator round; some clients send one answer per message. */
   private static final int WINDOW = 256;
 
   private final ServerCallStreamObserver<ConsumeResponse> call;
@@ -70,6 +70,6 @@ final class ConsumeCall implements StreamObserver<ConsumeRequest> {
 
   @Override
   public void onError(Throwable cancelled) {
-    // The sink tells whoever serves the call.
+    // The sink notifies the call's handler.
   }
 }

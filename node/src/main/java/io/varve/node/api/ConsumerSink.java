@@ -7,8 +7,8 @@ import io.varve.proto.v1.Error;
 import java.util.Optional;
 
 /**
- * Messages to a consumer of a group, from any thread. Each is sent only if the caller's token holds
- * still, and nothing follows the call's end.
+ * Sends messages to a group's consumer, from any thread. Rechecks the token before each message,
+ * and sends nothing after the call has ended.
  */
 final class ConsumerSink<T> implements MessageSink<T> {
   private final ServerCallStreamObserver<T> call;
@@ -56,7 +56,7 @@ final class ConsumerSink<T> implements MessageSink<T> {
     }
   }
 
-  /** Ends the call for what its caller has sent. To whoever serves it, the caller is gone. */
+  /** Fails the call because of an invalid request. Its handler sees a cancellation. */
   void refuse(Error error) {
     failed(error);
     onBroken.run();

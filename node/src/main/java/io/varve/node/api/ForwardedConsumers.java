@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** The calls of consumers that this node passes on to the leader. Thread-safe; never blocks. */
+/** Proxies consumer calls to the leader. Thread-safe; never blocks. */
 final class ForwardedConsumers implements AutoCloseable {
   private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
 
   private final Set<Relay<?, ?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Passes a stream on. */
+  /** Forwards a Consume stream. */
   Groups.Call consume(Channel leader, ConsumerSink<ConsumeResponse> caller) {
     Relay<ConsumeRequest, ConsumeResponse> relay =
         start(leader, GroupServiceGrpc.getConsumeMethod(), caller);
@@ -43,7 +43,7 @@ final class ForwardedConsumers implements AutoCloseable {
     };
   }
 
-  /** Passes a call with one request on. */
+  /** Forwards a call with a single request. */
   <Q, A> void call(
       Channel leader, MethodDescriptor<Q, A> method, Q request, ConsumerSink<A> caller) {
     Relay<Q, A> relay = start(leader, method, caller);
@@ -67,7 +67,8 @@ final class ForwardedConsumers implements AutoCloseable {
   }
 
   /**
-   * Tells the callers to go elsewhere. The leader takes their deliveries back without blaming them.
+   * Makes the consumers reconnect elsewhere. The leader reclaims their deliveries without counting
+   * a failure.
    */
   @Override
   public void close() {
@@ -75,7 +76,7 @@ final class ForwardedConsumers implements AutoCloseable {
     open.forEach(Relay::stop);
   }
 
-  /** Reads from each side only while the other takes. */
+  /** Proxies one call, with flow control in both directions. */
   private final class Relay<Q, A> extends ClientCall.Listener<A> {
     private final ClientCall<Q, A> leader;
     private final ConsumerSink<A> caller;

@@ -5,7 +5,7 @@ import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Error;
 import java.util.function.Function;
 
-/** Makes one response of all that a consumer is told. */
+/** Merges all messages for a consumer into one response. */
 final class GatheringSink<A> implements MessageSink<ConsumeResponse> {
   private final MessageSink<A> caller;
   private final Function<ConsumeResponse, A> response;

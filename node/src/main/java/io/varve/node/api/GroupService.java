@@ -21,7 +21,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The RPCs of a group's consumers, which never block. The others are in the table of RPCs. */
+/**
+ * The consumer RPCs, which never block. {@code RpcTable} has the handlers of the other group RPCs.
+ */
 final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
 
   private final Groups groups;
@@ -81,7 +83,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
                 .build());
   }
 
-  /** Serves a call whose one response is made of all that a consumer's stream would be told. */
+  /** Serves a unary call by merging the messages that a Consume stream would receive. */
   private <Q extends Message, A> void once(
       Q request,
       Consumer<Q> validation,

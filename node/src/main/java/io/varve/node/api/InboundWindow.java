@@ -6,15 +6,15 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
- * Decides how many more messages a stream may send: as long as its unanswered appends are few and
- * small enough, and it takes its answers.
+ * Flow control of an append stream: requests messages while the in-flight appends are within their
+ * count and size limits and the client reads its responses.
  *
- * <p>Messages are asked for as others arrive, on the transport's own thread, where asking is cheap;
- * from another thread only after the stream had been stopped. Thread-safe.
+ * <p>Messages are normally requested on the transport thread as others arrive, which is cheap.
+ * Another thread requests them only to resume a paused stream. Thread-safe.
  */
 final class InboundWindow {
 
-  /** How many messages a stream may send ahead of a decision to stop it. */
+  /** Messages that may still arrive after the stream is paused. */
   private final int ahead;
 
   private final int maxUnanswered;
@@ -39,7 +39,7 @@ final class InboundWindow {
     this.request = request;
   }
 
-  /** A message came with so many appends, of which so many bytes stay until they are answered. */
+  /** Counts a message's appends, which hold {@code size} bytes until they are answered. */
   void arrived(int appends, long size) {
     asked.decrementAndGet();
     unanswered.addAndGet(appends);
@@ -47,7 +47,7 @@ final class InboundWindow {
     askForMore();
   }
 
-  /** An append was answered. */
+  /** Releases the capacity of an answered append. */
   void answered(int size) {
     unanswered.decrementAndGet();
     bytes.addAndGet(-size);
@@ -56,25 +56,25 @@ final class InboundWindow {
     }
   }
 
-  /** Asks for more messages if there is room. */
+  /** Requests more messages if the limits allow it. */
   void askForMore() {
     int outstanding = asked.get();
     int more = ahead - outstanding;
-    // In portions.
+    // Request in batches.
     if (more < ahead / 4) {
       return;
     }
     if (!hasRoom()) {
       stopped = true;
       if (!hasRoom()) {
-        return; // the next answer, or the transport when it is writable again, asks
+        return; // retried on the next response, or when the transport is writable again
       }
     }
     stopped = false;
     if (asked.compareAndSet(outstanding, ahead)) {
       request.accept(more);
     } else {
-      stopped = true; // another asked or a message came: whoever is next looks again
+      stopped = true; // lost a race with another request or message: the next caller retries
     }
   }
 

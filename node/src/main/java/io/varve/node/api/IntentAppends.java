@@ -11,7 +11,7 @@ import io.varve.statemachine.FormatLevel;
 import java.util.Optional;
 import java.util.function.IntSupplier;
 
-/** Refuses appends that would forge an intent, or give one no verdict or two. */
+/** Rejects appends that would forge an intent, or leave it without exactly one verdict. */
 final class IntentAppends {
   private IntentAppends() {}
 

@@ -16,8 +16,8 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * What a restored log still owes to those who appended to it under an earlier identity: whether an
- * append of theirs is in it. Thread-safe.
+ * Determines whether an append sent under a log's identity before a restore is in the restored log.
+ * Thread-safe.
  */
 final class Lineage {
 
@@ -25,14 +25,14 @@ final class Lineage {
 
   private final LogReader reader;
 
-  /** A log is restored before any node serves it, so what is known once stays. */
+  /** Cached permanently, because a log is restored before any node serves it. */
   private volatile Optional<Past> past = Optional.empty();
 
   /**
-   * What was before.
+   * The log's restore history.
    *
-   * @param identities those that the log had
-   * @param appendIdsAfter the append ids of events at or below this position are not known any more
+   * @param identities the log's earlier identities
+   * @param appendIdsAfter append ids at or below this position are no longer known
    */
   private record Past(Set<UUID> identities, long appendIdsAfter) {
     static final Past UNKNOWN = new Past(Set.of(), 0);
@@ -54,15 +54,15 @@ final class Lineage {
     return past.orElse(Past.UNKNOWN);
   }
 
-  /** Whether the log had this identity once, and the append of that id is in it. */
+  /** Whether the log once had this identity and contains the append. */
   boolean has(ByteString formerIdentity, AppendId id) {
     return uuid(formerIdentity).filter(past().identities()::contains).isPresent()
         && isRemembered(id);
   }
 
   /**
-   * Why it cannot be told whether an append landed. A log that was taken back to an earlier
-   * position remembers fewer append ids than its head says.
+   * Returns an error if it is unknown whether an append landed. A point-in-time restore leaves a
+   * shorter deduplication window than the head implies.
    */
   Optional<Error> checkMemory(AppendId id, String field) {
     long known = id.getKnownPosition();

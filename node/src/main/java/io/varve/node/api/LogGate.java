@@ -16,7 +16,7 @@ import io.varve.statemachine.validation.AppendValidator;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Checks that a request means one log as it is, and that an append may enter it. Thread-safe. */
+/** Checks the log identity of requests to one log, and validates its appends. Thread-safe. */
 final class LogGate {
 
   private static final int IDENTITY_BYTES = 16;
@@ -39,7 +39,7 @@ final class LogGate {
     this.lineage = new Lineage(reader);
   }
 
-  /** The log identity; empty while this node does not know it. Once known it stays. */
+  /** Returns the log identity, or empty while it is unknown. It never changes once known. */
   ByteString logIdentity() {
     ByteString known = identity;
     if (known.isEmpty()) {
@@ -54,9 +54,9 @@ final class LogGate {
   }
 
   /**
-   * Why an append must be refused before it enters the log, if it must.
+   * Returns the error if an append must be rejected before replication.
    *
-   * @param fromGateway whether its caller may do what only gateways may
+   * @param fromGateway whether the caller may use gateway-only operations
    */
   Optional<Error> checkAppend(ByteString expectedIdentity, Append append, boolean fromGateway) {
     return checkIdentity(expectedIdentity, append.getAppendId())
@@ -65,7 +65,9 @@ final class LogGate {
         .or(() -> checkMemory(append.getAppendId(), "append.append_id"));
   }
 
-  /** What of that does not depend on what a log holds, so that any gate can say it for any log. */
+  /**
+   * Runs the checks that are independent of a log's contents, so any gate can run them for any log.
+   */
   Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
         .or(() -> checkOwnSources(log, append))
@@ -83,7 +85,7 @@ final class LogGate {
                     : Optional.empty());
   }
 
-  /** Why an append cannot be looked up, if it cannot. */
+  /** Returns the error if an append cannot be looked up. */
   Optional<Error> checkLookup(ByteString expectedIdentity, AppendId id) {
     return checkIdentity(expectedIdentity, id)
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty())
@@ -94,19 +96,19 @@ final class LogGate {
     return id.getId().isEmpty() ? Optional.empty() : lineage.checkMemory(id, field);
   }
 
-  /** An append that landed before the log was restored is known by its id still. */
+  /** Accepts an earlier identity if the append landed before the restore. */
   private Optional<Error> checkIdentity(ByteString expected, AppendId id) {
     return checkIdentity(expected)
         .filter(error -> id.getId().isEmpty() || !lineage.has(expected, id));
   }
 
-  /** Why a read must be refused, if it must. */
+  /** Returns the error if a read must be rejected. */
   Optional<Error> checkRead(ByteString expectedIdentity) {
     return checkIdentity(expectedIdentity)
         .or(() -> logIdentity().isEmpty() ? Optional.of(notFounded()) : Optional.empty());
   }
 
-  /** What an append holds that only gateways may write. */
+  /** Rejects origins and system records, which only gateways may write. */
   private static Optional<Error> checkRights(Append append) {
     if (append.hasOrigin()) {
       return Optional.of(
@@ -167,8 +169,8 @@ final class LogGate {
   }
 
   /**
-   * Whether the log takes a field of a format level. What is active here is so for every entry that
-   * the leader writes from now on.
+   * Rejects a field whose format level is inactive. A level that is active on this node is active
+   * for all later Raft entries.
    */
   private Optional<Error> checkLevel(String field, FormatLevel level) {
     if (level.isIn(reader.formatLevel())) {

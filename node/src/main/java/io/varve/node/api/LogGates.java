@@ -19,19 +19,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Finds the log that a request names, once, where the request enters the node. Thread-safe.
+ * Resolves a request's log name once, when the request enters the node. Thread-safe.
  *
- * <p>A log that this node does not know may have been made a moment ago. So only a node that has
- * caught up says that there is none: for a read after a read index, for an append the state
- * machine.
+ * <p>An unknown log may have just been created. It is therefore reported as missing only from
+ * up-to-date state: after a read index for reads, and by the state machine for appends.
  */
 public final class LogGates {
   private static final int MOST_KEPT = 4_096;
 
   /**
-   * Where an append goes, or why it does not.
+   * The result of checking an append.
    *
-   * @param destination also of one that is refused, whose answer names that log's identity
+   * @param destination also set for a rejected append, whose response includes the log identity
    */
   record Admitted(Destination destination, Optional<Error> refusal) {}
 
@@ -61,9 +60,7 @@ public final class LogGates {
     return defaultGate;
   }
 
-  /**
-   * The gate of a log that this node knows. One that is dropped meanwhile says so when it is read.
-   */
+  /** Returns a known log's gate. If the log has been dropped since, reading it reports that. */
   private Optional<LogGate> find(String name) {
     if (LogNames.isDefault(name)) {
       return Optional.of(defaultGate);
@@ -91,11 +88,11 @@ public final class LogGates {
     try {
       return find(name).isEmpty() && canExist(name) && logs.find(name).isEmpty();
     } catch (RuntimeException e) {
-      return false; // The check that follows says what is wrong.
+      return false; // The subsequent check reports the error.
     }
   }
 
-  /** What a log's gate says; LOG_NOT_FOUND if this node knows none. */
+  /** Runs a check on a log's gate; returns LOG_NOT_FOUND if the log is unknown. */
   Optional<Error> check(String name, Function<LogGate, Optional<Error>> check) {
     try {
       return find(name).map(check).orElseGet(() -> Optional.of(Errors.noLog(name)));
@@ -107,7 +104,7 @@ public final class LogGates {
   /**
    * Checks an append.
    *
-   * @param fromGateway whether its caller may do what only gateways may
+   * @param fromGateway whether the caller may use gateway-only operations
    */
   Admitted admit(String name, ByteString expectedIdentity, Append append, boolean fromGateway) {
     Destination unknown = unknown(name);
@@ -135,7 +132,9 @@ public final class LogGates {
     }
   }
 
-  /** For the answer to an append that nothing of its log may be told to. */
+  /**
+   * Returns a destination without a log identity, so the response reveals nothing about the log.
+   */
   static Destination unknown(String name) {
     return new Destination(name.isEmpty() ? LogNames.DEFAULT : name, ByteString.EMPTY);
   }

@@ -50,7 +50,7 @@ import java.util.function.LongFunction;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
-/** The log's calls. */
+/** The RPCs that append to and read logs. */
 final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   private final LogGates gates;
@@ -64,8 +64,8 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
   }
 
   /**
-   * The service with AppendStream handled below the stub: it needs the call's headers, and an
-   * append there should cost as little as possible.
+   * Returns the service definition. AppendStream bypasses the generated stub, to access the call's
+   * headers and minimize the cost per append.
    */
   ServerServiceDefinition definition() {
     ServerServiceDefinition generated = bindService();
@@ -132,7 +132,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
 
   @Override
   public void subscribe(SubscribeRequest request, StreamObserver<SubscribeResponse> responses) {
-    // gRPC takes this only while the call is being started, and the stream may begin later.
+    // gRPC accepts this only while the call starts, and the stream may begin later.
     ((ServerCallStreamObserver<SubscribeResponse>) responses)
         .setOnReadyThreshold(reads.subscriptionBytesAhead());
     stream(
@@ -277,7 +277,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
                 .check(log, check)
                 .map(error -> CompletableFuture.<T>failedFuture(new ErrorException(error)))
                 .orElseGet(() -> call.apply(deadline));
-    // Not composed where it need not be: cancelling the answer would not reach the read.
+    // Compose only if necessary: cancelling a composed future does not cancel the read.
     answer(
         gates.mayBeNew(log)
             ? reads.caughtUp(deadline).thenCompose(done -> checked.get())
@@ -285,14 +285,14 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
         responses);
   }
 
-  /** A caller that is gone is waited for no more. */
+  /** Sends a future's result; cancels the future if the caller cancels. */
   private static <T> void answer(CompletableFuture<T> answer, StreamObserver<T> responses) {
     ((ServerCallStreamObserver<T>) responses).setOnCancelHandler(() -> answer.cancel(false));
     CompletableFuture<T> unused =
         answer.whenComplete(
             (response, failure) -> {
               if (answer.isCancelled()) {
-                return; // nobody is there to be told
+                return; // the caller has cancelled
               }
               if (failure == null) {
                 responses.onNext(response);

@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.varve.node.read.MessageSink;
 import io.varve.proto.v1.Error;
 
-/** A stream's messages to a gRPC caller. */
+/** Adapts a gRPC response stream to a {@link MessageSink}. */
 final class ObserverSink<T> implements MessageSink<T> {
 
   private final ServerCallStreamObserver<T> observer;
@@ -15,7 +15,7 @@ final class ObserverSink<T> implements MessageSink<T> {
 
   ObserverSink(ServerCallStreamObserver<T> observer) {
     this.observer = observer;
-    // gRPC takes handlers only while the call is being started, and a stream may begin later.
+    // gRPC accepts handlers only while the call starts, and a stream may begin later.
     observer.setOnReadyHandler(() -> onReady.run());
     observer.setOnCancelHandler(
         () -> {

@@ -7,9 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.function.UnaryOperator;
 
-/**
- * A call that any thread can end with a refusal. To its service it looks as if the caller had left.
- */
+/** A call that any thread can close with an error. Its service sees a cancellation. */
 class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private volatile boolean refused;
   private boolean closed;
@@ -54,9 +52,9 @@ class RefusableCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   }
 
   /**
-   * The listener to give to gRPC in the place of the service's.
+   * Wraps the service's listener.
    *
-   * @param check returns what the service gets of a message, or throws the call's refusal
+   * @param check returns the message to pass to the service, or throws to reject the call
    * @param onEnd run once, however the call ends
    */
   final ServerCall.Listener<Q> listening(

@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts calls by method and status code, and the messages they carry. It sees only methods the
- * server has, so what a caller makes up is no label. Thread-safe.
+ * Counts calls by method and status code, and their messages. Only registered methods are
+ * intercepted, so callers cannot create label values. Thread-safe.
  */
 final class RpcMetrics implements ServerInterceptor {
 
@@ -90,14 +90,14 @@ final class RpcMetrics implements ServerInterceptor {
 
       @Override
       public void onComplete() {
-        // Where the transport ended the call itself, nobody has closed it.
+        // If the transport ended the call, close() was never called.
         counted.ended(Status.Code.UNKNOWN);
         super.onComplete();
       }
     };
   }
 
-  /** One call, which ends once. */
+  /** Records the end of a call exactly once. */
   private static final class Counted {
     private final MethodMetrics method;
     private final long beganNanos = System.nanoTime();
@@ -116,7 +116,6 @@ final class RpcMetrics implements ServerInterceptor {
     }
   }
 
-  /** One method. */
   private final class MethodMetrics {
     private final String service;
     private final String method;
@@ -125,7 +124,7 @@ final class RpcMetrics implements ServerInterceptor {
     private final Counter sent;
     private final Optional<Histogram> time;
 
-    /** By status code, once there was one. */
+    /** Counters by status code, created lazily. */
     private final AtomicReferenceArray<@Nullable Counter> ended =
         new AtomicReferenceArray<>(Status.Code.values().length);
 

@@ -11,7 +11,7 @@ import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 
-/** Errors as gRPC statuses, whose details hold the error. */
+/** Converts errors to gRPC statuses that carry the error in their details. */
 final class Statuses {
 
   /** The trailer with which gRPC sends details. */
@@ -21,8 +21,8 @@ final class Statuses {
   private Statuses() {}
 
   /**
-   * Loads what an error needs. Otherwise the first one, often told just before its caller gives up,
-   * would be late by the time that takes.
+   * Preloads the error classes. Otherwise class loading would delay the first error, which is often
+   * sent just before the caller's deadline.
    */
   static void load() {
     of(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "")).getStatus();
@@ -62,12 +62,12 @@ final class Statuses {
     };
   }
 
-  /** What to tell the caller of a refusal here, or of the end of a call to the leader. */
+  /** Converts the failure of a local or forwarded call to the status for the caller. */
   static StatusRuntimeException passedOn(StatusRuntimeException e) {
     return isAnswer(e) ? e : of(error(e.getStatus()));
   }
 
-  /** Whether the leader has answered it, details and all. */
+  /** Whether the status already has error details, as a leader's response does. */
   private static boolean isAnswer(StatusRuntimeException e) {
     return e.getTrailers() != null && e.getTrailers().containsKey(DETAILS);
   }

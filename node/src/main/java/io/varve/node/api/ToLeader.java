@@ -18,13 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Has the leader change the cluster, whichever node was asked: not every caller reaches every node.
- * Tries again while leadership moves, as it does when the leader itself is removed. Thread-safe;
- * blocks its caller.
+ * Routes administrative calls to the leader, because not every client can reach every node. Retries
+ * during a leader change, such as when the leader is removed. Thread-safe; blocks its caller.
  */
 final class ToLeader {
 
-  /** How long a change is tried, if the caller does not give up before. */
+  /** How long a call is retried, unless the caller cancels earlier. */
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final long PAUSE_MILLIS = 50;

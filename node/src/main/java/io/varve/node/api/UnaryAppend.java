@@ -12,9 +12,9 @@ import io.varve.proto.v1.ErrorCode;
 import java.util.function.Function;
 
 /**
- * One call that appends: a session of a single append.
+ * Runs a unary call as a session with a single append.
  *
- * @param <A> what the call answers
+ * @param <A> the response type
  */
 final class UnaryAppend<A> implements AppendSession.Sink {
 
@@ -27,9 +27,9 @@ final class UnaryAppend<A> implements AppendSession.Sink {
   }
 
   /**
-   * Appends.
+   * Submits the append.
    *
-   * @param convert makes the call's answer of an outcome
+   * @param convert maps the outcome to the call's response
    */
   static <A> void start(
       Destination destination,

@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Refuses bytes that are no message of a method's type with INVALID_ARGUMENT. By itself, gRPC would
- * answer UNKNOWN, which for an append means that it may have landed, and log every one at length.
+ * Rejects unparsable requests with INVALID_ARGUMENT. By default gRPC would log each one verbosely
+ * and return UNKNOWN, which for an append means that it may have landed.
  */
 final class WellFormed {
 
   private WellFormed() {}
 
-  /** The same service, which never sees a malformed message. */
+  /** Wraps a service so that it never sees a malformed message. */
   static ServerServiceDefinition of(ServerServiceDefinition service) {
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     ServiceDescriptor.Builder descriptor =
@@ -52,19 +52,19 @@ final class WellFormed {
         });
   }
 
-  /** Parses what cannot be parsed to one message that is told from all others by its identity. */
+  /** Returns a sentinel message, compared by identity, for unparsable input. */
   private static final class Lenient<Q> implements MethodDescriptor.PrototypeMarshaller<Q> {
     private final MethodDescriptor.PrototypeMarshaller<Q> strict;
     private final Q malformed;
 
-    @SuppressWarnings("unchecked") // a builder builds what its message was
+    @SuppressWarnings("unchecked") // the builder has the prototype's type
     Lenient(MethodDescriptor.PrototypeMarshaller<Q> strict) {
       this.strict = strict;
       MessageLite prototype = (MessageLite) strict.getMessagePrototype();
       this.malformed = (Q) prototype.newBuilderForType().build();
     }
 
-    @SuppressWarnings("ReferenceEquality") // that is the point of the malformed one
+    @SuppressWarnings("ReferenceEquality") // the sentinel is compared by identity
     Q requireWellFormed(Q message) {
       if (message == malformed) {
         throw Statuses.of(

@@ -1,8 +1,7 @@
 /**
- * The node's gRPC API: services, deadlines, flow control, and the one place where errors become
- * statuses.
+ * The node's gRPC API: services, deadlines, flow control, and the mapping of errors to statuses.
  *
- * <p>Calls of the log run on the transport's own threads: they only pass work on, and never block.
+ * <p>Log RPCs run on the transport threads: they only hand off work, and never block.
  */
 @NullMarked
 package io.varve.node.api;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
-/** When the log was last backed up, as the log itself says it: so every node knows, for good. */
+/** Records the last backup in the log, where it is durable and visible to every node. */
 public final class BackupLog {
 
   private record Completed(long head, long takenMicros, long recordedMicros) {}
@@ -53,7 +53,7 @@ public final class BackupLog {
             data.path("head").asLong(), data.path("takenMicros").asLong(), event.recordedMicros()));
   }
 
-  /** Shows when a backup was last complete. */
+  /** Registers the gauge for the time of the last completed backup. */
   public static void measure(Metrics metrics, LogReader reader) {
     metrics.gauge(
         "varve_backup_last_success_time_seconds",

@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A copy of a node's store, until it is closed.
+ * A copy of a node's store, deleted on close.
  *
- * @param directory where its files are
- * @param description what it is a copy of, and its files
+ * @param directory the location of its files
+ * @param description its metadata and file list
  */
 public record Copy(Path directory, StoreCopy description) implements AutoCloseable {
 
   /**
-   * Copies everything that a stopped node has, its Raft log included.
+   * Copies a stopped node's data, including the entries in its Raft log.
    *
-   * @param scratch where the copy is to lie; empty = in the data directory, where it shares the
-   *     store's files and takes next to no room
-   * @param wanted which of its events to return with the description
-   * @throws IOException if this is no node's directory, or the node runs
+   * @param scratch the copy's parent directory; empty = the data directory, where the copy shares
+   *     the store's files and needs almost no space
+   * @param wanted the events to return with the description
+   * @throws IOException if this is not a data directory, or the node is running
    */
   public static Copy ofStoppedNode(Path dataDirectory, Optional<Path> scratch, BeginCopy wanted)
       throws IOException {

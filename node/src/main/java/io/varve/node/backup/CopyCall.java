@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller's copy of the store: made when the caller begins, deleted when the call ends, however
- * it does. A thread of its own reads files, no faster than the caller takes them.
+ * One CopyStore call. The copy is created on the first request and deleted however the call ends. A
+ * dedicated thread streams its files with flow control.
  */
 public final class CopyCall {
 
-  /** How long a caller may ask for nothing, or take nothing. */
+  /** The timeout for a caller that neither sends requests nor reads responses. */
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int MESSAGE_BYTES = 1 << 20;
@@ -52,13 +52,13 @@ public final class CopyCall {
     notifyAll();
   }
 
-  /** The caller is gone. */
+  /** Handles the call's cancellation. */
   public synchronized void cancelled() {
     gone = true;
     notifyAll();
   }
 
-  /** The caller has nothing more to ask for. */
+  /** Handles the end of the request stream. */
   public synchronized void completed() {
     complete = true;
     notifyAll();
@@ -67,7 +67,7 @@ public final class CopyCall {
     }
   }
 
-  /** The caller's next request, which it was asked for. */
+  /** Handles the next request. */
   public synchronized void next(CopyStoreRequest next) {
     request = next;
     notifyAll();
@@ -97,7 +97,7 @@ public final class CopyCall {
       }
       sink.completed();
     } catch (CancellationException e) {
-      // Nobody is there to be told.
+      // The caller has cancelled.
     } catch (InterruptedException e) {
       sink.failed(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node is shutting down"));
     } catch (IOException e) {
@@ -133,7 +133,7 @@ public final class CopyCall {
     sink.next(response);
   }
 
-  /** The next request; null = there is none. */
+  /** Waits for the next request; returns null at the end of the stream. */
   private synchronized @Nullable CopyStoreRequest take() throws InterruptedException {
     await(() -> request != null || complete);
     CopyStoreRequest taken = request;

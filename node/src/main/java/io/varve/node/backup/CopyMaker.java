@@ -32,19 +32,19 @@ import java.util.concurrent.TimeUnit;
 final class CopyMaker {
   private static final String SALVAGED_FILE = "salvaged-events";
 
-  /** Tables that were written before checksums were kept, and had to be read for theirs. */
+  /** Caches the computed checksums of older tables that have no stored checksum. */
   private volatile Map<StoreFile, WholeFile> read = Map.of();
 
   /**
    * Applies the rest of the node's Raft log to a copy.
    *
    * @param asked which events to return with the description, and how
-   * @return the part of the description that tells of it
+   * @return a description with the salvage fields set
    */
   static StoreCopy.Builder salvage(Salvage salvage, Path files, BeginCopy asked)
       throws IOException {
     StoreCopy.Builder copy = StoreCopy.newBuilder().setSalvaged(true);
-    // Beside the copy, whose directory is replaced.
+    // Outside the copy's directory, which gets replaced.
     Path draft = files.resolveSibling(files.getFileName() + "." + SALVAGED_FILE);
     try {
       Salvage.Result result =
@@ -82,7 +82,7 @@ final class CopyMaker {
     }
   }
 
-  /** Adds what the files themselves say to what is known of a copy. */
+  /** Completes a copy's description from its files. */
   Copy describe(Path files, StoreCopy.Builder copy, Instant made) throws IOException {
     copy.setMade(Timestamps.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, made)));
     Map<Path, WholeFile> known = new HashMap<>();

@@ -22,18 +22,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes copies of a node's store and deletes them after use. What a copy shares with the store
- * takes no room until the store has no more use for it. Thread-safe.
+ * Creates copies of a node's store and deletes them after use. Files shared with the store need no
+ * extra disk space until the store deletes them. Thread-safe.
  */
 public final class StoreCopies implements AutoCloseable {
 
-  /** How many there are at a time. */
+  /** The maximum number of concurrent copies. */
   static final int MOST = 2;
 
-  /** How long a majority may take to confirm what was acknowledged. */
+  /** The timeout of the read barrier before a copy. */
   private static final long BARRIER_SECONDS = 10;
 
-  /** A local copy does without, but need not read the Raft log if there is one. */
+  /** A local copy needs no barrier, but a successful one avoids reading the Raft log. */
   private static final long LOCAL_BARRIER_SECONDS = 2;
 
   private final ClusterNode cluster;
@@ -46,9 +46,7 @@ public final class StoreCopies implements AutoCloseable {
 
   private final ExecutorService threads = ThreadPools.bounded("store-copy", MOST, 0);
 
-  /**
-   * @param dataDirectory the node's; copies lie in it, and those that are there go
-   */
+  /** Deletes leftover copies from the node's data directory. */
   public StoreCopies(ClusterNode cluster, String nodeId, Path dataDirectory) {
     this.cluster = cluster;
     this.nodeId = nodeId;
@@ -58,16 +56,16 @@ public final class StoreCopies implements AutoCloseable {
   }
 
   /**
-   * Serves a caller.
+   * Opens a call.
    *
-   * @param sink takes the answers
-   * @param ask asks the caller for its next request
+   * @param sink receives the responses
+   * @param ask requests the caller's next message
    */
   public CopyCall open(MessageSink<CopyStoreResponse> sink, Runnable ask) {
     return new CopyCall(this, sink, ask);
   }
 
-  /** Runs a caller's work on a thread of its own, if there is one left. */
+  /** Runs a call on its own thread; throws OVERLOADED if none is free. */
   void execute(Runnable work) {
     try {
       threads.execute(work);
@@ -119,7 +117,7 @@ public final class StoreCopies implements AutoCloseable {
     }
   }
 
-  /** Ends every caller's copy. */
+  /** Aborts all running copies. */
   @Override
   public void close() {
     ThreadPools.close(threads);

@@ -1,4 +1,4 @@
-/** Copies of this node's store for those who back it up, and when that was last done. */
+/** Creates store copies for backups, and records the last backup. */
 @NullMarked
 package io.varve.node.backup;
 

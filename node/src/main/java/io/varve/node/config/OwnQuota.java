@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The quota that one log has in place of the configured one: the newest event under the log's name
- * in {@link OwnSource#LIMITS}. 0 = no limit; empty = as configured.
+ * A per-log override of the configured quota: the newest event with the log's name as key in {@link
+ * OwnSource#LIMITS}. 0 = no limit; empty = as configured.
  */
 public record OwnQuota(OptionalLong appendsPerSecond, OptionalLong bytes) {
   public static final OwnQuota NONE = new OwnQuota(OptionalLong.empty(), OptionalLong.empty());
@@ -28,12 +28,12 @@ public record OwnQuota(OptionalLong appendsPerSecond, OptionalLong bytes) {
   private static final SystemRecords<OwnQuota> QUOTAS =
       new SystemRecords<>(OwnSource.LIMITS.source(), OnMalformed.SKIP, OwnQuota::decode);
 
-  /** That of a log, as the default log has it. */
+  /** Reads a log's override from the default log. */
   public static OwnQuota of(String log, LogReader defaultLog) {
     return QUOTAS.get(defaultLog, log).orElse(NONE);
   }
 
-  /** Reads an event's data. What is no limit counts as not set: the leader must go on. */
+  /** Parses an event's payload. Invalid values count as unset, so they cannot stop the leader. */
   public static OwnQuota parse(String json) {
     return QUOTAS.decode(TYPE, "", ByteString.copyFromUtf8(json)).orElse(NONE);
   }
@@ -49,7 +49,7 @@ public record OwnQuota(OptionalLong appendsPerSecond, OptionalLong bytes) {
         : OptionalLong.empty();
   }
 
-  /** The event's data. */
+  /** Returns the event's JSON payload. */
   public String json() {
     ObjectNode fields = RecordJson.object();
     appendsPerSecond.ifPresent(value -> fields.put(APPENDS, value));

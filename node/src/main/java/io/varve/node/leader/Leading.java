@@ -24,7 +24,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The steps of a change that the leader makes beside appends. Thread-safe; blocks its caller. */
+/**
+ * Checks and replicates the leader's changes outside the append pipeline. Thread-safe; blocks its
+ * caller.
+ */
 public final class Leading {
   private static final long PATIENCE_SECONDS = 5;
 
@@ -57,7 +60,9 @@ public final class Leading {
     return raft.leads() && raft.holdsBack().isEmpty();
   }
 
-  /** What is read afterwards is as new as anything that was acknowledged. */
+  /**
+   * Throws UNAVAILABLE unless this node leads and may write, then {@linkplain #catchUp catches up}.
+   */
   public void requireLead() {
     Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of("this node does not lead");
     if (why.isPresent()) {
@@ -66,7 +71,7 @@ public final class Leading {
     catchUp();
   }
 
-  /** The same on any node. */
+  /** Waits until local reads see all acknowledged writes. Works on any node. */
   public void catchUp() {
     await(raft.readBarrier());
   }
@@ -82,7 +87,7 @@ public final class Leading {
     }
   }
 
-  /** Refuses what takes room while no majority has any. */
+  /** Throws STORAGE_FULL unless a majority has disk space. */
   public void requireRoom() {
     raft.full()
         .ifPresent(
@@ -91,17 +96,17 @@ public final class Leading {
             });
   }
 
-  /** The log of a name; LOG_NOT_FOUND if there is none. */
+  /** Looks up a log, or throws LOG_NOT_FOUND. */
   public LogReader log(String name) {
     return readable(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
   }
 
-  /** The log of a name, if there is one that callers may name. */
+  /** Looks up a log, excluding system logs. */
   public Optional<LogReader> readable(String name) {
     return find(name, defaultLog, logs).filter(any -> !LogNames.isOwn(name));
   }
 
-  /** The log of a name, Varve's own included. */
+  /** Looks up a log, including system logs. */
   public static Optional<LogReader> find(String name, LogReader defaultLog, Logs logs) {
     return LogNames.isDefault(name)
         ? Optional.of(defaultLog)
@@ -116,16 +121,14 @@ public final class Leading {
     return replicate(command, FormatLevel.LOGS);
   }
 
-  /** The same for a command of another level, which must be active. */
+  /** Replicates a command of the given format level, which must be active. */
   public List<Outcome> replicate(Command.Builder command, FormatLevel level) {
     // A command of an inactive level would halt every node.
     requireLevel(level);
     return await(raft.replicate(command.setFormat(level.number()).build()));
   }
 
-  /**
-   * Tells the followers what is committed, which their reads would otherwise wait a heartbeat for.
-   */
+  /** Sends the commit index to followers, so that their reads need not wait for a heartbeat. */
   public void announceCommit() {
     raft.announceCommit();
   }
@@ -136,8 +139,8 @@ public final class Leading {
   }
 
   /**
-   * Appends a system record if its source still has a version. That fences an earlier change which
-   * timed out, but may still land.
+   * Appends a system record if its source is still at {@code version}. This fences an earlier
+   * change that timed out but may still land.
    */
   public void append(SystemRecords<?> source, long version, NewEvent event) {
     if (!(replicate(Stamps.append(source.fenced(version, List.of(event)), now())).get(0)

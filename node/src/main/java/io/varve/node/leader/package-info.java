@@ -1,4 +1,4 @@
-/** What the leader needs to change the cluster outside the append pipeline. */
+/** Support for the leader's changes outside the append pipeline. */
 @NullMarked
 package io.varve.node.leader;
 

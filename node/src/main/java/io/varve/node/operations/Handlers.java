@@ -27,7 +27,7 @@ public record Handlers(
     SchemaChanges schemas,
     SchemaTrials schemaTrials) {
 
-  /** Creates the handlers that need only these parts. */
+  /** Creates the handlers from the node's components. */
   public static Handlers of(
       Leading leader,
       ClusterAdministration cluster,

@@ -62,7 +62,7 @@ public final class Rpc<Q, A> {
 
   Rpc() {}
 
-  /** Adds a check of the token. They run in order; a row without any is for administrators. */
+  /** Adds a permission check. Checks run in order; a row without any is for administrators. */
   Rpc<Q, A> permit(BiFunction<Grant, Q, Optional<Error>> check) {
     permissions.add(check);
     return this;
@@ -141,14 +141,14 @@ public final class Rpc<Q, A> {
     handler = Optional.of(how);
   }
 
-  /** Why a token may not make this request, if it may not. */
+  /** Returns the error if the token does not permit this request. */
   public Optional<Error> checkPermission(Grant grant, Q request) {
     return permissions.isEmpty()
         ? Permissions.right(grant, Right.ADMINISTER, "")
         : permissions.stream().flatMap(check -> check.apply(grant, request).stream()).findFirst();
   }
 
-  /** The request as the audit log records it; empty if it does not. */
+  /** Returns the redacted request for the audit log; empty if it is not audited. */
   public Optional<Q> auditRecord(Q request) {
     return audit.filter(any -> !dryRun.test(request)).map(redact -> redact.apply(request));
   }
@@ -173,7 +173,7 @@ public final class Rpc<Q, A> {
     return route;
   }
 
-  /** False if its service class implements it. */
+  /** False if the RPC is implemented in its service class. */
   public boolean hasHandler() {
     return handler.isPresent();
   }

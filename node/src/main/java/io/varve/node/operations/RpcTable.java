@@ -32,7 +32,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** The policy of every RPC. A node does not start if one has no row. */
+/** The policy of every RPC. A node does not start if an RPC has no row. */
 public final class RpcTable {
 
   private static final Map<String, Rpc<?, ?>> ROWS = new HashMap<>();
@@ -93,7 +93,7 @@ public final class RpcTable {
   }
 
   private static void members() {
-    // Clients find the leader by it.
+    // Open to every token, because clients use it to discover the leader.
     row(ClusterServiceGrpc.getDescribeMethod())
         .anyToken()
         .run(PRIORITY, (node, r, logs) -> node.cluster().describe(logs));

@@ -33,11 +33,10 @@ import javax.net.ssl.SSLException;
 /**
  * The admin port: {@code /live}, {@code /ready} and {@code /metrics} over HTTP.
  *
- * <p>One thread serves all connections and never waits for any of them, so that slow or silent
- * callers cannot keep a probe from its answer; another one renders metrics. A connection carries
- * one request and lasts for a bounded time. It reads nothing but the request line and changes
- * nothing: it has no secrets. With TLS, metrics take the certificates that the API takes; probes
- * have none, and are answered in the clear too.
+ * <p>One non-blocking thread serves all connections, so slow clients cannot delay a probe; another
+ * renders metrics. A connection carries one request and has a time limit. The server uses only the
+ * request line, changes nothing and exposes no secrets. With TLS, metrics require the same
+ * certificates as the API; probes need none and also work in plaintext.
  */
 public final class AdminServer implements AutoCloseable {
 
@@ -45,7 +44,7 @@ public final class AdminServer implements AutoCloseable {
   private static final int MAX_HEADER_BYTES = 16 << 10;
   private static final int MAX_BODY_BYTES = 1_024;
 
-  /** How many requests for metrics may wait for the one before. */
+  /** The queue limit for metrics requests. */
   private static final int WAITING_SCRAPES = 8;
 
   private final EventLoopGroup group;
@@ -67,9 +66,9 @@ public final class AdminServer implements AutoCloseable {
   /**
    * Starts serving.
    *
-   * @param listen where; the host may be a wildcard, the port 0
-   * @param health what {@code /live} and {@code /ready} ask
-   * @param metrics renders the metrics; may take a while
+   * @param listen the bind address; the host may be a wildcard, the port 0
+   * @param health the source for {@code /live} and {@code /ready}
+   * @param metrics renders the metrics; may be slow
    * @throws UncheckedIOException if the address cannot be bound
    */
   public static AdminServer start(
@@ -135,7 +134,7 @@ public final class AdminServer implements AutoCloseable {
               .channel();
       return new AdminServer(group, listener, connections, renderer);
     } catch (Exception e) {
-      // Netty throws the checked exception of the bind as it is.
+      // Netty rethrows the bind's checked exception undeclared.
       stop(group, renderer);
       throw new UncheckedIOException(
           "the admin port cannot listen on " + listen.text() + ": " + e.getMessage(),
@@ -151,7 +150,6 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  /** The port it listens on. */
   public int port() {
     return ((InetSocketAddress) listener.localAddress()).getPort();
   }

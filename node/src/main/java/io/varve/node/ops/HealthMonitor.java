@@ -33,10 +33,10 @@ public final class HealthMonitor implements AutoCloseable {
   }
 
   /**
-   * Starts to look.
+   * Starts polling.
    *
-   * @param ready whether the node is; cheap and never blocking
-   * @param interval how often to look
+   * @param ready the readiness check; must be cheap and non-blocking
+   * @param interval the polling interval
    */
   public static HealthMonitor start(BooleanSupplier ready, Duration interval) {
     HealthMonitor monitor = new HealthMonitor(ready);
@@ -45,12 +45,11 @@ public final class HealthMonitor implements AutoCloseable {
     return monitor;
   }
 
-  /** The health service. */
   public BindableService service() {
     return health.getHealthService();
   }
 
-  /** NOT_SERVING from now on, whatever the node says. */
+  /** Reports NOT_SERVING permanently. */
   @Override
   public void close() {
     job.stop();

@@ -17,8 +17,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * The process: memory, garbage collection, threads, files, processor time. Named as Prometheus
- * users know them from other JVMs, without a prefix of ours.
+ * Process metrics: memory, garbage collection, threads, files and CPU time. They use the
+ * conventional Prometheus names, without a Varve prefix.
  */
 public final class JvmMetrics {
 
@@ -28,7 +28,6 @@ public final class JvmMetrics {
 
   private JvmMetrics() {}
 
-  /** Adds them. */
   public static void register(Metrics metrics) {
     JvmMetrics jvm = new JvmMetrics();
     jvm.memory(metrics);

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * How many logs there are, and the figures of the largest. However many there are, a scrape shows
- * few and looks at a bounded number: it takes the next of them in turn.
+ * Metrics for the number of logs and for the largest ones. To bound its cost, each scrape examines
+ * only the next page of logs and reports only a few.
  */
 public final class LogMetrics {
   static final int SHOWN = 20;
@@ -30,11 +30,10 @@ public final class LogMetrics {
     this.logs = logs;
   }
 
-  /** Adds them. */
   public static void register(Metrics metrics, Logs logs) {
     LogMetrics of = new LogMetrics(logs);
     metrics.gauge("varve_logs", "The logs beside the default one.", logs::count);
-    // Families are read in the order of their names, so heads are of the logs that this has chosen.
+    // Metric families are read in name order, so sizes() selects the logs before heads() runs.
     metrics.samples(
         "varve_largest_logs_bytes",
         MetricType.GAUGE,
@@ -71,7 +70,7 @@ public final class LogMetrics {
       try {
         samples.add(logs.reader(one.log()).head(), "log", one.log().name());
       } catch (LogDroppedException e) {
-        // Since its size was taken.
+        // The log was dropped after its size was read.
       }
     }
     return samples;

@@ -6,19 +6,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * How a node is, from before its start to after its stop. Answers never block: they are given to
- * probes whose patience is short. Thread-safe.
+ * A node's liveness and readiness, including during start-up and shutdown. Never blocks, because
+ * probes have short timeouts. Thread-safe.
  */
 public final class NodeHealth {
 
-  /** What is asked once the node serves its API. */
+  /** The health checks of the current lifecycle phase. */
   private record Serving(
       BooleanSupplier alive,
       Supplier<Optional<String>> notReady,
       Supplier<Optional<String>> aside,
       Supplier<List<String>> remarks) {
 
-    /** One that can only say why it is not ready. */
+    /** Returns a state that is live but not ready. */
     static Serving not(String why) {
       return new Serving(() -> true, () -> Optional.of(why), Optional::empty, List::of);
     }
@@ -29,16 +29,16 @@ public final class NodeHealth {
 
   private volatile Serving state = STARTING;
 
-  /** A node that starts. */
+  /** Begins in the starting state. */
   public NodeHealth() {}
 
   /**
-   * The node serves its API from now on.
+   * Marks the node as serving its API.
    *
-   * @param alive whether its parts still run; false = only a restart helps
-   * @param notReady why it is of no use at the moment; empty = it is
-   * @param aside why it takes part in nothing until its disk works again; empty = it does
-   * @param remarks what its operators should see to though it is of use
+   * @param alive whether its components run; false = it needs a restart
+   * @param notReady why it is not ready; empty = ready
+   * @param aside why it is out of the cluster until its disk recovers; empty = it participates
+   * @param remarks warnings for operators that do not affect readiness
    */
   public void serves(
       BooleanSupplier alive,
@@ -48,12 +48,12 @@ public final class NodeHealth {
     state = new Serving(alive, notReady, aside, remarks);
   }
 
-  /** The node stops. */
+  /** Marks the node as shutting down. */
   public void stops() {
     state = STOPPING;
   }
 
-  /** Why the node is past helping but by a restart; empty = it lives. */
+  /** Returns why the node needs a restart; empty = live. */
   public Optional<String> notLive() {
     try {
       return state.alive().getAsBoolean()
@@ -65,19 +65,19 @@ public final class NodeHealth {
   }
 
   /**
-   * Why a node that lives takes part in nothing: it waits for its disk, which a restart does not
-   * mend. Empty = it does not wait.
+   * Returns why a live node is out of the cluster until its disk recovers, which a restart would
+   * not fix; empty = it is not waiting.
    */
   public Optional<String> aside() {
     return state.aside().get();
   }
 
-  /** What the operators of a node should see to though it is of use. */
+  /** Returns warnings for operators that do not affect readiness. */
   public List<String> remarks() {
     return state.remarks().get();
   }
 
-  /** Why the node should not be sent anything; empty = it is ready. */
+  /** Returns why the node should receive no traffic; empty = ready. */
   public Optional<String> notReady() {
     try {
       return state.notReady().get().or(this::notLive);

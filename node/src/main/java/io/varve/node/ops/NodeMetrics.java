@@ -5,12 +5,11 @@ import io.varve.node.security.NodeTls;
 import io.varve.tls.Expiry;
 import java.util.Optional;
 
-/** Who the node is, and whether it is well. */
+/** Metrics for the node's identity, certificates and health. */
 public final class NodeMetrics {
 
   private NodeMetrics() {}
 
-  /** Adds them. */
   public static void register(
       Metrics metrics, String nodeId, String version, NodeHealth health, Optional<NodeTls> tls) {
     metrics.gauge(

@@ -18,11 +18,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes one line to the log for each change that an operator would ask about: whom the node
- * follows, whether it is ready or why not, and which members do not answer.
+ * Logs changes of the leader, of readiness, and of the reachability of members.
  *
- * <p>It looks again and again, and tells only what two looks in a row agree on: what comes and goes
- * within one election is of no interest.
+ * <p>A change is logged only when two consecutive polls agree, which hides transient states during
+ * an election.
  */
 public final class StatusLog implements AutoCloseable {
 
@@ -31,15 +30,15 @@ public final class StatusLog implements AutoCloseable {
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
   /**
-   * While a node is not ready, another reason is told this long after the last one at the earliest,
-   * and the first one this long after the start: an ordinary start is over by then.
+   * The minimum interval between logged not-ready reasons. It also delays the first, so that a
+   * normal start-up logs none.
    */
   static final Duration REASONS_APART = Duration.ofSeconds(5);
 
-  /** How many reasons are told until the node is ready again: some come in turn for ever. */
+  /** Limits the reasons logged until the node is ready again, as some alternate indefinitely. */
   static final int MAX_REASONS = 32;
 
-  /** A member that does not answer for so long is told of; sooner, it may only be busy. */
+  /** A member is reported after being unresponsive for this long; before, it may just be busy. */
   static final Duration ABSENT_AFTER = Duration.ofSeconds(5);
 
   private final String nodeId;
@@ -49,7 +48,7 @@ public final class StatusLog implements AutoCloseable {
   private volatile Supplier<Optional<Standing>> standing = Optional::empty;
   private volatile Supplier<Map<String, String>> absent = Map::of;
 
-  // Confined to whoever looks.
+  // Confined to the polling thread.
   private Optional<Standing> seenStanding = Optional.empty();
   private Optional<Standing> toldStanding = Optional.empty();
   private boolean seenReady;
@@ -68,9 +67,9 @@ public final class StatusLog implements AutoCloseable {
   }
 
   /**
-   * Starts to look.
+   * Starts polling.
    *
-   * @param notReady why the node is not ready; empty = it is. Never blocks
+   * @param notReady why the node is not ready; empty = ready. Must not block
    */
   public static StatusLog start(String nodeId, Supplier<Optional<String>> notReady) {
     StatusLog log = new StatusLog(nodeId, notReady, System::nanoTime);
@@ -79,10 +78,10 @@ public final class StatusLog implements AutoCloseable {
   }
 
   /**
-   * Tells from now on also how the cluster is. Neither supplier may block.
+   * Starts logging the cluster's state too. Neither supplier may block.
    *
-   * @param ownStanding this node's part in it; empty = none yet
-   * @param absentMembers by id, why a member does not answer, for people
+   * @param ownStanding this node's role, leader and term; empty = none yet
+   * @param absentMembers a message for each unresponsive member, by id
    */
   public void follow(
       Supplier<Optional<Standing>> ownStanding, Supplier<Map<String, String>> absentMembers) {
@@ -90,19 +89,19 @@ public final class StatusLog implements AutoCloseable {
     absent = absentMembers;
   }
 
-  /** Looks once. */
+  /** Polls once. */
   void look() {
     try {
       lookAtStanding(standing.get());
       lookAtReadiness(notReady.get());
       lookAtMembers(absent.get());
     } catch (RuntimeException e) {
-      // A part that closes just now.
+      // A component is closing.
       LOG.debug("{} cannot tell how it is", nodeId, e);
     }
   }
 
-  /** Without a leader the node is not ready, and that is what is told. */
+  /** Logs role and leader changes. A missing leader is logged as a readiness change instead. */
   private void lookAtStanding(Optional<Standing> now) {
     boolean settled = now.equals(seenStanding) && !now.equals(toldStanding);
     seenStanding = now;
@@ -118,7 +117,7 @@ public final class StatusLog implements AutoCloseable {
     }
   }
 
-  /** Who has just ceased to lead still takes itself for the leader it follows. */
+  /** Filters out a leader that has just stepped down and still names itself as the leader. */
   private boolean isTelling(Standing standing) {
     return standing.role() == MemberRole.MEMBER_ROLE_LEADER
         || standing.leader().filter(leader -> !leader.equals(nodeId)).isPresent();
@@ -146,7 +145,7 @@ public final class StatusLog implements AutoCloseable {
       everReady = true;
       toldReasons.clear();
     } else if (!ready && (toldReady || isAnother(reason.get(), now))) {
-      // A node that has yet to become ready is how every start goes.
+      // Not being ready is normal during start-up.
       LOG.atLevel(everReady ? Level.WARN : Level.INFO)
           .addKeyValue("node", nodeId)
           .addKeyValue("reason", reason.get())
@@ -163,7 +162,7 @@ public final class StatusLog implements AutoCloseable {
         && !toldReasons.contains(reason);
   }
 
-  /** While the node is not ready, the reason names them. */
+  /** Warns of unresponsive members only while ready; otherwise the not-ready reason names them. */
   private void lookAtMembers(Map<String, String> missing) {
     long now = nanoTime.getAsLong();
     absentSinceNanos.keySet().retainAll(missing.keySet());
@@ -185,7 +184,7 @@ public final class StatusLog implements AutoCloseable {
     }
   }
 
-  /** Tells nothing more: what becomes of a node that stops is no news. */
+  /** Stops polling, so that the expected changes during shutdown are not logged. */
   @Override
   public void close() {
     job.stop();

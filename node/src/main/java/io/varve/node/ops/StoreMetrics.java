@@ -10,10 +10,10 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the store takes and is busy with. */
+/** Metrics for the store's memory, disk usage and background work. */
 public final class StoreMetrics {
 
-  /** One look serves all figures of a scrape. */
+  /** Statistics are cached, so that a scrape reads them once. */
   private static final long FRESH_NANOS = Duration.ofMillis(500).toNanos();
 
   private final LogReader reader;
@@ -24,7 +24,7 @@ public final class StoreMetrics {
     this.reader = reader;
   }
 
-  /** Adds them, and how much room the data directory's file system has. */
+  /** Registers the metrics of the store and of the data directory's file system. */
   public static void register(Metrics metrics, LogReader reader, Path dataDirectory) {
     metrics.gauge(
         "varve_data_free_bytes",

@@ -1,4 +1,4 @@
-/** What operators look at: health, the admin port, and what the metrics say of the process. */
+/** Monitoring: health checks, the admin port, status logging and metrics. */
 @NullMarked
 package io.varve.node.ops;
 

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes what was erased or dropped from all of this node's files. Not thread-safe.
+ * Removes erased and dropped data from all of this node's files. Not thread-safe.
  *
- * <p>Its progress is stored beside the store's tables, so a store that is replaced by another
- * node's copy is purged again.
+ * <p>Progress is stored with the store's tables, so a store that is replaced by another node's
+ * snapshot is purged again.
  */
 final class ErasurePurge {
   private static final Logger LOG = LoggerFactory.getLogger(ErasurePurge.class);

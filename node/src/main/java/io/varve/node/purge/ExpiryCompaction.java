@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frees the disk space of expired events, which RocksDB would only reach under further writes. Not
- * thread-safe.
+ * Frees the disk space of expired events, which RocksDB would compact only after further writes.
+ * Not thread-safe.
  */
 final class ExpiryCompaction {
   private static final long MIN_EXPIRED_BYTES = 8 << 20;
@@ -28,10 +28,10 @@ final class ExpiryCompaction {
    */
   private long pendingBytes;
 
-  /** The part of them that the running compaction covers. */
+  /** The part of {@link #pendingBytes} that the running compaction covers. */
   private long compactingBytes;
 
-  /** The store's counter when it was last added to them. */
+  /** The store's expired-bytes counter when {@link #pendingBytes} last grew. */
   private long countedBytes;
 
   private long compactedNanos;

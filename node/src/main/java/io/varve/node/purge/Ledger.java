@@ -10,7 +10,7 @@ import io.varve.statemachine.LogReader;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What the default log records of erasures, drops and requests to purge. Thread-safe. */
+/** Reads erasures, drops and purge requests from the default log. Thread-safe. */
 final class Ledger {
   private static final ByteString AUTOMATIC = ByteString.copyFromUtf8("{\"automatic\":true}");
 

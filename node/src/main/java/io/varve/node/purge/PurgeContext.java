@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store and Raft server that the purge thread works on, and its waits, which it reports to the
- * peers. Once either is replaced, a wait throws {@link LogClosedException}.
+ * The store and Raft server that the purge job works on. Its waits are reported to peers, and throw
+ * {@link LogClosedException} once the store or server is replaced.
  */
 final class PurgeContext {
   private static final long POLL_MILLIS = 200;
@@ -75,7 +75,7 @@ final class PurgeContext {
     return cluster.disk().state().level() != DiskRoom.Level.ROOM;
   }
 
-  /** Reports the next step, unless the work must end. */
+  /** Reports the next step; throws if the job is stopped or this context is outdated. */
   void step(String state) {
     pause(state, false, 0);
   }
@@ -86,7 +86,10 @@ final class PurgeContext {
     }
   }
 
-  /** Snapshots pin replaced tables: leaves only one, newer than now and than {@code index}. */
+  /**
+   * Replaces all snapshots, which pin obsolete tables, with one after the applied index and {@code
+   * index}.
+   */
   void replaceSnapshots(long index) {
     long after = Math.max(index, core.appliedIndex());
     while (raft.snapshotIndex() <= after) {
@@ -115,7 +118,7 @@ final class PurgeContext {
     return opened;
   }
 
-  /** Ends a running compaction. From any thread. */
+  /** Cancels a running compaction. Callable from any thread. */
   void cancel() {
     Rewriting running = rewriting;
     if (running != null) {

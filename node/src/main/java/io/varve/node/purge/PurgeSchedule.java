@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** Decides when a purge is requested, and when it is this member's turn. Thread-safe. */
 final class PurgeSchedule {
-  /** Erasures are gathered for so long, as each purge rewrites whole tables. */
+  /** Erasures are batched for this long, because each purge rewrites whole tables. */
   private static final Duration DELAY = Duration.ofHours(12);
 
   /** All turns start within this time, so a member that cannot finish only delays the others. */

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says whose files may still have what was erased, on the leader. Thread-safe; blocks its caller.
+ * Reports, on the leader, which members may still hold erased data. Thread-safe; blocks its caller.
  */
 public final class PurgeStatus {
   private final ClusterNode cluster;

@@ -11,17 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Which tables may have what some records name. Not thread-safe. */
+/** Collects the table ranges that may hold the data of erasure records. Not thread-safe. */
 final class Targets {
   /** Positions closer than this are likely to share a table. */
   private static final long NEAR = 500_000;
 
   private final Logs logs;
 
-  /**
-   * By the numbers of logs, the stretches of {@link #NEAR} positions, each with the span that is
-   * meant in it.
-   */
+  /** The span of erased positions, by log number and bucket of {@link #NEAR} positions. */
   private final Map<Integer, Map<Long, Range<Long>>> spans = new TreeMap<>();
 
   private boolean everything;

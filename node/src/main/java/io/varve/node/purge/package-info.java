@@ -1,4 +1,4 @@
-/** Rids a node's files of what was erased, dropped or has expired. */
+/** Removes erased, dropped and expired data from a node's files. */
 @NullMarked
 package io.varve.node.purge;
 

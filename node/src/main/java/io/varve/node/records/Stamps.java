@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/** Gives commands what apply cannot know: the time, and random bytes. Thread-safe. */
+/**
+ * Builds commands with the timestamp and random seed that a deterministic state machine cannot
+ * generate. Thread-safe.
+ */
 public final class Stamps {
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -31,14 +34,14 @@ public final class Stamps {
                 .addAppends(append));
   }
 
-  /** The command for such an append to a named log. */
+  /** The command for an append to a named log that bypasses the pipeline. */
   public static Command.Builder append(String log, Append.Builder append, Instant now) {
     Command.Builder command = append(append, now);
     command.getAppendBatchBuilder().addLogs(log);
     return command;
   }
 
-  /** The command that makes logs. */
+  /** The command that creates logs. */
   public static Command.Builder create(List<String> names, Instant now) {
     return Command.newBuilder()
         .setCreateLogs(
@@ -48,7 +51,7 @@ public final class Stamps {
                 .addAllNames(names));
   }
 
-  /** The command that drops one. */
+  /** The command that drops a log. */
   public static Command.Builder drop(String name, NewEvent record, Instant now) {
     return Command.newBuilder()
         .setDropLog(DropLog.newBuilder().setName(name).setStamped(at(now).setRecord(record)));

@@ -124,8 +124,8 @@ public final class SystemRecords<T> {
   }
 
   /**
-   * Follows the source: the supplier returns a view of all current records, which it rebuilds when
-   * the version has risen. It never goes back, although a store that is being refilled does.
+   * Returns a supplier of a cached view of all current records, rebuilt when the source's version
+   * increases. The view never regresses, even while the store is being refilled.
    */
   public <V> Supplier<V> follow(LogReader log, Function<Stream<T>, V> build) {
     return new Supplier<>() {
@@ -149,9 +149,7 @@ public final class SystemRecords<T> {
     return NewEvent.newBuilder().setSource(source).setType(type);
   }
 
-  /**
-   * An append that lands only if the source still has the version on which the writer has decided.
-   */
+  /** Builds an append that lands only if the source is still at {@code version}. */
   public Append.Builder fenced(long version, List<NewEvent> events) {
     Append.Builder append = Append.newBuilder().addAllEvents(events);
     append.addConditionsBuilder().getExpectedVersionBuilder().setSource(source).setExactly(version);

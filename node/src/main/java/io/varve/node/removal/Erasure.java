@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Erases, on the leader. Thread-safe; blocks its caller. */
+/** Handles erase requests on the leader. Thread-safe; blocks its caller. */
 public final class Erasure {
   private static final int MOST_REASON_BYTES = 1_000;
   private static final int MOST_NAME_BYTES = 1_000;

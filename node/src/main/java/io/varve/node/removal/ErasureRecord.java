@@ -21,18 +21,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An event of {@link OwnSource#ERASURES}: what a purge must reach, and a restore must repeat. It
- * names no source, as readers of the default log may not know those of another.
+ * An event in {@link OwnSource#ERASURES}: the data that a purge must remove and a restore must
+ * erase again. It has no source names, which readers of the default log must not learn for other
+ * logs.
  *
- * @param dropped whether the whole log is gone
- * @param events when each erased position was recorded: after a restore, another event may have it
- * @param sources by the {@linkplain #digest digest} of a source, up to which position its events
- *     are meant, which had expired
- * @param recordedUpTo no event that was recorded later is meant by {@code sources}
- * @param origins the buffers that sent erased events, each with the highest erased number as its
- *     first, and all erased numbers as its voids
- * @param repeatReason the reason of an erasure that may have matched expired events which it could
- *     not identify; else empty
+ * @param dropped whether the whole log was dropped
+ * @param events the recorded time of each erased position, since a restore may reuse positions
+ * @param sources by source {@linkplain #digest digest}, the position up to which the erasure covers
+ *     already expired events
+ * @param recordedUpTo {@code sources} covers no event recorded after this time
+ * @param origins the buffers that sent erased events; the first sequence is the highest erased
+ *     number, and the voids are all erased numbers
+ * @param repeatReason the erasure's reason if it may have matched expired events that it could not
+ *     identify; otherwise empty
  */
 public record ErasureRecord(
     String log,
@@ -60,7 +61,7 @@ public record ErasureRecord(
     return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "").event();
   }
 
-  /** Reads one; empty if it is of somebody who wrote to the source before it was the cluster's. */
+  /** Decodes a record; empty for an event that a client wrote before the source was reserved. */
   public static Optional<ErasureRecord> parse(String type, ByteString data) {
     return ALL.decode(type, "", data);
   }
@@ -92,7 +93,7 @@ public record ErasureRecord(
             json.path("repeatReason").asText()));
   }
 
-  /** Records of 0.3 have only the highest number. */
+  /** Records written by version 0.3 have only the highest sequence number. */
   private static Origin origin(JsonNode json) {
     Origin.Builder origin =
         Origin.newBuilder()
@@ -103,7 +104,7 @@ public record ErasureRecord(
     return (json.has(3) ? origin : origin.addVoids(origin.getFirstSequence())).build();
   }
 
-  /** Whether it also means expired events, whose deleted rows may be in any table. */
+  /** Whether the erasure covers expired events, whose deleted rows may be in any table. */
   public boolean coversExpired() {
     return !sources.isEmpty() || !repeatReason.isEmpty();
   }

@@ -33,18 +33,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/**
- * Repeats erasures and drops in a store that was taken from a backup, before anybody reads it. Not
- * thread-safe.
- */
+/** Replays erasures and drops in a restored store before it is served. Not thread-safe. */
 public final class ErasureReplay {
   private static final String REASON = "repeated after a restore";
   private static final int PAGE = 1_000;
 
-  /**
-   * Records name sources by digests, so finding them takes a scan of all names. One scan serves so
-   * many.
-   */
+  /** Resolving digests requires a scan of all source names, so they are batched up to this size. */
   private static final int SOURCES_PER_SCAN = 50_000;
 
   /** An erasure that may have matched expired events, which the operator must repeat. */
@@ -62,7 +56,7 @@ public final class ErasureReplay {
 
   private long erased;
 
-  /** In a store that no Raft group writes to; each step takes the next index of its term. */
+  /** Requires a store that Raft is not writing to: each command uses the next index of its term. */
   public ErasureReplay(StoreCore core) {
     this.core = core;
   }
@@ -81,7 +75,9 @@ public final class ErasureReplay {
     return toRepeat.stream().filter(erasure -> !dropped.contains(erasure.log())).toList();
   }
 
-  /** Gives new notices to the stubs between two positions whose notices came after the second. */
+  /**
+   * Writes new notices for the stubs from {@code first} to {@code cut} whose notices were cut off.
+   */
   public void replaceCutNotices(String name, long first, long cut) {
     LogReader log = find(name).orElseThrow();
     for (long from = first; from <= cut; ) {
@@ -102,10 +98,10 @@ public final class ErasureReplay {
   }
 
   /**
-   * Does what an event records, and appends it; nothing if it is no {@link ErasureRecord}. Call
-   * {@link #finish} after the last one.
+   * Replays and appends an {@link ErasureRecord}; ignores other events. Call {@link #finish} after
+   * the last one.
    *
-   * @param spared the logs that stay, though they were dropped
+   * @param spared the dropped logs to keep
    */
   public void repeat(NewEvent event, Predicate<String> spared) {
     Optional<ErasureRecord> parsed = ErasureRecord.parse(event.getType(), event.getData());
@@ -119,10 +115,10 @@ public final class ErasureReplay {
       log.ifPresent(reader -> erase(record, reader));
       append(event);
     } else if (spared.test(record.log())) {
-      // So that a restore of a later backup takes the drop for done.
+      // Record the drop, so that restoring a later backup does not replay it.
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
     } else {
-      // One that the backup lacks is made, so that its name stays taken.
+      // Create the log if the backup lacks it, so that its name stays reserved.
       apply(Stamps.create(List.of(record.log()), Instant.now()));
       apply(Stamps.drop(record.log(), event, Instant.now()));
       log.ifPresent(any -> dropped.add(record.log()));
@@ -160,7 +156,7 @@ public final class ErasureReplay {
   public void finish() {
     eraseWholeSources();
     erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
-    // Of all records: a restore to a time may have cut the voids of an earlier restore.
+    // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
     ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
   }
 

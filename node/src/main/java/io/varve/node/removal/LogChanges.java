@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Makes and drops logs, on the leader. Thread-safe; blocks its caller. */
+/** Creates and drops logs on the leader. Thread-safe; blocks its caller. */
 public final class LogChanges {
   private static final int MOST_AT_A_TIME = 1_000;
 
@@ -26,9 +26,9 @@ public final class LogChanges {
   private final Consumer<String> dropped;
 
   /**
-   * Changes nothing yet.
+   * Creates the handler.
    *
-   * @param dropped told the name of a log after each call that drops it; may block
+   * @param dropped called with the log's name after each drop request; may block
    */
   public LogChanges(Leading leader, Consumer<String> dropped) {
     this.dropped = dropped;
@@ -36,7 +36,7 @@ public final class LogChanges {
     this.logs = leader.logs();
   }
 
-  /** Refuses names that no log can be given. */
+  /** Validates the names and their number. */
   public static void check(CreateLogsRequest request) {
     if (request.getNamesCount() < 1 || request.getNamesCount() > MOST_AT_A_TIME) {
       throw Fields.invalid(
@@ -84,7 +84,7 @@ public final class LogChanges {
     return CreateLogsResponse.newBuilder().addAllCreated(missing).build();
   }
 
-  /** The log of a name, which must not have been dropped. */
+  /** Looks up a log; throws if it was dropped. */
   private Optional<LogEntry> alive(String name) {
     Optional<LogEntry> log = logs.find(name);
     if (log.filter(LogEntry::dropped).isPresent()) {

@@ -77,7 +77,7 @@ public final class RuleChanges {
     }
   }
 
-  /** On any node. */
+  /** Lists a log's rules, on any node. */
   public ListRulesResponse list(ListRulesRequest request) {
     leader.catchUp();
     LogReader unused = leader.log(request.getLog());
@@ -86,7 +86,7 @@ public final class RuleChanges {
         .build();
   }
 
-  /** Counts for a dry run, on any node, for as long as the caller waits. */
+  /** Counts the events that would expire. Runs on any node, until done or cancelled. */
   private SetRuleResponse dryRun(SetRuleRequest request) {
     leader.catchUp();
 
@@ -101,7 +101,7 @@ public final class RuleChanges {
         .build();
   }
 
-  /** On the leader; a dry run on any node. */
+  /** Sets or removes a rule. Requires the leader, except for a dry run. */
   public SetRuleResponse set(SetRuleRequest request) {
     if (request.getDryRun()) {
       return dryRun(request);
@@ -138,7 +138,7 @@ public final class RuleChanges {
     return rules;
   }
 
-  /** On the leader; a dry run on any node. */
+  /** Trims a source. Requires the leader, except for a dry run. */
   public TrimResponse trim(TrimRequest request) {
     if (request.getDryRun()) {
       leader.catchUp();

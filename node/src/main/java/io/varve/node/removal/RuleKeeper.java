@@ -30,27 +30,25 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Follows the rules of all logs, round after round, while this node leads. Has a thread of its own.
- */
+/** The background job that enforces the retention rules of all logs while this node leads. */
 public final class RuleKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RuleKeeper.class);
 
   private static final Duration LEAST_PAUSE = Duration.ofSeconds(2);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
 
-  /** Looking at what stays takes no more than this part of the time. */
+  /** The pause after a round is this multiple of the time spent scanning retained events. */
   private static final int LOOKING_SHARE = 20;
 
-  /** About what finding an event costs that does expire. */
+  /** The estimated time to find one expired event. */
   private static final Duration FINDING = Duration.ofNanos(20_000);
 
-  /** While others append, it rests so many times as long as it has worked. */
+  /** During concurrent appends, the job sleeps for this multiple of its working time. */
   private static final int REST_BESIDE_APPENDS = 4;
 
   private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** The round cannot go on: the rules have changed, or the leader. */
+  /** Aborts a round, for example because the rules or the leader have changed. */
   private static final class Outdated extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -62,10 +60,10 @@ public final class RuleKeeper implements AutoCloseable {
 
   private final Job job;
 
-  /** Since when, on the nanoTime scale, no round has come to its end; empty = none is due. */
+  /** The nanoTime since which no round has completed; empty = no round is pending. */
   private volatile OptionalLong behindSince = OptionalLong.empty();
 
-  // The thread's own.
+  // Confined to the job's thread.
   private long rulesVersion;
   private long dueNanos;
   private long stintBegan;
@@ -94,10 +92,10 @@ public final class RuleKeeper implements AutoCloseable {
   }
 
   /**
-   * Begins.
+   * Starts the job.
    *
-   * @param groupRules those of the log in which groups are kept
-   * @param agreedTime a time that the clocks of a majority have reached; empty = too few have told
+   * @param groupRules the rules of the system log that stores groups
+   * @param agreedTime a time that a majority's clocks have reached; empty = too few have reported
    */
   public static RuleKeeper start(
       Leading leader,
@@ -125,7 +123,7 @@ public final class RuleKeeper implements AutoCloseable {
     }
   }
 
-  /** Returns how long to wait for the next. */
+  /** Runs a round and returns the delay until the next. */
   private Duration tryRound() {
     try {
       rulesVersion = RuleLog.RULES.version(leader.defaultLog());
@@ -145,7 +143,7 @@ public final class RuleKeeper implements AutoCloseable {
     return LEAST_PAUSE;
   }
 
-  /** Returns how long it has looked at what stays. */
+  /** Returns the time spent scanning retained events. */
   private Duration round(Instant now) {
     stintBegan = job.nanoTime();
     seenIndex = leader.defaultLog().appliedIndex();
@@ -162,7 +160,7 @@ public final class RuleKeeper implements AutoCloseable {
               follow(rules.getKey(), new ExpiryPass(log.get(), rules.getValue(), now, this::rest));
         }
       } catch (LogDroppedException e) {
-        // Nothing of it is left to expire.
+        // A dropped log has nothing to expire.
       }
     }
     return Duration.ofNanos(workedNanos - applyingNanos)

@@ -21,10 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The rules of all logs as they stand in {@link OwnSource#RULES}, keyed by a log's name, a blank,
- * and a prefix.
- */
+/** The rules of all logs, stored in {@link OwnSource#RULES} under the key "LOG PREFIX". */
 final class RuleLog {
   /** Each rule with the name of its log. */
   static final SystemRecords<Map.Entry<String, Rule>> RULES =

@@ -1,4 +1,4 @@
-/** Erases events and lets them expire: what the leader does for that, and what it records. */
+/** Erasure, retention, and the creation and dropping of logs, with their system records. */
 @NullMarked
 package io.varve.node.removal;
 

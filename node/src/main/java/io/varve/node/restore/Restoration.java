@@ -48,18 +48,18 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Founds a new cluster on a copy of another one's store: everything is there, under a new log
- * identity. At first one node has it and votes; the others join it with empty disks.
+ * Founds a new cluster from a copy of another cluster's store, under a new log identity. The
+ * restored node is initially the only voter; the others join with empty disks.
  *
- * <p>The node's directory is as if its Raft log had begun with the restore and a snapshot had been
- * taken at once, so that whoever joins is given that snapshot.
+ * <p>The data directory gets a Raft log that starts at the restore and an immediate snapshot, which
+ * joining nodes receive.
  */
 public final class Restoration {
 
-  /** In which the new group's Raft log begins. */
+  /** The first term of the new Raft log. */
   private static final long TERM = 1;
 
-  /** File systems put it into the root of each volume. */
+  /** Entries that file systems create in the root of a volume. */
   private static final Set<String> NOT_OURS = Set.of("lost+found");
 
   private final ClusterConfig config;
@@ -78,8 +78,8 @@ public final class Restoration {
     /**
      * Writes the store's files.
      *
-     * @param directory where to; it exists, and may hold what an unfinished restore left
-     * @throws IOException if they cannot be read or written
+     * @param directory the existing target, which may hold files of an unfinished restore
+     * @throws IOException if reading or writing fails
      */
     void into(Path directory) throws IOException;
   }
@@ -87,22 +87,22 @@ public final class Restoration {
   /** The revocations, erasures and drops that are stored beside the backups. */
   @FunctionalInterface
   public interface LaterRecords {
-    /** Reads those that the default log lacks if it is restored up to a position. */
+    /** Reads the records that the default log lacks when restored up to {@code position}. */
     void read(long position, Consumer<RecordedEvent> action) throws IOException;
   }
 
   /**
-   * What was restored.
+   * The result of a restore.
    *
    * @param clusterId the new cluster's id
    * @param logIdentity the log's new identity
-   * @param logs what was taken over of each log, by name
-   * @param appendIdsAfter the append ids of events at or below this position are not known any more
-   * @param head the newest position now: the restore itself stands in the log
-   * @param revokedAgain how many revocations from after the restored state were repeated
-   * @param members ids of the nodes that belong to the cluster
-   * @param erasedAgain how many events were erased that the restored state had
-   * @param droppedAgain the logs that were dropped that it had
+   * @param logs the restored part of each log, by name
+   * @param appendIdsAfter append ids at or below this position are no longer known
+   * @param head the new head, including the restore's own records
+   * @param revokedAgain the number of later revocations that were replayed
+   * @param members the ids of the cluster's members
+   * @param erasedAgain the number of restored events that were erased again
+   * @param droppedAgain the restored logs that were dropped again
    * @param toRepeat the erasures that only the operator can repeat
    */
   public record Result(
@@ -117,21 +117,20 @@ public final class Restoration {
       List<String> droppedAgain,
       List<ErasureReplay.ToRepeat> toRepeat) {
 
-    /** What was taken over of the default log. */
+    /** Returns the restored part of the default log. */
     public TakenOver taken() {
       return logs.get(LogNames.DEFAULT);
     }
   }
 
   /**
-   * Restores into this node's empty data directory. After a refusal nothing of it stays. After a
-   * kill, or a failure to read or write, what was copied stays for the next run.
+   * Restores into this node's empty data directory. A rejected restore leaves nothing behind. After
+   * a kill or an I/O error, copied files are kept for the next run.
    *
-   * @param config the node's, which must not run
-   * @param revocations what is repeated in the restored state
-   * @param spared the logs whose drops are not repeated
-   * @throws RestoreException if the directory is not empty, or the copy does not have what is asked
-   *     for
+   * @param config the configuration of the node, which must be stopped
+   * @param revocations the records to replay on the restored state
+   * @param spared the logs whose drops are not replayed
+   * @throws RestoreException if the directory is not empty, or the copy lacks the requested data
    */
   public static Result run(
       ClusterConfig config,
@@ -176,7 +175,7 @@ public final class Restoration {
     }
   }
 
-  /** Whether a restore was killed here: what there is belongs to no cluster. */
+  /** Whether the directory holds an interrupted restore, which belongs to no cluster. */
   public static boolean isUnfinished(ClusterConfig config) {
     return Files.exists(config.restoringFile()) && !Files.exists(config.identityFile());
   }
@@ -255,7 +254,7 @@ public final class Restoration {
         record -> replay.repeat(repeated(record), spared::contains));
     replay.finish();
     RestoredGroups.forgetDropped(core, replay::apply);
-    // Also without those: the backup's node may not have purged its files yet.
+    // Even if nothing was replayed: the backed-up node may not have purged its files yet.
     if (core.reader().version(OwnSource.ERASURES.source()) > 0) {
       try (Rewriting files = core.rewriting()) {
         files.everything();
@@ -276,7 +275,7 @@ public final class Restoration {
     snapshots.publish(TERM, index);
   }
 
-  /** An event from beside the backups, as a restored log gets it. */
+  /** Converts a record stored with the backups to an event for the restored log. */
   public static NewEvent repeated(RecordedEvent event) {
     return NewEvent.newBuilder()
         .setSource(event.getSource())
@@ -297,7 +296,7 @@ public final class Restoration {
         Math.min(log.position(), log.idsForgottenUpTo()));
   }
 
-  /** The new cluster's first entry, which notes the restore in each log. */
+  /** Applies the new cluster's first entry, which records the restore in each log. */
   private void note(StoreCore core, Map<String, TakenOver> logs, List<NewEvent> revocations) {
     Append.Builder append =
         Append.newBuilder()
@@ -322,7 +321,7 @@ public final class Restoration {
     }
   }
 
-  /** Where the log says who belongs to the cluster, it says so of the new one. */
+  /** Replaces the stored membership, if any, with that of the new cluster. */
   private void membership(Roster before, Append.Builder append) {
     if (before.getVersion() == 0) {
       return;

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The restores that a log has behind it, as they stand in the source {@link OwnSource#RESTORES}: an
- * event when one begins the log anew, and one when a majority of the new members has it.
+ * A log's restore history in {@link OwnSource#RESTORES}: one event for each restore, and one when a
+ * majority of the new members has the restored log.
  */
 public final class RestoreLog {
 
@@ -33,15 +33,15 @@ public final class RestoreLog {
   private RestoreLog() {}
 
   /**
-   * Where a log went on under another identity.
+   * A restore, at which the log's identity changed.
    *
-   * @param logIdentity what its identity was before
-   * @param lastPosition the newest position taken over; the old log may have had more
-   * @param appendIdsAfter the append ids of events at or below this position are not known any more
+   * @param logIdentity the previous identity
+   * @param lastPosition the last restored position; the old log may have had more
+   * @param appendIdsAfter append ids at or below this position are no longer known
    */
   public record Restored(UUID logIdentity, long lastPosition, long appendIdsAfter) {}
 
-  /** All restores that a node knows of, in order. What others wrote into the source is left out. */
+  /** Returns all restores in order, skipping other events in the source. */
   public static List<Restored> read(LogReader reader) {
     List<Restored> restores = new ArrayList<>();
     RESTORES.forEachAfter(reader, 0, restores::add);
@@ -65,7 +65,7 @@ public final class RestoreLog {
             data.required("appendIdsAfter").asLong()));
   }
 
-  /** Whether the log was restored and no majority of its members has had it yet. */
+  /** Whether the log was restored but has not yet reached a majority of the members. */
   static boolean isIncomplete(LogReader reader) {
     return RESTORES.last(reader).isPresent();
   }

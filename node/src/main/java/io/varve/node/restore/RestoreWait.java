@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds appends back while a restored log is on too few disks: an acknowledgement means a majority
- * of the members, and at first one of them has the log. Thread-safe.
+ * Blocks appends until a restored log is on a majority of the members, as an acknowledgement
+ * promises. Initially only one member has it. Thread-safe.
  */
 public final class RestoreWait {
 
@@ -22,7 +22,7 @@ public final class RestoreWait {
   private final Members members;
   private final Supplier<Optional<RaftMember>> raft;
 
-  /** Once there is nothing to wait for, there never will be: a further restore is another log. */
+  /** Never reset, because another restore creates a new log. */
   private volatile boolean over;
 
   public RestoreWait(LogReader reader, Members members, Supplier<Optional<RaftMember>> raft) {
@@ -31,7 +31,7 @@ public final class RestoreWait {
     this.raft = raft;
   }
 
-  /** What a restored log waits for, for people; empty = nothing. Never blocks. */
+  /** Returns a message if appends are blocked, otherwise empty. Never blocks. */
   public Optional<String> why() {
     if (isOver()) {
       return Optional.empty();
@@ -56,7 +56,7 @@ public final class RestoreWait {
     }
     try {
       if (reader.logIdentity().isEmpty()) {
-        return true; // No log, nothing to hold back; it may come.
+        return true; // There is no log yet, so the result is not cached.
       }
       over = !RestoreLog.isIncomplete(reader);
       return over;
@@ -65,7 +65,7 @@ public final class RestoreWait {
     }
   }
 
-  /** Looks whether a majority votes, and notes it in the log if this node leads. */
+  /** On the leader, records the restore as complete once a majority of the members are voters. */
   public void look() {
     if (isOver()) {
       return;

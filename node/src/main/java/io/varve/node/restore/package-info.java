@@ -1,4 +1,4 @@
-/** How a backup becomes a new cluster's log, and what that cluster waits for. */
+/** Restores a backup into a new cluster, and blocks appends until a majority has it. */
 @NullMarked
 package io.varve.node.restore;
 

@@ -70,7 +70,7 @@ public final class Job implements AutoCloseable {
   }
 
   /**
-   * Pauses the task, which is the only one that may call this.
+   * Sleeps on the scheduler's clock. Only the job's own task may call this.
    *
    * @throws CancellationException if the job is stopped
    */

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 public record Scheduler(Clock clock) {
 
-  /** Runs in real time. Jobs that time peers, disks or callers use it even in tests. */
+  /** Runs in real time. Jobs with timeouts on peers, disks or callers use it even in tests. */
   public static final Scheduler SYSTEM = new Scheduler(new Clock() {});
 
   /** Monotonic time; by default the system's. */

@@ -12,12 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far a scrub has come, kept on the disk: a pass may take longer than the node runs. Times are
- * milliseconds since the epoch.
+ * The scrub's progress, persisted because a pass may span restarts. Times are epoch milliseconds.
  *
- * @param begunMillis when the pass began that is under way, or the last one; 0 = there was none
- * @param doneMillis files that were last changed before this are done in that pass
- * @param wholeMillis when the last pass ended that saw everything; 0 = none has
+ * @param begunMillis the start of the current or last pass; 0 = none
+ * @param doneMillis that pass has checked all files modified before this time
+ * @param wholeMillis the end of the last complete pass; 0 = none
  */
 record Progress(long begunMillis, long doneMillis, long wholeMillis) {
 
@@ -25,7 +24,7 @@ record Progress(long begunMillis, long doneMillis, long wholeMillis) {
 
   static final Progress NONE = new Progress(0, 0, 0);
 
-  /** Reads it; {@link #NONE} if there is none, or it cannot be understood. */
+  /** Returns {@link #NONE} if the file is missing or unreadable. */
   static Progress load(Path file) {
     Properties values = new Properties();
     try (Reader reader = Files.newBufferedReader(file)) {
@@ -42,9 +41,7 @@ record Progress(long begunMillis, long doneMillis, long wholeMillis) {
     }
   }
 
-  /**
-   * Keeps it; without success on a full disk, which costs no more than reading some files again.
-   */
+  /** Saves the progress. A failure, as on a full disk, only causes some files to be read again. */
   void store(Path file) {
     try {
       FileTrees.write(

@@ -25,29 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads everything on a node's disk again and again, in the background, and compares it with what
- * was written.
+ * Periodically verifies the checksums of a node's data files in the background.
  *
- * <p>A pass goes from the oldest file to the newest. Nothing is ever written to these files, so
- * that the time of the one that was reached says how far the pass has come, also after a restart:
- * however short a node runs, its passes end.
+ * <p>A pass runs from the oldest file to the newest. The files are immutable, so a modification
+ * time serves as the resume point, and passes complete even if the node restarts often.
  */
 public final class Scrub implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
 
-  /** A small store is read in seconds; there is no use in doing so all day. */
+  /** Keeps a small store, which is read in seconds, from being scrubbed continuously. */
   private static final Duration BETWEEN_PASSES = Duration.ofDays(1);
 
-  /**
-   * Damage is reported when it is there at a second look: files are cut before they are deleted.
-   */
+  /** Corruption is rechecked after this delay, because files are truncated before deletion. */
   private static final Duration SECOND_LOOK = Duration.ofSeconds(2);
 
-  /** How long it leaves a disk alone of which not even the files could be listed. */
+  /** The retry delay after a failed pass, for example if the files cannot be listed. */
   private static final Duration AFTER_FAILURE = Duration.ofMinutes(10);
 
-  /** After a kill, what was read in this time is read again. */
+  /** How often progress is saved; work since then is repeated after a crash. */
   private static final long STORE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final List<ScrubTarget> targets;
@@ -57,10 +53,9 @@ public final class Scrub implements AutoCloseable {
   private final AtomicLong damagedFiles = new AtomicLong();
   private volatile Progress progress;
 
-  /** A file of a pass. */
   private record Entry(CheckedFile file, ScrubTarget target, long changedMillis) {}
 
-  /** What two links to one file have in common that should hold the same. */
+  /** Identifies hard links to one file with the same expected content. */
   private record Content(Object fileKey, long bytes, long crc32c) {}
 
   private Scrub(
@@ -77,12 +72,12 @@ public final class Scrub implements AutoCloseable {
   }
 
   /**
-   * Starts to look, or goes on where it was.
+   * Starts or resumes scrubbing.
    *
-   * @param targets what to read
-   * @param bytesPerSecond how fast, at most; 0 = not at all
-   * @param progressFile where to remember how far it has come
-   * @param mayRead whether the node can spare the disk; asked often, must be cheap
+   * @param targets the files to verify
+   * @param bytesPerSecond the maximum read rate; 0 = disabled
+   * @param progressFile where progress is saved
+   * @param mayRead whether disk bandwidth is available; called often, must be cheap
    */
   public static Scrub start(
       List<ScrubTarget> targets,
@@ -97,7 +92,7 @@ public final class Scrub implements AutoCloseable {
     return scrub;
   }
 
-  /** Adds its metrics. */
+  /** Registers the scrub's metrics. */
   public void measure(Metrics metrics) {
     metrics.gauge(
         "varve_scrub_last_pass_time_seconds",
@@ -126,14 +121,14 @@ public final class Scrub implements AutoCloseable {
 
   private Duration untilNextPass() {
     long since = System.currentTimeMillis() - progress.begunMillis();
-    // Clocks are set back, too.
+    // The clock may have been set back.
     return since < 0 || since > BETWEEN_PASSES.toMillis()
         ? Duration.ZERO
         : BETWEEN_PASSES.minusMillis(since);
   }
 
   private void pass() {
-    // First of all: whether the disk can be spared.
+    // Wait until reading is allowed.
     throttle.accept(0);
     Set<Content> sound = new HashSet<>();
     long damagedBefore = damagedFiles.get();
@@ -152,7 +147,7 @@ public final class Scrub implements AutoCloseable {
     LOG.info("Everything on the disk was read again: {} files are damaged", damaged);
   }
 
-  /** What is left of this pass, oldest first. */
+  /** Returns the remaining files of this pass, oldest first. */
   private List<Entry> files() {
     List<Entry> entries = new ArrayList<>();
     for (ScrubTarget target : targets) {
@@ -205,7 +200,7 @@ public final class Scrub implements AutoCloseable {
         : null;
   }
 
-  /** Stops soon; keeps how far it has come. */
+  /** Stops the scrub, which saves its progress. */
   @Override
   public void close() {
     job.stop();

@@ -5,17 +5,17 @@ import io.varve.statemachine.CorruptStoreException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Some files of a node, and what to do about damage to them. */
+/** A set of files to scrub, and the handler for corruption in them. */
 public interface ScrubTarget {
 
-  /** The files as of now; called at the beginning of each pass. */
+  /** Returns the current files; called at the start of each pass. */
   List<CheckedFile> files();
 
   /**
-   * One of them is damaged. Called again in each pass for as long as it is there and damaged.
+   * Handles a corrupt file. Called in every pass until the file is repaired or removed.
    *
-   * @param file where it lies
-   * @param damage how it was noticed
+   * @param file the file's path
+   * @param damage the failed check
    */
   void onDamage(Path file, CorruptStoreException damage);
 }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
-/** Holds one reader back so that it reads no faster than it may. */
+/** Limits the read rate of one job. */
 final class Throttle implements LongConsumer {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

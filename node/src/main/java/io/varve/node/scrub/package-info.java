@@ -1,4 +1,4 @@
-/** Looks, slowly and again and again, whether the disk still holds what was written to it. */
+/** Detects disk corruption with a periodic, rate-limited scan. */
 @NullMarked
 package io.varve.node.scrub;
 

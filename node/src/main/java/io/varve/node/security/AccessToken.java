@@ -19,17 +19,17 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A service's token as the log has it: the newest event of its name in {@code _varve/access}. The
- * secret itself is stored nowhere.
+ * A service's stored token: the newest event with its name as key in {@code _varve/access}. The
+ * secret is never stored.
  *
- * @param grant what it allows; its name has 1 to 64 characters of A-Za-z0-9._-
+ * @param grant the permissions; the name has 1 to 64 characters of A-Za-z0-9._-
  * @param hash the {@linkplain #hashOf hash} of the secret
- * @param expires when it ends; empty = never
- * @param revoked whether it was revoked
+ * @param expires the expiry time; empty = never
+ * @param revoked whether the token was revoked
  */
 public record AccessToken(Grant grant, String hash, Optional<Instant> expires, boolean revoked) {
 
-  /** The type of the event that revokes one. */
+  /** The event type of a revocation. */
   public static final String REVOKED = "AccessRevoked";
 
   private static final String GRANTED = "AccessGranted";
@@ -45,7 +45,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
     }
   }
 
-  /** A new secret. Its beginning lets scanners of repositories recognise it. */
+  /** Generates a secret, with a prefix that secret scanners can recognize. */
   public static String newSecret() {
     byte[] random = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(random);
@@ -57,7 +57,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
     return Hashing.sha256().hashString(secret, UTF_8).toString();
   }
 
-  /** What an event says; empty if it is no token, as anybody may write while checking is off. */
+  /** Decodes an event; empty if it is not a token, as anyone can write while tokens are off. */
   public static Optional<AccessToken> read(String type, String key, String data) {
     return ALL.decode(type, key, ByteString.copyFromUtf8(data));
   }
@@ -86,19 +86,19 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
   }
 
   /**
-   * Released nodes would read over "logs" and allow the default log; without "prefixes" they
-   * refuse.
+   * Older releases would ignore "logs" and grant the default log; without "prefixes" they reject
+   * the token.
    */
   private static String prefixesField(boolean namesLogs) {
     return namesLogs ? "sources" : "prefixes";
   }
 
-  /** The type of its event. */
+  /** Returns the event type. */
   public String type() {
     return revoked ? REVOKED : GRANTED;
   }
 
-  /** The JSON of its event. */
+  /** Returns the event's JSON payload. */
   public String data() {
     ObjectNode json = RecordJson.object().put("hash", hash);
     grant.rights().stream().sorted().map(Right::word).forEach(json.putArray("rights")::add);
@@ -110,12 +110,11 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
     return json.toString();
   }
 
-  /** The same token, revoked. */
+  /** Returns a revoked copy. */
   public AccessToken revoke() {
     return new AccessToken(grant, hash, expires, true);
   }
 
-  /** Whether its end has come at that time. */
   public boolean hasExpired(Instant now) {
     return expires.isPresent() && !now.isBefore(expires.get());
   }

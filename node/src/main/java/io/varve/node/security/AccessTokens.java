@@ -13,9 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/**
- * The tokens that this node takes: those of its configuration, and those of its log. Thread-safe.
- */
+/** Validates secrets against the configured tokens and those stored in the log. Thread-safe. */
 public final class AccessTokens {
 
   private final Security security;
@@ -36,9 +34,9 @@ public final class AccessTokens {
   private volatile long confirmedUntilNanos;
 
   /**
-   * Takes none of the log's until it is {@linkplain #refresh refreshed}.
+   * Creates a validator that accepts no stored token until it is {@linkplain #refresh refreshed}.
    *
-   * @param readBarrier completes when the reader has all that was acknowledged before
+   * @param readBarrier completes when the reader has all previously acknowledged writes
    */
   public AccessTokens(
       Security security,
@@ -61,8 +59,8 @@ public final class AccessTokens {
   }
 
   /**
-   * What a secret allows, each time that is asked. The supplier is cheap, and throws a {@code
-   * StatusRuntimeException} that says why the secret allows nothing.
+   * Returns a cheap supplier of a secret's current permissions. It throws a {@code
+   * StatusRuntimeException} with the reason if the secret is not accepted.
    */
   public Supplier<Grant> grantOf(String secret) {
     String hash = AccessToken.hashOf(secret);
@@ -76,7 +74,7 @@ public final class AccessTokens {
       return () -> Grant.CONFIGURED_GATEWAY;
     }
     if (!byHash.containsKey(hash)) {
-      read(); // It may have been made a moment ago.
+      read(); // The token may have just been created.
     }
     return () -> grant(hash);
   }
@@ -111,7 +109,7 @@ public final class AccessTokens {
   }
 
   /**
-   * Reads what has changed, and asks the leader whether that is all. To be called several times a
+   * Reloads changed tokens and confirms with the leader that they are current. Call several times a
    * second.
    */
   public void refresh() {

@@ -15,14 +15,14 @@ public final class BearerHeader {
 
   private BearerHeader() {}
 
-  /** The token that a call shows, if it shows one. The scheme's case does not matter. */
+  /** Returns the call's bearer token, if any. The scheme is case-insensitive. */
   public static Optional<String> token(Metadata headers) {
     return Optional.ofNullable(headers.get(AUTHORIZATION))
         .filter(shown -> shown.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
         .map(shown -> shown.substring(SCHEME.length()).strip());
   }
 
-  /** Shows a token with every call. */
+  /** Returns an interceptor that sends a token with every call. */
   public static ClientInterceptor showing(String token) {
     Metadata headers = new Metadata();
     headers.put(AUTHORIZATION, SCHEME + token);

@@ -6,18 +6,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The tokens by which gateways are known. A gateway checks who its clients are; whoever could write
- * with any origin past it, or write what gateways keep in the log, could be any client. Immutable.
+ * The tokens that authenticate gateways. Gateways authenticate their clients, so anyone else who
+ * could set an origin or write gateway records could impersonate any client. Immutable.
  */
 public final class GatewayTokens {
 
-  /** The most there may be: one in use, and those that replace it or that it replaces. */
+  /** Several tokens are allowed, for rotation. */
   public static final int MAX_TOKENS = 16;
 
-  /** The fewest characters of one: what is shorter can be guessed. */
+  /** Shorter tokens could be guessed. */
   public static final int MIN_LENGTH = 32;
 
-  /** The most characters of one. */
   public static final int MAX_LENGTH = 512;
 
   private final List<String> tokens;
@@ -32,12 +31,12 @@ public final class GatewayTokens {
   }
 
   /**
-   * Callers with one of these tokens count as gateways, others do not.
+   * Treats only callers with one of these tokens as gateways.
    *
-   * @param tokens the one the node itself shows other nodes first; none = {@link #none()}
-   * @throws IllegalArgumentException if there are more than {@value #MAX_TOKENS}, or one has not
-   *     {@value #MIN_LENGTH} to {@value #MAX_LENGTH} characters, all of them printable ASCII and
-   *     neither blank nor comma; the message says which, not what it is
+   * @param tokens this node sends the first to other nodes; empty = {@link #none()}
+   * @throws IllegalArgumentException if there are more than {@value #MAX_TOKENS}, or a token is not
+   *     {@value #MIN_LENGTH} to {@value #MAX_LENGTH} printable ASCII characters without spaces and
+   *     commas; the message gives the token's number, not its value
    */
   public static GatewayTokens of(List<String> tokens) {
     if (tokens.size() > MAX_TOKENS) {
@@ -64,7 +63,7 @@ public final class GatewayTokens {
     return !tokens.isEmpty();
   }
 
-  /** Whether a token is one of them. How long it takes says nothing about how near it came. */
+  /** Whether a token is known. Compares in constant time. */
   public boolean include(String token) {
     byte[] shown = token.getBytes(StandardCharsets.UTF_8);
     boolean found = false;
@@ -74,12 +73,12 @@ public final class GatewayTokens {
     return found;
   }
 
-  /** What this node shows another when it passes on what its own callers sent. */
+  /** Returns the token that this node sends with forwarded calls. */
   public Optional<String> own() {
     return tokens.stream().findFirst();
   }
 
-  /** Says how many there are, and none of them. */
+  /** Reveals only the number of tokens. */
   @Override
   public String toString() {
     return tokens.size() + " gateway tokens";

@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What the holder of a token may do.
+ * The permissions of a token.
  *
- * @param name what people call the token
+ * @param name the token's name
  * @param rights at least one
- * @param prefixes of the sources that the rights are for, at most 64; none = all sources
- * @param logs that the rights are for, at most 64: names, and prefixes that end in {@code .},
- *     {@code -} or {@code _}. None = the default log; for an administrator, all
+ * @param prefixes up to 64 source prefixes that the rights apply to; empty = all sources
+ * @param logs up to 64 logs that the rights apply to: names, or prefixes that end in {@code .},
+ *     {@code -} or {@code _}. Empty = the default log, or all logs for an administrator
  */
 public record Grant(String name, Set<Right> rights, List<String> prefixes, List<String> logs) {
-  /** As {@link #visibleLogs}: the prefix of all names. */
+  /** The {@link #visibleLogs} value that matches every log. */
   public static final List<String> EVERY_LOG = List.of("");
 
-  /** That of a caller with a node's certificate. */
+  /** The grant of a caller with a node certificate. */
   public static final Grant NODE = new Grant("(node)", Set.of(Right.ADMINISTER), List.of());
 
   static final Grant CONFIGURED_ADMINISTRATOR =
@@ -86,12 +86,12 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     }
   }
 
-  /** For the default log. */
+  /** Creates a grant that names no logs. */
   public Grant(String name, Set<Right> rights, List<String> prefixes) {
     this(name, rights, prefixes, List.of());
   }
 
-  /** The names and prefixes of the logs that its holder may know of. */
+  /** Returns the names and prefixes of the logs that the token can see. */
   public List<String> visibleLogs() {
     if (rights.contains(Right.ADMINISTER)) {
       return EVERY_LOG;
@@ -99,12 +99,12 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     return logs.isEmpty() ? List.of(LogNames.DEFAULT) : logs;
   }
 
-  /** Whether its rights are for a log; empty = the default one. */
+  /** Whether the rights apply to a log; "" = the default log. */
   public boolean mayUse(String log) {
     return LogNames.include(visibleLogs(), log);
   }
 
-  /** Whether one of its rights is, or includes, this one. */
+  /** Whether a right is granted, directly or by implication. */
   public boolean has(Right wanted) {
     for (Right right : rights) {
       if (right.includes(wanted)) {
@@ -114,9 +114,7 @@ public record Grant(String name, Set<Right> rights, List<String> prefixes, List<
     return false;
   }
 
-  /**
-   * Whether its rights are for all sources that begin with this; empty = for all that there are.
-   */
+  /** Whether the rights apply to all sources with this prefix; "" = all sources. */
   boolean covers(String source) {
     for (String prefix : prefixes) {
       if (source.startsWith(prefix)) {

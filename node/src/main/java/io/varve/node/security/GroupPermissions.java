@@ -6,13 +6,13 @@ import io.varve.sources.LogNames;
 import java.util.Optional;
 
 /**
- * Which request about groups needs which right. Of a group of many logs, a caller reaches only the
- * logs that are its own; to make or delete it, all must be.
+ * Authorizes group requests. In a multi-log group, a caller can access only its token's logs.
+ * Creating or deleting the group requires access to all of its logs.
  */
 public final class GroupPermissions {
   private GroupPermissions() {}
 
-  /** For {@code ofLog}, or for all of the caller's logs if that is empty. */
+  /** Authorizes listing the groups of {@code ofLog}; "" = of all the caller's logs. */
   public static Optional<Error> list(Grant grant, String ofLog) {
     return ofLog.isEmpty()
         ? Permissions.right(grant, toSee(grant), "")

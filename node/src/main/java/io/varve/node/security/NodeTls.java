@@ -14,18 +14,18 @@ import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's certificate, and whose it takes. Thread-safe. */
+/** A node's certificate and trust settings. Thread-safe. */
 public final class NodeTls {
-  /** The name that marks nodes' certificates unless others are configured. */
+  /** The default name that identifies a node certificate. */
   public static final String NODE_NAME = "varve-node";
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeTls.class);
 
   /**
-   * What a caller's certificate is worth.
+   * The result of verifying a caller's certificate.
    *
-   * @param refusal why the caller gets no answer at all
-   * @param notANode why it gets none that is for nodes
+   * @param refusal why all calls are rejected
+   * @param notANode why node-only calls are rejected
    */
   public record Verdict(Optional<String> refusal, Optional<String> notANode) {}
 
@@ -35,10 +35,10 @@ public final class NodeTls {
   private final boolean clientsNeedCertificates;
 
   /**
-   * Checks that other nodes would take this one.
+   * Checks that other nodes would accept this node's certificate.
    *
-   * @param nodeNames a certificate with one of these names is a node's
-   * @throws IllegalArgumentException if they would not; says why
+   * @param nodeNames the names that identify a node certificate
+   * @throws IllegalArgumentException with the reason, if they would not
    */
   public NodeTls(
       OwnCertificate own,
@@ -55,12 +55,12 @@ public final class NodeTls {
     }
   }
 
-  /** What this node shows, as a server and as a caller. */
+  /** Returns the certificate that this node presents as server and client. */
   public OwnCertificate own() {
     return own;
   }
 
-  /** Takes nodes' certificates only, and logs the others. */
+  /** Returns a trust manager that accepts only node certificates and logs rejections. */
   public Trust nodes() {
     return anybody
         .except(this::lacksNodeName)
@@ -68,8 +68,9 @@ public final class NodeTls {
   }
 
   /**
-   * For a server that must ask for the {@link #verdict} before it answers. The handshake only
-   * proves that a caller has its certificate's key: a refusal there could not tell the caller why.
+   * Returns TLS settings for a server that must check the {@link #verdict} before it responds. The
+   * handshake only proves possession of the key, because a failed handshake could not report a
+   * reason.
    */
   public SslContextBuilder server() {
     return SslContextBuilder.forServer(own)
@@ -77,7 +78,7 @@ public final class NodeTls {
         .trustManager(InsecureTrustManagerFactory.INSTANCE);
   }
 
-  /** Judges the caller of a {@link #server}, as the authorities and the time are now. */
+  /** Verifies a client of a {@link #server} against the current CAs and time. */
   public Verdict verdict(SSLSession session) {
     try {
       return judge(

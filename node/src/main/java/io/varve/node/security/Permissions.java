@@ -22,7 +22,7 @@ public final class Permissions {
 
   private Permissions() {}
 
-  /** A caller cannot tell a log that is not its own from one that does not exist. */
+  /** Checks access to a log. A forbidden named log is indistinguishable from a missing one. */
   public static Optional<Error> log(Grant grant, String log) {
     if (grant.mayUse(log)) {
       return Optional.empty();
@@ -80,7 +80,7 @@ public final class Permissions {
         error = source(grant, source, "append.events[" + i + "].source");
       }
     }
-    // A conflict tells of the sources that a condition looks at.
+    // A conflict reveals information about the sources in its condition.
     for (int i = 0; error.isEmpty() && i < append.getConditionsCount(); i++) {
       Condition condition = append.getConditions(i);
       if (condition.hasConcurrencyScope()) {
@@ -113,7 +113,7 @@ public final class Permissions {
 
   public static Optional<Error> read(Grant grant, ReadRequest read) {
     if (grant.has(Right.BACKUP) && namesOwnSourcesOnly(read.getFilter())) {
-      // A backup keeps revocations beside its files.
+      // A backup reads revocations to store them with its files.
       return Optional.empty();
     }
     return read.hasFilter()
@@ -158,7 +158,7 @@ public final class Permissions {
         .findFirst();
   }
 
-  /** An empty source stands for all of them. */
+  /** Checks access to a source; "" = all sources. */
   public static Optional<Error> source(Grant grant, String source, String field) {
     return grant.covers(source)
         ? Optional.empty()
@@ -186,7 +186,7 @@ public final class Permissions {
             "the token '" + grant.name() + "' " + why));
   }
 
-  /** For a prefix, all of its logs must be the caller's. */
+  /** Checks access to a scope. A prefix requires access to all of its logs. */
   public static Optional<Error> schemaScope(Grant grant, SchemaScope scope) {
     if (scope.getLogPrefix().isEmpty()) {
       // The same field as for a log that does not exist.

@@ -29,7 +29,8 @@ public final class RevokedUsers {
   private RevokedUsers() {}
 
   /**
-   * Why an append is refused, if it is. An import, which has an origin, copies history and is not.
+   * Returns the error if an append is rejected. Imports, which have an origin, copy history and are
+   * exempt.
    */
   public static Optional<Error> check(Append append, LogReader reader) {
     for (int i = 0; i < append.getEventsCount() && !append.hasOrigin(); i++) {

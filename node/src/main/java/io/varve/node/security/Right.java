@@ -5,48 +5,40 @@ import java.util.stream.Stream;
 
 /** What an access token allows. */
 public enum Right {
-  /** To read and follow events. */
+  /** Read and subscribe to events. */
   READ,
-  /** To append events. */
+  /** Append events. */
   APPEND,
-  /**
-   * To read, to append, to consume, to set origins, and to keep the records of gateways' clients.
-   */
+  /** Read, append, consume, set origins, and write the records of gateway clients. */
   GATEWAY,
-  /** To copy the store, and to read Varve's own sources. Released nodes refuse a token with it. */
+  /** Copy the store and read system sources. Older releases reject a token with this right. */
   BACKUP,
-  /** To make the logs that the token names. */
+  /** Create the token's logs. */
   CREATE_LOGS,
-  /** To drop the logs that the token names. */
+  /** Drop the token's logs. */
   DROP_LOGS,
-  /** To erase events of the logs that the token names, and to have that leave the disks. */
+  /** Erase events in the token's logs, and request a purge from disk. */
   ERASE,
-  /** To set the rules by which events of those logs expire, and to trim their sources. */
+  /** Set retention rules and trim sources in the token's logs. */
   RULES,
-  /**
-   * To take and answer the deliveries of groups, and so to read their events; to see how they
-   * stand.
-   */
+  /** Receive and answer group deliveries, which reveals their events; view group status. */
   CONSUME,
-  /**
-   * To make, change and delete the groups of the logs that the token names, and to see how they
-   * stand.
-   */
+  /** Create, change, delete and view the groups of the token's logs. */
   GROUPS,
-  /** To register schemas for the logs that the token names, and to set their modes. */
+  /** Register schemas and set schema modes for the token's logs. */
   SCHEMAS,
-  /** Everything: also tokens, members and backups. */
+  /** All rights, plus managing tokens and members. */
   ADMINISTER;
 
-  /** As flags, events and messages spell it. */
+  /** Returns the name used in flags, events and messages. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**
-   * The right of a word.
+   * Parses the name of a right.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if it is unknown
    */
   public static Right of(String word) {
     return Stream.of(values())

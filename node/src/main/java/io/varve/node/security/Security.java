@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How a node protects itself.
+ * A node's security settings.
  *
- * @param tls its certificate and whose it takes; empty = it speaks in the clear
- * @param administratorHashes of the tokens that may do everything; none = no token is asked for
- * @param backupHashes of the tokens that may make backups, also while there is no leader
- * @param tokenGrace for how long the log's tokens are taken after the leader last confirmed that
- *     this node is up to date
+ * @param tls the certificate and trust settings; empty = plaintext
+ * @param administratorHashes hashes of the administrator tokens; empty = tokens are not required
+ * @param backupHashes hashes of the backup tokens, which also work without a leader
+ * @param tokenGrace how long stored tokens are accepted after the leader last confirmed that this
+ *     node is up to date
  */
 public record Security(
     Optional<NodeTls> tls,
@@ -29,20 +29,20 @@ public record Security(
   }
 
   /**
-   * Hashes of tokens, in lower case.
+   * Converts token hashes to lower case.
    *
-   * @throws IllegalArgumentException if one is none
+   * @throws IllegalArgumentException if a value is not a SHA-256 hash
    */
   public static List<String> hashes(List<String> given) {
     if (!given.stream().allMatch(hash -> hash.matches("[0-9a-fA-F]{64}"))) {
-      // Not quoted: it may be the token itself.
+      // The message omits the value, which may be the token itself.
       throw new IllegalArgumentException(
           "each must be a token's SHA-256 in 64 hexadecimal digits, not the token");
     }
     return given.stream().map(hash -> hash.toLowerCase(Locale.ROOT)).toList();
   }
 
-  /** Everybody who reaches the node may do everything. */
+  /** Returns settings without TLS or authentication: every caller has full access. */
   public static Security none() {
     return new Security(Optional.empty(), List.of(), List.of(), Duration.ofSeconds(30));
   }

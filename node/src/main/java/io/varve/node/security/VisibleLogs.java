@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 /**
  * The logs that a caller may use, as names and prefixes.
  *
- * @param ofToken those of the token that this node has checked
- * @param forwarded those of the original caller of a forwarded call; they can only narrow it
+ * @param ofToken the logs of the token that this node has checked
+ * @param forwarded the original caller's logs in a forwarded call; they can only narrow access
  */
 public record VisibleLogs(List<String> ofToken, List<String> forwarded)
     implements Predicate<String> {

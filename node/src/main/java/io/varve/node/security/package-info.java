@@ -1,4 +1,4 @@
-/** Who may do what on a node. */
+/** Authentication and authorization on a node. */
 @NullMarked
 package io.varve.node.security;
 

@@ -3,7 +3,7 @@ package io.varve.node.wire;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 
-/** Carries an {@link Error} to the caller. Costs no stack trace: it is an answer, not a fault. */
+/** Carries an {@link Error} to the caller. Has no stack trace, as it is an expected response. */
 public final class ErrorException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,12 +14,11 @@ public final class ErrorException extends RuntimeException {
     this.error = error;
   }
 
-  /** An exception with an error that no one field is at fault for. */
+  /** Creates an error that refers to no particular field. */
   public ErrorException(ErrorCode code, String message) {
     this(Errors.of(code, message));
   }
 
-  /** What to answer. */
   public Error error() {
     return error;
   }

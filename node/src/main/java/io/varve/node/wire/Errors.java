@@ -13,49 +13,49 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes {@link Error}s. The one place that says which ones may be tried again, and when. */
+/** Creates {@link Error}s, and defines which are retryable and after what delay. */
 public final class Errors {
 
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
-  /** How long a caller should wait before it tries again what was refused for now. */
+  /** The retry delay for transient errors. */
   private static final Duration RETRY_AFTER = Duration.newBuilder().setNanos(100_000_000).build();
 
-  /** The same when somebody has to make room first: sooner would only add load. */
+  /** The retry delay when storage is full; earlier retries would only add load. */
   private static final Duration RETRY_WITH_ROOM_AFTER = Duration.newBuilder().setSeconds(5).build();
 
   private Errors() {}
 
-  /** A request that is malformed or over a limit. */
+  /** Creates the error for a request that is malformed or over a limit. */
   public static Error invalid(String field, String message) {
     return of(ErrorCode.ERROR_CODE_INVALID_ARGUMENT, field, message);
   }
 
-  /** An error that no one field is at fault for. */
+  /** Creates an error that refers to no particular field. */
   public static Error of(ErrorCode code, String message) {
     return of(code, "", message);
   }
 
-  /** An error of any kind. */
+  /** Creates an error with a backward-compatible code and, if retryable, a retry delay. */
   public static Error of(ErrorCode code, String field, String message) {
     Error.Builder error = Error.newBuilder().setCode(code).setField(field).setMessage(message);
     switch (code) {
       case ERROR_CODE_OVERLOADED, ERROR_CODE_UNAVAILABLE -> error.setRetryAfter(RETRY_AFTER);
       case ERROR_CODE_STORAGE_FULL ->
-          // Clients of earlier releases take a code that they do not know for a fault of ours.
+          // Older clients treat an unknown code as an internal error.
           error
               .setCode(ErrorCode.ERROR_CODE_OVERLOADED)
               .setPreciseCode(code)
               .setRetryAfter(RETRY_WITH_ROOM_AFTER);
       case ERROR_CODE_EVENTS_MISSING ->
-          // They take OUT_OF_RANGE for a node that lags, and would try again for ever.
+          // Older clients treat OUT_OF_RANGE as a lagging node, and would retry forever.
           error.setCode(ErrorCode.ERROR_CODE_INVALID_ARGUMENT).setPreciseCode(code);
       default -> {}
     }
     return error.build();
   }
 
-  /** What the state machine refused. */
+  /** Converts a rejection by the state machine. */
   public static Error of(Outcome.Refused refused) {
     Error error = of(code(refused.refusal()), refused.field(), refused.message());
     return refused.expectedSequence() == 0
@@ -63,7 +63,7 @@ public final class Errors {
         : error.toBuilder().setExpectedSequence(refused.expectedSequence()).build();
   }
 
-  /** What a failure says to the caller. A fault of our own is logged, and said to be one. */
+  /** Converts an exception. Unexpected ones are logged and reported as INTERNAL. */
   public static Error of(Throwable failure) {
     if (failure instanceof CompletionException && failure.getCause() != null) {
       return of(failure.getCause());
@@ -79,7 +79,7 @@ public final class Errors {
           ErrorCode.ERROR_CODE_UNAVAILABLE, "this node closes or replaces its store just now");
     }
     if (failure instanceof CorruptStoreException) {
-      // Told to the node's operators by whoever repairs it, not once for every caller.
+      // The repair reports the corruption to operators, so it is not logged per call.
       return of(
           ErrorCode.ERROR_CODE_UNAVAILABLE,
           "this node's copy of what was asked for is damaged; ask another node");
@@ -93,7 +93,7 @@ public final class Errors {
     return of(ErrorCode.ERROR_CODE_INTERNAL, "a fault of the server: " + failure);
   }
 
-  /** The one answer for a log that never was, was dropped, or is not the caller's. */
+  /** Returns the same error whether a log never existed, was dropped, or is forbidden. */
   public static Error noLog(String name) {
     return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogNames.notFound(name));
   }

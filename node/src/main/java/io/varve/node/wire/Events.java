@@ -8,21 +8,21 @@ import io.varve.statemachine.StoredEvent;
 import java.util.List;
 
 /**
- * Puts stored events into messages as their encoded form. Only the receiver of such a message sees
- * them as its events: here they are unknown fields, which nothing decodes or encodes again.
+ * Embeds encoded events in messages as unknown fields, to avoid decoding and re-encoding them. The
+ * receiver parses them as ordinary fields.
  */
 public final class Events {
 
   private Events() {}
 
-  /** What a message needs, as its unknown fields, to have these events in a field. */
+  /** Encodes events as the repeated field with the given number. */
   public static UnknownFieldSet asField(int number, List<StoredEvent> events) {
     UnknownFieldSet.Field.Builder field = UnknownFieldSet.Field.newBuilder();
     events.forEach(event -> field.addLengthDelimited(event.message()));
     return UnknownFieldSet.newBuilder().addField(number, field.build()).build();
   }
 
-  /** The same for a field that has an {@link EventBatch} of them, which is encoded in one piece. */
+  /** Encodes events as one {@link EventBatch} in the field with the given number. */
   public static UnknownFieldSet asBatch(int number, List<StoredEvent> events) {
     ByteString batch = StoredEvent.messageOf(EventBatch.EVENTS_FIELD_NUMBER, events);
     return UnknownFieldSet.newBuilder()

@@ -1,6 +1,6 @@
 package io.varve.node.wire;
 
-/** Refuses fields of requests. */
+/** Validation errors for request fields. */
 public final class Fields {
   private Fields() {}
 

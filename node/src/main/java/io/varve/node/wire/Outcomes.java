@@ -7,12 +7,11 @@ import io.varve.proto.v1.FailedCondition;
 import io.varve.proto.v1.SourceVersion;
 import io.varve.statemachine.Outcome;
 
-/** Outcomes of the state machine as messages. */
+/** Converts state machine outcomes to API messages. */
 public final class Outcomes {
 
   private Outcomes() {}
 
-  /** An append that landed. */
   public static Appended message(Outcome.Appended appended) {
     Appended.Builder message =
         Appended.newBuilder()
@@ -30,7 +29,6 @@ public final class Outcomes {
     return message.build();
   }
 
-  /** An append whose conditions did not hold. */
   public static Conflict message(Outcome.Conflict conflict) {
     Conflict.Builder message = Conflict.newBuilder();
     for (Outcome.FailedCondition failed : conflict.failed()) {

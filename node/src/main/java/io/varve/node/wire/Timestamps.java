@@ -2,7 +2,7 @@ package io.varve.node.wire;
 
 import com.google.protobuf.Timestamp;
 
-/** Recorded times as timestamps. */
+/** Converts between epoch microseconds and protobuf timestamps. */
 public final class Timestamps {
 
   private static final long MICROS_PER_SECOND = 1_000_000;
@@ -17,7 +17,7 @@ public final class Timestamps {
 
   private Timestamps() {}
 
-  /** Whether it is a time: in the years 1 to 9999, with 0 to 999,999,999 nanoseconds. */
+  /** Whether the year is 1 to 9999 and the nanoseconds are 0 to 999,999,999. */
   public static boolean isValid(Timestamp timestamp) {
     return timestamp.getSeconds() >= FIRST_SECOND
         && timestamp.getSeconds() <= LAST_SECOND

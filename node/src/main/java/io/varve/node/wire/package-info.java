@@ -1,7 +1,4 @@
-/**
- * The core's values as messages of the API: outcomes, events, times and errors. Every room of the
- * node answers in these.
- */
+/** Converts outcomes, events, times and errors to API messages, for all of the node's packages. */
 @NullMarked
 package io.varve.node.wire;
 
