@@ -323,7 +323,7 @@ public final class VarveNode implements AutoCloseable {
     try {
       opened.close();
     } catch (Exception e) {
-      LOG.warn("A part of the node cannot be closed", e);
+      LOG.warn("Cannot close a component of the node", e);
     }
   }
 }

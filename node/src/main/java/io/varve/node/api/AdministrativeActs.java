@@ -81,8 +81,7 @@ final class AdministrativeActs implements AppendSession.Sink {
   @Override
   public void answer(AppendStreamResponse response, int appendBytes) {
     if (response.hasError()) {
-      LOG.warn(
-          "An administrative act may be missing in the log: {}", response.getError().getMessage());
+      LOG.warn("An audit record may not have been written: {}", response.getError().getMessage());
     }
   }
 
@@ -91,6 +90,6 @@ final class AdministrativeActs implements AppendSession.Sink {
 
   @Override
   public void failed() {
-    LOG.warn("An administrative act may be missing in the log");
+    LOG.warn("An audit record may not have been written");
   }
 }

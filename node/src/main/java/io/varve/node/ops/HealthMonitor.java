@@ -61,7 +61,7 @@ public final class HealthMonitor implements AutoCloseable {
     try {
       now = ready.getAsBoolean();
     } catch (RuntimeException e) {
-      LOG.warn("The node cannot tell whether it is ready", e);
+      LOG.warn("The readiness check failed", e);
       now = false;
     }
     if (now != serving) {

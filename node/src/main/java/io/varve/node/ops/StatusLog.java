@@ -97,7 +97,7 @@ public final class StatusLog implements AutoCloseable {
       lookAtMembers(absent.get());
     } catch (RuntimeException e) {
       // A component is closing.
-      LOG.debug("{} cannot tell how it is", nodeId, e);
+      LOG.debug("Cannot poll the status of {}", nodeId, e);
     }
   }
 

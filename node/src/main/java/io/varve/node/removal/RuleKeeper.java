@@ -135,9 +135,9 @@ public final class RuleKeeper implements AutoCloseable {
       behindSince = OptionalLong.empty();
       return Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(LOOKING_SHARE)));
     } catch (Outdated | CancellationException | StatusRuntimeException | LogClosedException e) {
-      LOG.debug("a round of expiry begins anew", e);
+      LOG.debug("retention round aborted; will retry", e);
     } catch (RuntimeException e) {
-      LOG.error("events cannot expire; it is tried again", e);
+      LOG.error("events cannot expire; will retry", e);
       return Duration.ofMinutes(1);
     }
     return LEAST_PAUSE;

@@ -75,7 +75,7 @@ public final class RestoreWait {
         .filter(leader -> voting(leader) > members.voters() / 2)
         .ifPresent(
             leader -> {
-              LOG.info("a majority of the members has the restored log: it takes appends");
+              LOG.info("a majority of the members has the restored log: accepting appends");
               var unused =
                   leader.replicate(RestoreLog.completed(reader, leader.now()).toByteString());
             });

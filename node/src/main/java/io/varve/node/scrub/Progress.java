@@ -36,7 +36,7 @@ record Progress(long begunMillis, long doneMillis, long wholeMillis) {
     } catch (NoSuchFileException e) {
       return NONE;
     } catch (IOException | IllegalArgumentException e) {
-      LOG.warn("Cannot read {}: the scrub begins anew", file, e);
+      LOG.warn("Cannot read {}: the scrub starts over", file, e);
       return NONE;
     }
   }

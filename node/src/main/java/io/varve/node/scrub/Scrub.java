@@ -144,7 +144,7 @@ public final class Scrub implements AutoCloseable {
     progress = progress.end(System.currentTimeMillis());
     progress.store(progressFile);
     long damaged = damagedFiles.get() - damagedBefore;
-    LOG.info("Everything on the disk was read again: {} files are damaged", damaged);
+    LOG.info("Scrub pass finished: {} files are damaged", damaged);
   }
 
   /** Returns the remaining files of this pass, oldest first. */

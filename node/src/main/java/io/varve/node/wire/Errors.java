@@ -89,7 +89,7 @@ public final class Errors {
           ErrorCode.ERROR_CODE_UNAVAILABLE,
           "this node's disk cannot be used just now; ask another node");
     }
-    LOG.error("A call failed", failure);
+    LOG.error("Unexpected error in a call", failure);
     return of(ErrorCode.ERROR_CODE_INTERNAL, "a fault of the server: " + failure);
   }
 
