@@ -14,17 +14,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time with which this node stamps entries when it leads: that of its own clock, unless that is
- * evidently ahead. Recorded time never runs backwards, so one stamp from the future would stop it
- * until then. Thread-safe.
+ * The clock that timestamps entries while this node leads: its wall clock, unless that is clearly
+ * ahead. Recorded time never decreases, so one future timestamp would freeze it until that time.
+ * Thread-safe.
  */
 public final class ClusterClock implements InstantSource {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
-  /** How far a stamp may be ahead of the clocks of a majority. */
+  /** How far a timestamp may be ahead of a majority's clocks. */
   static final Duration MOST_AHEAD = Duration.ofMinutes(1);
 
-  /** How far the clock of a node that has nobody to ask may leap ahead of the time that passed. */
+  /** The largest forward jump of the wall clock that is accepted when no majority time is known. */
   static final Duration LONGEST_LEAP = Duration.ofDays(1);
 
   private final InstantSource wall;
@@ -38,8 +38,8 @@ public final class ClusterClock implements InstantSource {
 
   /**
    * @param wall this node's clock
-   * @param otherVoters the ids of the other members that vote
-   * @param peerClock what a peer's clock shows now at least, if it has ever told
+   * @param otherVoters the ids of the other voters
+   * @param peerClock a lower bound on a peer's current time, if the peer has ever reported one
    */
   ClusterClock(
       InstantSource wall,
@@ -73,7 +73,7 @@ public final class ClusterClock implements InstantSource {
   }
 
   /**
-   * A time that this node's clock and those of a majority have reached; empty = too few have told.
+   * A time that this node's clock and a majority's have reached; empty if too few have reported.
    */
   Optional<Instant> agreed() {
     Instant own = instant();
@@ -82,13 +82,13 @@ public final class ClusterClock implements InstantSource {
         : majorityTime(own).map(time -> time.isBefore(own) ? time : own);
   }
 
-  /** Why this node does not follow its own clock, for people; empty = it does. */
+  /** Explains why this node ignores its wall clock; empty if it does not. */
   synchronized Optional<String> distrust() {
     var unused = instant();
     return distrust;
   }
 
-  /** The latest time that the clocks of a majority have reached; empty = too few have told. */
+  /** The latest time that a majority's clocks have reached; empty if too few have reported. */
   private Optional<Instant> majorityTime(Instant own) {
     List<String> others = otherVoters.get();
     List<Instant> clocks = new ArrayList<>(List.of(own));

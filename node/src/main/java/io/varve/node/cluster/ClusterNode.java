@@ -75,18 +75,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in its cluster: its store, its Raft server, its way into the cluster and back.
+ * Runs this node as a cluster member: its store, its Raft server, and joining or rejoining.
  * Thread-safe.
  *
- * <p>The peer service must be served at this node's client address from the start: without it the
- * cluster is neither founded nor joined.
+ * <p>Serve the peer service at this node's client address from startup: founding and joining depend
+ * on it.
  */
 public final class ClusterNode implements Replicator, Administration, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
   private static final Duration DESCRIBE_DEADLINE = Duration.ofSeconds(1);
 
-  /** How many peers' requests may wait; there are few peers, and they ask one thing at a time. */
+  /** Small, because there are few peers and each sends one request at a time. */
   private static final int QUEUED_PEER_REQUESTS = 64;
 
   private final ClusterConfig config;
@@ -209,27 +209,27 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   /**
    * Opens the local store and starts everything else in the background.
    *
-   * @throws IllegalStateException if the data directory cannot be this node's: another node's, a
-   *     history without an identity, or damaged
+   * @throws IllegalStateException if the data directory belongs to another node, has data but no
+   *     identity, or is corrupt
    */
   public static ClusterNode start(ClusterConfig config) {
     return start(config, Halt.process());
   }
 
   /**
-   * The same, with something else than ending the process to do when the node must not go on.
+   * Starts a node with a custom handler for fatal errors.
    *
-   * @param halt what to do; may be called on any thread
+   * @param halt called instead of exiting the process, on any thread
    */
   public static ClusterNode start(ClusterConfig config, Halt halt) {
     return start(config, halt, new Metrics(), InstantSource.system());
   }
 
   /**
-   * The same, with metrics that somebody looks at.
+   * Starts a node with the given metrics registry and clock.
    *
-   * @param halt what to do; may be called on any thread
-   * @param wall the clock that entries are stamped by
+   * @param halt called on a fatal error, on any thread
+   * @param wall the clock that timestamps entries
    */
   public static ClusterNode start(
       ClusterConfig config, Halt halt, Metrics metrics, InstantSource wall) {
@@ -261,7 +261,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     }
     DiskDamage damage = new DiskDamage();
     LiveStore store = openStore(config, identity, damage);
-    // One that waited for its founding and was stopped has a store, too, with nothing in it.
+    // An empty store is fine: a node that was stopped before founding leaves one.
     if (identity.isEmpty() && store.core().appliedIndex() >= 0) {
       store.close();
       throw historyWithoutIdentity(config);
@@ -287,8 +287,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * Opens the store. One that is too damaged to be opened is put aside, and an empty one begun: the
-   * node counts as one with a lost disk from then on.
+   * Opens the store. If it is too corrupt to open, moves it aside and creates an empty one; the
+   * node is then treated as having lost its disk.
    */
   private static LiveStore openStore(
       ClusterConfig config, Optional<NodeIdentity> identity, DiskDamage damage) {
@@ -302,7 +302,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
               new RaftStorageFiles(config.raftDirectory(), known.clusterId())
                   .declareLost("the store could not be opened: " + e.getMessage()));
       if (Files.exists(config.damagedStoreDirectory())) {
-        // That one is older and was whole once; this one was still being filled from the peers.
+        // Keep the older copy, which was once complete; this store was still being refilled.
         FileTrees.delete(config.storeDirectory());
       } else {
         FileTrees.rename(config.storeDirectory(), config.damagedStoreDirectory());
@@ -329,12 +329,12 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     }
   }
 
-  /** Reads what this node has applied. The same object for the node's whole life. */
+  /** Returns the reader of the default log, the same instance for the node's lifetime. */
   public LogReader reader() {
     return store.reader();
   }
 
-  /** The same for the logs beside the default one. */
+  /** Gives access to the non-default logs. */
   public Logs logs() {
     return store.logs();
   }
@@ -349,45 +349,44 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 .setClockMillis(peerClocks.ownMillis())
                 .build(),
         peerWorker,
-        // A peer that starts asks before it votes, so a leader has heard the clocks of its
-        // majority.
+        // A starting peer probes before it votes, so a leader knows its majority's clocks.
         asking ->
             members
                 .member(asking.getFrom())
                 .ifPresent(peer -> peerClocks.heard(peer.id(), asking.getClockMillis())));
   }
 
-  /** The clock to stamp entries by: this node's own, unless that is evidently ahead. */
+  /** Returns the {@link ClusterClock} that timestamps entries. */
   public InstantSource clock() {
     return clock;
   }
 
-  /** A time that the clocks of a majority have reached; empty = too few have told. */
+  /** A time that a majority's clocks have reached; empty if too few have reported. */
   public Optional<Instant> agreedTime() {
     return clock.agreed();
   }
 
-  /** The store, for who rewrites its files. */
+  /** Exposes the store to code that rewrites its files. */
   public LiveStore store() {
     return store;
   }
 
-  /** What this node tells its peers of its purge from now on. */
+  /** Sets the purge progress that this node reports to its peers. */
   public void tell(PurgeProgress progress) {
     purge = progress;
   }
 
-  /** What the other members said when they were asked last, twice a second; by id. */
+  /** The peers' latest probe responses, by id; refreshed twice a second. */
   public Map<String, ProbeResponse> lastAnswers() {
     return watch.answers();
   }
 
-  /** Who belongs to the cluster, and who did. */
+  /** The current and former members. */
   public Members members() {
     return members;
   }
 
-  /** What is wrong with this node's clock or with the log's recorded time, for people. */
+  /** Describes any problems with this node's clock or the log's recorded time. */
   public List<String> clockRemarks() {
     List<String> remarks = new ArrayList<>(clock.distrust().stream().toList());
     Instant recorded = Instant.EPOCH.plus(store.reader().recordedMicros(), ChronoUnit.MICROS);
@@ -413,7 +412,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return notReady().isEmpty();
   }
 
-  /** Why it is not ready, for people; empty if it is. Never blocks. */
+  /** Explains why this node is not ready; empty if it is. Never blocks. */
   public Optional<String> notReady() {
     return whyNotTakingPart().or(stall::reason);
   }
@@ -434,26 +433,23 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return Optional.of(String.join("; ", reasons));
   }
 
-  /** The members that did not answer when they were asked last, by id; why, for people. */
+  /** The members that missed the last probe, by id, each with the reason. */
   public Map<String, String> absentMembers() {
     return peers.absent();
   }
 
-  /** Where this node and its peers were told otherwise, though they must be told alike. */
+  /** Describes the cluster-wide settings that differ between this node and its peers. */
   public List<String> configuredDifferently() {
     return settings.differences();
   }
 
-  /**
-   * Why this node takes part in nothing although it could: its disk does not take what it must
-   * write. Empty when it does. Never blocks.
-   */
+  /** Describes the disk problem that keeps this node out of the cluster, if any. Never blocks. */
   public Optional<String> standsAside() {
     return formation.aside();
   }
 
   /**
-   * Hears of the head whenever an entry was applied or a snapshot installed.
+   * Registers a listener that receives the head after each applied entry or installed snapshot.
    *
    * @param headListener called on the apply thread; must be short and must not block or throw
    */
@@ -466,7 +462,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return raft().filter(RaftMember::leads).isPresent() && !logIdentity().isEmpty();
   }
 
-  /** This node's part in the cluster as it is now; empty if it has none yet. Never blocks. */
+  /** This node's Raft role, leader and term; empty if Raft is not running. Never blocks. */
   public Optional<Standing> standing() {
     return raft().map(member -> new Standing(member.role(), member.leader(), member.term()));
   }
@@ -552,7 +548,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
         .run(formation.membership(), this);
   }
 
-  /** How many bytes the data directory's file system keeps free of appends. Never blocks. */
+  /** The disk space that appends must leave free. Never blocks. */
   public long reservedBytes() {
     return room.state().neededBytes();
   }
@@ -562,7 +558,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return room;
   }
 
-  /** Where clients reach a member; empty = there is none of that id. Never blocks. */
+  /** A member's client address; empty for an unknown id. Never blocks. */
   public Optional<String> clientAddress(String id) {
     return members.member(id).map(MemberConfig::clientAddress);
   }
@@ -573,8 +569,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * Copies the store, with everything that is applied here by now, to a directory that must not
-   * exist; on the data directory's file system it costs next to nothing. Appends go on meanwhile.
+   * Copies the store's applied state to a directory that must not exist, without pausing appends.
+   * The copy is nearly free on the data directory's file system.
    */
   public void copyStore(Path directory) {
     store.copyTo(directory);
@@ -584,7 +580,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return store.reader().logIdentity();
   }
 
-  /** What was found damaged on this node's disk; whoever finds something tells it here. */
+  /** Collects reports of corruption on this node's disk. */
   DiskDamage damage() {
     return damage;
   }
@@ -604,12 +600,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     return formation.member().map(RaftMember.class::cast);
   }
 
-  /** What this node does now. */
   MemberRole ownRole() {
     return formation.requests().probe().getRole();
   }
 
-  /** What the snapshots of this node have cost; for metrics and tests. */
+  /** Snapshot statistics, for metrics and tests. */
   public SnapshotStatus snapshotStatus() {
     return raft()
         .map(
@@ -623,24 +618,24 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /**
-   * What the snapshots of a node have cost.
+   * A node's snapshot statistics.
    *
-   * @param newestIndex the Raft index of the newest one, −1 = none
-   * @param taken how many were taken since the node started
-   * @param installed how many it was sent by a leader and has adopted since then
-   * @param maxHold the longest apply was held while one was taken
+   * @param newestIndex the Raft index of the newest snapshot, or −1 if there is none
+   * @param taken snapshots taken since startup
+   * @param installed snapshots installed from a leader since startup
+   * @param maxHold the longest time that taking a snapshot paused applying
    */
   public record SnapshotStatus(long newestIndex, long taken, long installed, Duration maxHold) {}
 
   /**
-   * The node will be closed soon: one that takes no part in its cluster yet does not begin to,
-   * which would take seconds. Whatever runs goes on until {@link #close}.
+   * Signals an imminent shutdown, so that this node does not start joining its cluster, which takes
+   * seconds. Everything already running continues until {@link #close}.
    */
   public void closeSoon() {
     formation.closeSoon();
   }
 
-  /** Stops taking part and closes the store. Entries not yet answered end as unknown. */
+  /** Stops Raft and closes the store. Pending entries fail with an unknown outcome. */
   @Override
   public void close() {
     synchronized (this) {
@@ -675,7 +670,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     try {
       return logs().find(log).map(logs()::bytes).orElse(0L);
     } catch (LogClosedException | StoreException unreadable) {
-      return 0; // The append meets the same fault, and is told of it.
+      return 0; // The append will hit the same error and report it.
     }
   }
 

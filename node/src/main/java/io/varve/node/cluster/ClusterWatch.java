@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks twice a second at how the other members are and at this node's disk, and draws the
- * conclusions: a leader without room hands over to a member that has it, appends are refused while
- * no majority has room, and a follower that is about to run out stands aside while the others go
- * on. A leader whose disk hangs hands over, too. Thread-safe.
+ * Probes the peers and checks the local disk twice a second. A leader whose disk is full or hangs
+ * transfers leadership to a member with free space. Appends are rejected while no majority has
+ * space. A follower about to run out of space stops participating if the others can continue.
+ * Thread-safe.
  */
 final class ClusterWatch implements AutoCloseable {
 
@@ -32,12 +32,12 @@ final class ClusterWatch implements AutoCloseable {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** Appends wait while leadership is handed over: not to be tried all the time. */
+  /** Minimum interval between leadership transfers, which pause appends. */
   private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /**
-   * After so many looks at a disk that takes no sync it hangs: 5 s, far more than a slow one takes.
-   * Looks, not time: this process may have stood still.
+   * Checks without sync progress before the disk counts as hung: 5 s, far longer than a slow sync.
+   * Counts checks rather than time because the process may have been paused.
    */
   private static final int HANGING_LOOKS = 10;
 
@@ -52,10 +52,10 @@ final class ClusterWatch implements AutoCloseable {
   private volatile Map<String, ProbeResponse> answers = Map.of();
   private volatile Optional<String> full = Optional.empty();
 
-  /** When leadership was last offered to another, on the nanoTime scale. */
+  /** The nanoTime of the last attempt to transfer leadership. */
   private long offeredNanos = System.nanoTime() - OFFER_NANOS;
 
-  /** Up to where this leader's log was synced at the last look, and how many found it there. */
+  /** The synced Raft index at the previous check. */
   private long syncedIndex;
 
   private int hangingLooks;
@@ -64,7 +64,7 @@ final class ClusterWatch implements AutoCloseable {
 
   /**
    * @param raft the running Raft server, if there is one
-   * @param listener is given the answers of each round
+   * @param listener receives each round's probe responses
    */
   ClusterWatch(
       ClusterConfig config,
@@ -87,7 +87,7 @@ final class ClusterWatch implements AutoCloseable {
     job.every(INTERVAL, this::look);
   }
 
-  /** Why appends must be refused: no majority has room for them. Empty = one has. Never blocks. */
+  /** The reason to reject appends, present while no majority has disk space. Never blocks. */
   Optional<String> full() {
     return full;
   }
@@ -139,7 +139,7 @@ final class ClusterWatch implements AutoCloseable {
       }
     }
     int majority = members.voters() / 2 + 1;
-    // Members that do not answer are another trouble, unless a full one would have to stand in.
+    // Unreachable members alone do not count as full: at least one disk must be.
     return without > 0 && withRoom < majority
         ? Optional.of(
             "no majority of the nodes has room on its disks: %d of %d have; here, %s"
@@ -147,7 +147,7 @@ final class ClusterWatch implements AutoCloseable {
         : Optional.empty();
   }
 
-  /** A majority goes on without this node's disk. */
+  /** Handles low local disk space while a majority can continue without this node. */
   private void makeWay(RaftMember member, DiskRoom.State own) {
     if (member.leads()) {
       handOver(member, "the disk has no room for more appends");
@@ -156,7 +156,7 @@ final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  /** No append succeeds on a leader whose disk takes no sync; the others' disks may be well. */
+  /** No append succeeds while the leader cannot sync, but other disks may be healthy. */
   private void leaveToOthersWhileDiskHangs(RaftMember member) {
     long synced = member.syncedIndex();
     boolean hangs = member.leads() && synced == syncedIndex && synced < member.lastIndex();

@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What a node has written to its disk and counts on, and how each kind of it is mended. */
+/** Lists the files that a node scrubs, and how each kind is repaired. */
 public final class DataFiles {
 
   private DataFiles() {}
@@ -31,11 +31,11 @@ public final class DataFiles {
         target(
             () ->
                 inGroups(config, group -> new RaftLogFiles(group.resolve("current")).closedFiles()),
-            // The store holds what these entries did. With the next snapshots the file goes.
+            // These entries are already applied; further snapshots let Ratis delete the file.
             (file, damage) -> node.raft().ifPresent(member -> member.snapshots().request())));
   }
 
-  /** Ratis has a directory for each group; there is one, but for a moment after a lost disk. */
+  /** Ratis keeps a directory per group. There is one, except briefly after a disk loss. */
   private static List<CheckedFile> inGroups(
       ClusterConfig config, Function<Path, List<CheckedFile>> files) {
     List<CheckedFile> all = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class StallDetector {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /** Any change of this is progress, and so is an installation for as long as it runs. */
+  /** Any change between samples counts as progress, as does a running snapshot installation. */
   record Sample(long appliedIndex, long snapshotBytesReceived, boolean installing) {}
 
   private final LongSupplier nanoTime;

@@ -4,10 +4,10 @@ import io.varve.proto.v1.MemberRole;
 import java.util.Optional;
 
 /**
- * A node's part in its cluster at one moment.
+ * A node's Raft status at one moment.
  *
- * @param role what it does
- * @param leader the leader's id; empty = it knows none
- * @param term the Raft term it is in
+ * @param role the node's role
+ * @param leader the leader's id, if known
+ * @param term the current term
  */
 public record Standing(MemberRole role, Optional<String> leader, long term) {}

@@ -1,6 +1,4 @@
-/**
- * The node's part in its cluster, put together from formation, membership, Raft, disk and restore.
- */
+/** Assembles a cluster member from the formation, membership, Raft, disk and restore packages. */
 @NullMarked
 package io.varve.node.cluster;
 

@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * Counts what a group has not acknowledged, from its written progress and its logs. For one
- * description; not thread-safe.
+ * Counts a group's unacknowledged events from its stored progress and its logs. Single-use; not
+ * thread-safe.
  */
 final class Backlog {
   private static final int MOST_LISTED = 1_000;
@@ -45,8 +45,8 @@ final class Backlog {
   }
 
   /**
-   * All of a description but the consumers. After the patience, only the oldest events are looked
-   * for.
+   * Describes a group, except for its consumers. After the timeout, stops counting and only
+   * searches for the oldest events.
    */
   static DescribeGroupResponse.Builder of(
       GroupRecords records, Group group, Reach reach, long parkedOffset, Duration patience) {
@@ -111,7 +111,7 @@ final class Backlog {
         : log.position(source.getSource(), source.getNext()).orElseThrow();
   }
 
-  /** A source's matching events that the group has scanned. */
+  /** Counts a source's matching events that are scanned but unacknowledged. */
   private long count(SourceBehind source, GroupEvents events) {
     if (source.getSource().equals(Behind.EXPIRED) || source.getNext() == source.getLast()) {
       return 1;
@@ -135,7 +135,7 @@ final class Backlog {
     try (EventCursor cursor = events.after(scanned)) {
       boolean foundOldest = false;
       for (long looks = 0; ; looks++) {
-        // The first look is always taken: it nearly always finds the oldest.
+        // Take the first step even after the timeout: it nearly always finds the oldest event.
         if (looks > 0 && givesUp()) {
           if (!foundOldest) {
             holdsCheckpoint(scanned + 1);
@@ -174,7 +174,7 @@ final class Backlog {
     }
   }
 
-  /** Without a filter or holes, versions tell what walking would. */
+  /** Counts from versions instead of scanning; valid only without a filter or holes. */
   private void addAllAfter(long position, LogReader log, Map<String, ParkedSource.Builder> parked) {
     ToLongFunction<String> after =
         source ->

@@ -2,9 +2,9 @@ package io.varve.node.groups;
 
 import io.varve.proto.replicated.v1.SourceBehind;
 
-/** A source with events that are not acknowledged: a {@link SourceBehind} that changes. */
+/** A source with unacknowledged events: the mutable form of {@link SourceBehind}. */
 final class Behind {
-  /** Stands for expired events, which have no source any more. Its versions are their positions. */
+  /** Pseudo-source for expired events, whose source is gone. Uses positions as versions. */
   static final String EXPIRED = "";
 
   final String source;
@@ -31,7 +31,7 @@ final class Behind {
     return parkedMicros != 0;
   }
 
-  /** Failures are those of one event, so they end when another is the next. */
+  /** Failures are counted per event, so advancing resets them. */
   void advanceTo(long version) {
     if (version > next) {
       next = version;

@@ -2,7 +2,7 @@ package io.varve.node.groups;
 
 import io.varve.statemachine.StoredEvent;
 
-/** How much one round may still read, so that answers never wait long behind it. */
+/** Limits how much one round reads, so that consumers' answers are handled promptly. */
 final class Budget {
   private int events = 8_192;
   private long bytes = 16 << 20;
@@ -12,7 +12,7 @@ final class Budget {
     bytes -= read.size();
   }
 
-  /** For a search or a lookup that takes as long as reading so many events. */
+  /** Charges a search or lookup as the equivalent number of event reads. */
   void spend(int likeEvents) {
     events -= likeEvents;
   }

@@ -23,16 +23,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs all groups of the cluster on its leader, in rounds. Not thread-safe, and without a thread or
- * a clock of its own.
+ * Runs all consumer groups on the leader, in rounds. Not thread-safe; the caller supplies the
+ * thread and the clock.
  *
- * <p>A round takes in what consumers have said, plans deliveries, writes the progress, and only
- * then sends anything. So a confirmation is durable, a source's next event follows a durable
- * acknowledgement, and a former leader sends nothing. If a write fails, all is forgotten and every
- * consumer joins again.
+ * <p>A round handles consumer messages, plans deliveries, writes the progress, and only then sends.
+ * Thus confirmations are durable, a source's next event follows a durable acknowledgement, and a
+ * former leader sends nothing. If a write fails, all in-memory state is discarded and consumers
+ * rejoin.
  */
 final class Coordinator {
-  /** Consumers get signs of life, and a lost lead is noticed. */
+  /** Maximum pause between rounds, which send heartbeats and detect lost leadership. */
   static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Leading leader;
@@ -55,7 +55,7 @@ final class Coordinator {
 
   // ---- consumers ----
 
-  /** Takes in a consumer's message. One that is refused ends its call. */
+  /** Handles a consumer's message. A rejected message fails the call. */
   void hear(Worker worker, ConsumeRequest request) {
     if (worker.isOver()) {
       return;
@@ -93,7 +93,7 @@ final class Coordinator {
     return running.values();
   }
 
-  /** A group, loaded if need be; GROUP_NOT_FOUND if there is none. */
+  /** Returns a group, loading it if needed; fails with GROUP_NOT_FOUND if there is none. */
   RunningGroup group(GroupKey key) {
     RunningGroup group = running.get(key);
     if (group == null) {
@@ -104,7 +104,7 @@ final class Coordinator {
     return group;
   }
 
-  /** The definition of a group, as new as anything that was acknowledged. Writes nothing. */
+  /** Reads a group's definition linearizably. Writes nothing. */
   Optional<Group> find(GroupKey key) {
     leader.requireLead();
     leader.requireLevel(FormatLevel.LOGS);
@@ -112,7 +112,7 @@ final class Coordinator {
         .flatMap(records -> records.find(key));
   }
 
-  /** What writes to the groups' log, which must exist. */
+  /** Returns the writer of the groups log, which must exist. */
   Journal journal() {
     Journal begun = journal;
     if (begun == null) {
@@ -120,13 +120,13 @@ final class Coordinator {
       GroupRecords records = GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow();
       begun = new Journal(leader, records);
       journal = begun;
-      // A former leader may have ended in the middle of deleting.
+      // A former leader may have stopped partway through a deletion.
       records.removeOrphans(leader::replicate);
     }
     return begun;
   }
 
-  /** Forgets a group with all that it has not written, and ends its consumers' calls. */
+  /** Unloads a group, discarding unwritten progress, and fails its consumers' calls. */
   void stop(GroupKey key, Error why) {
     RunningGroup group = running.remove(key);
     if (group != null) {
@@ -134,7 +134,7 @@ final class Coordinator {
     }
   }
 
-  /** The same for all groups, after anything but an {@link ErrorException} was thrown here. */
+  /** Stops all groups. Required after any exception other than {@link ErrorException}. */
   void reset(Error why) {
     List.copyOf(running.keySet()).forEach(key -> stop(key, why));
     journal = null;
@@ -142,7 +142,9 @@ final class Coordinator {
 
   // ---- rounds ----
 
-  /** Runs a round, and returns how long the next can wait if nobody speaks and no log moves. */
+  /**
+   * Runs a round. Returns the nanoseconds until the next is due, barring new messages or events.
+   */
   long round() {
     if (!leader.leads()) {
       reset(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node does not lead any more"));
@@ -176,7 +178,7 @@ final class Coordinator {
   /**
    * Makes all progress durable.
    *
-   * @param tells whether something is told afterwards, so that the lead must be certain
+   * @param tells whether responses follow, so that leadership must be confirmed
    */
   void write(boolean tells) {
     List<NewEvent> records = new ArrayList<>();
@@ -187,14 +189,14 @@ final class Coordinator {
     }
   }
 
-  /** Whether progress was written since this was asked last. */
+  /** Whether progress was written since the previous call. */
   boolean takeHasWritten() {
     boolean has = hasWritten;
     hasWritten = false;
     return has;
   }
 
-  /** The logs that have moved since the last round; empty = any may have. */
+  /** The logs changed since the last round; empty if unknown. */
   private Optional<Set<String>> moved() {
     long index = leader.defaultLog().appliedIndex();
     long head = leader.defaultLog().head();

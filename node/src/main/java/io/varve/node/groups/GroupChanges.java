@@ -29,9 +29,12 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
-/** What operators do to groups, between two rounds of the {@link Coordinator} and on its thread. */
+/**
+ * Administrative operations on groups. They run on the {@link Coordinator}'s thread, between
+ * rounds.
+ */
 final class GroupChanges {
-  /** Of one log, or of one prefix of logs. */
+  /** Per log or log prefix. */
   private static final int MOST_GROUPS = 1_000;
 
   private static final Error CHANGED =
@@ -64,7 +67,7 @@ final class GroupChanges {
       throw precondition("a log, or a prefix of logs, has at most " + MOST_GROUPS + " groups");
     }
     Group group = wanted.setId(Stamps.seed()).build();
-    // The definition comes last: with it the group exists.
+    // Write the definition last, because it makes the group visible.
     List<NewEvent> events = new ArrayList<>(starts(group, Reach.whole(key), request.getStart()));
     events.add(GroupRecords.defined(group));
     journal.commit(events);
@@ -111,7 +114,8 @@ final class GroupChanges {
   }
 
   /**
-   * The records by which a group goes on from a start. Without any it begins at the first event.
+   * Builds the progress records for {@code start}. Without a record, a group starts at the first
+   * event.
    */
   private List<NewEvent> starts(Group group, Reach reach, GroupStart start) {
     GroupRecords records = coordinator.journal().records();
@@ -173,9 +177,7 @@ final class GroupChanges {
         .build();
   }
 
-  /**
-   * Changes the lanes that a call is about, durably; returns the sum of what the change returns.
-   */
+  /** Durably applies {@code change} to each selected lane and sums the results. */
   private long change(Reach reach, ToIntFunction<Lane> change) {
     RunningGroup group = coordinator.group(reach.key());
     requireLog(reach);
@@ -208,8 +210,7 @@ final class GroupChanges {
     GroupKey key = GroupKey.of(group.getName());
     Journal journal = coordinator.journal();
     coordinator.stop(key, CHANGED);
-    // The group goes before its marks: the other way round, a failure between the two would let
-    // reactions land twice.
+    // Delete the group before its marks, or a failure in between would let reactions land twice.
     journal.commit(List.of(GroupRecords.deleted(key)));
     leader.replicate(
         Command.newBuilder().setRemoveMarks(RemoveMarks.newBuilder().setGroupId(group.getId())));
@@ -220,8 +221,7 @@ final class GroupChanges {
   }
 
   /**
-   * A log was dropped: its groups go with it, and so do the names of its sources in others'
-   * progress.
+   * Deletes a dropped log's groups, and its progress in prefix groups, which holds source names.
    */
   void forget(String log) {
     if (leader.logs().find(LogNames.GROUPS).isEmpty()) {

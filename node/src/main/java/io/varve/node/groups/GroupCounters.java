@@ -3,7 +3,7 @@ package io.varve.node.groups;
 import com.codahale.metrics.Counter;
 import io.varve.node.metrics.Metrics;
 
-/** What the groups that this node has led have done. Thread-safe. */
+/** Counters of group activity while this node leads. Thread-safe. */
 record GroupCounters(Counter acknowledged, Counter failed, Counter missed) {
   static GroupCounters in(Metrics metrics) {
     return new GroupCounters(

@@ -40,22 +40,22 @@ final class GroupEvents {
     return log;
   }
 
-  /** Whether these are all events but Varve's own. */
+  /** Whether the group receives all events except those of system sources. */
   boolean isUnfiltered() {
     return selection instanceof Selection.WholeLog;
   }
 
-  /** Walks them, and some that are {@linkplain #leavesOut left out}. */
+  /** Opens a cursor over the group's events; filter it with {@link #leavesOut}. */
   EventCursor after(long position) {
     return selection.open(log, position + 1, Direction.FORWARD);
   }
 
-  /** Whether an event that {@link #after} gives is none of them. */
+  /** Whether to skip an event returned by {@link #after}. */
   boolean leavesOut(StoredEvent event) {
     return selection.leavesOut(event) || (!namesOwnSources && OwnSource.isReserved(event.source()));
   }
 
-  /** Walks all events of a source from a version on; {@link #includes} picks the group's. */
+  /** Opens a cursor over all of a source's events; filter it with {@link #includes}. */
   EventCursor ofSource(String source, long fromVersion) {
     return log.source(source, fromVersion, Direction.FORWARD);
   }

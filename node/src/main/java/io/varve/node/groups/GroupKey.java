@@ -31,7 +31,7 @@ record GroupKey(String logs, boolean isPrefix, String name) {
     return !LogNames.isOwn(log) && (isPrefix ? log.startsWith(logs) : log.equals(logs));
   }
 
-  /** What the stored keys of all groups with the same logs begin with. */
+  /** The key prefix shared by all groups of the same logs. */
   String storedPrefix() {
     return logs + (isPrefix ? "* " : " ");
   }

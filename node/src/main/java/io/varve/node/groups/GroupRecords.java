@@ -36,23 +36,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the log {@link LogNames#GROUPS} holds, and how it is read ({@code docs/storage-format.md}).
+ * Encodes and reads the records in {@link LogNames#GROUPS}; see {@code docs/storage-format.md}.
  * Thread-safe.
  */
 public final class GroupRecords {
   /** Keyed by {@link GroupKey#stored}. */
   static final String DEFINITIONS = "groups";
 
-  /** Each event reserves numbers of deliveries. Its version fences whoever wrote before. */
+  /** Each event reserves delivery numbers. The source's version fences earlier writers. */
   static final String NUMBERS = "numbers";
 
   /** Followed by a group's id, a slash and a log's name. */
   static final String PROGRESS = "progress/";
 
-  /** Among so many records of progress in a row, one is whole. */
+  /** At least one in this many consecutive progress records is a full state, not a delta. */
   static final int WHOLE_EVERY = 64;
 
-  /** What expires here: all that is not needed to load the newest state. */
+  /** Retention rules that keep only the records needed to load the latest state. */
   public static final List<Rule> RULES =
       List.of(
           Rule.newBuilder().setPrefix(DEFINITIONS).setNewestPerKey(true).build(),
@@ -76,7 +76,7 @@ public final class GroupRecords {
       new SystemRecords<>(
           PROGRESS, OnMalformed.FAIL, event -> Optional.of(GroupProgress.parseFrom(event.data())));
 
-  /** The sum of a source's records, and how many it has had. */
+  /** The state merged from a source's progress records, and the number ever written. */
   record Stored(long records, long scanned, Collection<SourceBehind> behind) {}
 
   private final LogReader own;
@@ -111,7 +111,7 @@ public final class GroupRecords {
     return GROUPS.all(own, keyPrefix);
   }
 
-  /** The sources of progress that begin so, page by page. */
+  /** Lists the progress sources with a prefix, fetching them in pages. */
   Stream<String> sources(String prefix) {
     return Stream.iterate(
             own.sources(prefix, "", PAGE).sources(),
@@ -120,12 +120,12 @@ public final class GroupRecords {
         .flatMap(page -> page.stream().map(ListedSource::source));
   }
 
-  /** A log that groups can read; empty if there is none of the name, or none any more. */
+  /** Returns a log's reader; empty for an unknown, dropped or system log. */
   Optional<LogReader> log(String name) {
     return Leading.find(name, defaultLog, logs).filter(any -> !LogNames.isOwn(name));
   }
 
-  /** The names of the logs that a call is about, page by page. */
+  /** Lists the names of the selected logs, fetching them in pages. */
   Stream<String> logs(Reach reach) {
     if (reach.only().isPresent()) {
       return reach.only().filter(reach::includes).stream();
@@ -140,7 +140,7 @@ public final class GroupRecords {
     return Stream.concat(Stream.of(LogNames.DEFAULT), further).filter(reach::includes);
   }
 
-  /** The highest number that a delivery may have had. */
+  /** The highest delivery number reserved so far. */
   long reservedNumbers() {
     return RESERVATIONS.last(own).orElse(0L);
   }
@@ -173,7 +173,10 @@ public final class GroupRecords {
         records, records == 0 ? 0 : oldestFirst.getLast().getScanned(), behind.values());
   }
 
-  /** Removes every record of a source of progress, by commands that the caller has applied. */
+  /**
+   * Expires all records of a progress source. {@code apply} must apply each command before
+   * returning.
+   */
   void remove(String source, Consumer<Command.Builder> apply) {
     for (List<ListedSource> kept = own.kept(source, 1, Expiring.MOST);
         !kept.isEmpty();

@@ -28,9 +28,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Refuses malformed requests about groups, and fills in defaults. Immutable. */
+/** Validates group requests and fills in defaults. Immutable. */
 public final class GroupRequests {
-  /** Of sources behind in one log. With {@link #ERROR_BYTES}, their record fits one Raft entry. */
+  /**
+   * Limit on sources behind per log. With {@link #ERROR_BYTES}, keeps a progress record within one
+   * Raft entry.
+   */
   static final int MOST_BEHIND = 4_096;
 
   static final int ERROR_BYTES = 400;
@@ -107,7 +110,7 @@ public final class GroupRequests {
     check(answers.getAnswersList());
   }
 
-  /** A checked group with every setting, under the name by which it is listed. */
+  /** Fills in a validated group's defaults and normalizes its name. */
   static Group completed(Group given) {
     Group.Builder group =
         given.toBuilder().setName(GroupKey.of(given.getName()).message()).clearId();
@@ -129,7 +132,7 @@ public final class GroupRequests {
         .build();
   }
 
-  /** Of a duration that was checked. */
+  /** Converts a validated duration. */
   static long nanos(com.google.protobuf.Duration duration) {
     return TimeUnit.SECONDS.toNanos(duration.getSeconds()) + duration.getNanos();
   }

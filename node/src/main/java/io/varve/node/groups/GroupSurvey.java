@@ -20,19 +20,17 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Looks at all groups now and then while this node leads, for the metrics. Has a thread of its own.
- */
+/** Periodically computes backlog metrics for all groups while this node leads. */
 final class GroupSurvey implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupSurvey.class);
 
-  /** However many groups there are, those that need attention most are shown. */
+  /** Metrics cover only this many groups, those most in need of attention. */
   static final int SHOWN = 50;
 
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
   private static final Duration COUNTING = Duration.ofMillis(100);
 
-  /** Looking takes no more than this part of the time. */
+  /** The pause after a survey is at least this multiple of its duration. */
   private static final int SHARE = 50;
 
   private record Seen(

@@ -15,15 +15,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Runs a {@link Coordinator}'s rounds, and between them what other threads hand in. Thread-safe.
- */
+/** Runs a {@link Coordinator}'s rounds, and submitted tasks between them. Thread-safe. */
 final class GroupThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupThread.class);
 
   private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
 
-  /** After a round that only the log's moves have caused, it rests so many times as long. */
+  /** After a round without tasks, the thread pauses for this multiple of its duration. */
   private static final int REST_AFTER_LOOKING = 3;
 
   private static final long LONGEST_SUCH_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -34,7 +32,7 @@ final class GroupThread implements AutoCloseable {
   private final Coordinator coordinator;
   private final Thread thread = new Thread(this::run, "varve-groups");
 
-  /** Bounded by those who hand in: each call has a window. */
+  /** Bounded by each call's flow-control window. */
   private final Queue<Task> tasks = new ConcurrentLinkedQueue<>();
 
   private volatile boolean hasGroups;
@@ -51,7 +49,7 @@ final class GroupThread implements AutoCloseable {
     thread.start();
   }
 
-  /** Has work done before the next round, or tells why it was not. */
+  /** Runs {@code work} before the next round, or passes an error to {@code failed}. */
   void submit(Runnable work, Consumer<Error> failed) {
     tasks.add(new Task(work, failed));
     if (closed) {
@@ -60,7 +58,7 @@ final class GroupThread implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** A log may have moved, or a consumer takes messages again. Never blocks. */
+  /** Requests a round because a log may have changed or a consumer is ready. Never blocks. */
   void wake() {
     if (hasGroups && !woken) {
       woken = true;
@@ -90,7 +88,9 @@ final class GroupThread implements AutoCloseable {
     coordinator.reset(STOPS);
   }
 
-  /** Waits for a task, or for the longest time; a wake-up counts only after the shortest. */
+  /**
+   * Waits for a task, up to {@code longestNanos}. A wake-up cuts the wait to {@code shortestNanos}.
+   */
   private void rest(long shortestNanos, long longestNanos) {
     long began = System.nanoTime();
     while (tasks.isEmpty() && !closed) {
@@ -103,7 +103,7 @@ final class GroupThread implements AutoCloseable {
   }
 
   private boolean runTasks() {
-    // Not those that come meanwhile: there may be no end to them.
+    // Run only the tasks already queued, or new ones could starve the round.
     int count = tasks.size();
     for (int i = 0; i < count; i++) {
       Task task = tasks.poll();
@@ -137,7 +137,7 @@ final class GroupThread implements AutoCloseable {
                 ErrorCode.ERROR_CODE_UNAVAILABLE,
                 String.valueOf(status.getStatus().getDescription()))
             : Errors.of(failure);
-    // Whatever one group has met, the others' consumers only need to join again.
+    // The error may concern only one group; the others' consumers just need to rejoin.
     coordinator.reset(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, error.getMessage()));
     return error;
   }

@@ -42,11 +42,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The consumer groups of a node, for its API. Requests must have been {@linkplain GroupRequests
- * checked}. Where the node does not lead, all but {@link #list} is refused as unavailable.
+ * The API's entry point to consumer groups. Requests must already be {@linkplain GroupRequests
+ * validated}. On a non-leader, all calls except {@link #list} fail as unavailable.
  *
- * <p>Thread-safe. Methods that return a response block. Those that take {@code mayUse} are about
- * the logs that it accepts.
+ * <p>Thread-safe. Methods that return a response block. A {@code mayUse} parameter restricts a call
+ * to the logs it accepts.
  */
 public final class Groups implements AutoCloseable {
   private static final Duration COUNTING = Duration.ofSeconds(2);
@@ -55,13 +55,13 @@ public final class Groups implements AutoCloseable {
   /** The leader's end of a consumer's call. Its methods do not block. */
   public interface Call {
     /**
-     * Takes the call's next message; the first must join.
+     * Handles the call's next message; the first must be a join.
      *
      * @param taken run when the leader is ready for another
      */
     void hear(ConsumeRequest request, Runnable taken);
 
-    /** The consumer says no more. */
+    /** Signals that the consumer has finished sending. */
     void leave();
   }
 
@@ -79,7 +79,7 @@ public final class Groups implements AutoCloseable {
     this.survey = new GroupSurvey(leader, scheduler, metrics);
   }
 
-  /** Starts its threads. */
+  /** Starts the coordinator thread and the metrics job. */
   public static Groups start(Leading leader, Scheduler scheduler, Metrics metrics) {
     Groups groups = new Groups(leader, scheduler, metrics);
     groups.thread.start();
@@ -87,14 +87,14 @@ public final class Groups implements AutoCloseable {
     return groups;
   }
 
-  /** An entry was applied. Never blocks. */
+  /** Signals that an entry was applied. Never blocks. */
   public void headMoved() {
     thread.wake();
   }
 
   // ---- consumers ----
 
-  /** Begins a stream. */
+  /** Opens a consumer stream. */
   public Call consume(Join join, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
     return open(new Worker(join, mayUse, OptionalLong.empty(), sink), sink);
   }
@@ -112,7 +112,10 @@ public final class Groups implements AutoCloseable {
             () -> {});
   }
 
-  /** Sends what became of the answers, in one message or several, and completes. Does not block. */
+  /**
+   * Handles the answers, sends their results in one or more messages, and completes. Does not
+   * block.
+   */
   public void answer(
       AnswerDeliveriesRequest request,
       Predicate<String> mayUse,
@@ -181,7 +184,7 @@ public final class Groups implements AutoCloseable {
     return await(() -> changes.delete(GroupKey.of(request.getGroup())));
   }
 
-  /** Removes what groups know of a log that was dropped. */
+  /** Removes all group state of a dropped log. */
   public void forget(String log) {
     var unused =
         await(
@@ -217,16 +220,15 @@ public final class Groups implements AutoCloseable {
   }
 
   /**
-   * On any node.
+   * Lists groups; works on any node.
    *
-   * @param visible the names and prefixes of the logs that the caller may know of
+   * @param visible the log names and prefixes visible to the caller
    */
   public ListGroupsResponse list(ListGroupsRequest request, List<String> visible) {
     leader.catchUp();
     ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
     Optional<GroupRecords> records = GroupRecords.of(leader.defaultLog(), leader.logs());
-    // The next page begins behind a group that the caller may know of: other keys would tell of
-    // other tenants.
+    // The page token must be a visible group's key: any other would leak another tenant's names.
     for (Optional<String> after = Optional.of(request.getAfter());
         records.isPresent() && after.isPresent(); ) {
       SystemRecords.Page<Group> page = records.get().page(after.get());
@@ -261,7 +263,7 @@ public final class Groups implements AutoCloseable {
                     ? Status.UNAVAILABLE.withDescription(error.getMessage()).asRuntimeException()
                     : new ErrorException(error)));
     try {
-      // Each step of the thread has a deadline.
+      // No timeout needed: each step of the group thread has a deadline.
       return done.join();
     } catch (CompletionException e) {
       throw (RuntimeException) e.getCause();

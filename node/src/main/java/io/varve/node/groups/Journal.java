@@ -12,15 +12,16 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Writes to the groups' log for one leader, and numbers its deliveries. It begins with a write of
- * its own, and each later one lands only if no other journal has begun since. Not thread-safe.
+ * Writes to the groups log and numbers deliveries for one leader. A new journal first writes a
+ * fencing record; its later writes land only if no other journal has started since. Not
+ * thread-safe.
  *
- * <p>Its methods block. After any of them has failed, what was loaded under it is worthless.
+ * <p>Methods block. After any failure, discard all state loaded under this journal.
  */
 final class Journal {
   /**
-   * Numbers begin at the clock's microseconds, and so rise across restores if they never run far
-   * ahead of it.
+   * Numbers start at the current time in microseconds, so they increase across restores as long as
+   * reservations stay close to the clock.
    */
   private static final long RESERVED_AT_A_TIME = 100_000;
 
@@ -34,7 +35,7 @@ final class Journal {
   private long lastNumber;
   private long reserved;
 
-  /** Begins, on a leader that has caught up. */
+  /** Fences earlier journals. The leader must have caught up. */
   Journal(Leading leader, GroupRecords records) {
     this.leader = leader;
     this.records = records;
@@ -48,12 +49,12 @@ final class Journal {
     return records;
   }
 
-  /** A number that may be told after the next {@link #commit}. */
+  /** Returns a delivery number that may be sent after the next {@link #commit}. */
   long nextNumber() {
     return ++lastNumber;
   }
 
-  /** Makes events durable, in order. Without any, it makes sure that no other journal has begun. */
+  /** Makes events durable, in order. Given none, verifies that this journal is not fenced. */
   void commit(List<NewEvent> events) {
     if (lastNumber > reserved) {
       reserve();

@@ -21,32 +21,31 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * How far one group has come in one log. Not thread-safe.
+ * One group's progress in one log. Not thread-safe.
  *
- * <p>It scans the log once. Every matching event up to {@code scanned} is done, unless its source
- * is {@link Behind}. Of such a source only two versions are kept: its events are read again when it
- * is their turn. So nothing is copied, and nothing that was erased meanwhile is delivered.
+ * <p>A lane scans the log once. Every matching event up to {@code scanned} is done, unless its
+ * source is {@link Behind}. For such a source the lane keeps only a version range and rereads the
+ * events on delivery, so it holds no copies and never delivers data erased in the meantime.
  */
 final class Lane {
-  /** A scan that finds nothing is written down only after so many positions. */
+  /** Scan progress alone is saved only after this many positions. */
   private static final long UNSAVED_POSITIONS = 10_000;
 
-  /** Looking so far for one delivery, a lane lets the others have a turn. */
+  /** Events examined for one delivery before yielding to other lanes. */
   private static final int LOOKS_IN_A_TURN = 1_024;
 
   private static final int PARCEL_BYTES = 256 << 10;
 
   /**
-   * Events of a source that are delivered together.
+   * Events of one source that are delivered together.
    *
-   * @param firstVersions of each event; one that stands for expired events has several versions
-   * @param lastVersion of the last event
+   * @param firstVersions each event's first version; a gap marker spans several
+   * @param lastVersion the last event's version
    */
   record Parcel(Behind of, List<StoredEvent> events, List<Long> firstVersions, long lastVersion) {}
 
-  /** Takes parcels. */
   interface Outlet {
-    /** How many events the next parcel may have; 0 = it takes none. */
+    /** The maximum number of events in the next parcel; 0 if the outlet is full. */
     int room();
 
     void take(Parcel parcel);
@@ -60,10 +59,10 @@ final class Lane {
 
   private final Map<String, Behind> behind = new HashMap<>();
 
-  /** Those that are behind and neither delivered, pausing nor parked. */
+  /** Sources that are behind and not in flight, backing off or parked. */
   private final Deque<Behind> ready = new ArrayDeque<>();
 
-  /** The sources that differ from what is written. */
+  /** Sources with unsaved changes. */
   private final Set<String> changed = new LinkedHashSet<>();
 
   private long scanned;
@@ -72,10 +71,10 @@ final class Lane {
   private int parked;
   private boolean mustSave;
 
-  /** Whether the scan has reached the head as it was then. */
+  /** Whether the scan has reached the last known head. */
   private boolean atHead;
 
-  /** Whether the scan has met a new source when there was no room for it. */
+  /** Whether the scan stopped at a new source because of {@code maxBehind}. */
   private boolean blocked;
 
   Lane(Group group, String logName, LogReader log, GroupRecords stored) {
@@ -108,7 +107,7 @@ final class Lane {
     return logIdentity;
   }
 
-  /** The log may have new events. */
+  /** Signals that the log may have new events. */
   void moved() {
     atHead = events.log().head() <= scanned;
   }
@@ -118,25 +117,23 @@ final class Lane {
     return !ready.isEmpty() || (!atHead && !blocked);
   }
 
-  /** Whether all is acknowledged or parked, or held up by what is parked. */
+  /** Whether every event is acknowledged, parked, or blocked by parked sources. */
   boolean isIdle() {
     return !hasWork() && parked == behind.size();
   }
 
-  /** Whether parked sources leave no room for another. */
+  /** Whether parked sources alone reach {@code maxBehind}. */
   boolean isStalled() {
     return parked >= maxBehind;
   }
 
   // ---- delivering ----
 
-  /**
-   * Gives parcels to an outlet while it has room: first of sources that waited, then of new events.
-   */
+  /** Fills the outlet with parcels: first from waiting sources, then from new events. */
   void deliver(Outlet outlet, Budget budget) {
     for (int turns = ready.size(); turns > 0 && outlet.room() > 0 && !budget.isSpent(); turns--) {
       Behind source = ready.remove();
-      // After a failure events go one by one, so that the right one is blamed.
+      // After a failure, deliver events singly to isolate the failing one.
       read(source, source.failures > 0 ? 1 : outlet.room(), budget)
           .ifPresentOrElse(outlet::take, () -> goOn(source));
     }
@@ -222,14 +219,14 @@ final class Lane {
     changed.add(source.source);
   }
 
-  /** One event that covers all that is known of a source. */
+  /** Builds a parcel of one event that covers the source's whole pending range. */
   private static Parcel parcel(Behind source, StoredEvent only) {
     return new Parcel(source, List.of(only), List.of(source.next), source.last);
   }
 
-  // ---- what becomes of deliveries ----
+  // ---- delivery outcomes ----
 
-  /** A source's events below a version are done. */
+  /** Marks a source's events below {@code version} as done. */
   void advance(Behind source, long version) {
     if (version > source.next) {
       source.advanceTo(version);
@@ -237,7 +234,7 @@ final class Lane {
     }
   }
 
-  /** Lets a source be delivered again, if anything is left of it. */
+  /** Requeues a source, or removes it if it has caught up. */
   void goOn(Behind source) {
     if (source.next <= source.last) {
       ready.add(source);
@@ -247,7 +244,7 @@ final class Lane {
     }
   }
 
-  /** A source's next event has failed. */
+  /** Records a failure of the source's next event. */
   void failed(Behind source, String error) {
     source.failures++;
     source.error = error;
@@ -260,7 +257,7 @@ final class Lane {
     save(source);
   }
 
-  /** Delivers a parked source again, or all of them; returns how many. */
+  /** Resumes one parked source, or all; returns how many. */
   int resume(Optional<String> only) {
     List<Behind> chosen =
         behind.values().stream()
@@ -271,9 +268,9 @@ final class Lane {
   }
 
   /**
-   * Gives up a parked source's events up to a version; returns whether there were any.
+   * Skips a parked source's events up to a version; returns whether there were any.
    *
-   * @param before told the first and the last of those versions, while they are not given up yet
+   * @param before called with the first and last version before they are skipped
    */
   boolean skip(String name, long upToVersion, BiConsumer<Long, Long> before) {
     Behind source = behind.get(name);
@@ -301,13 +298,13 @@ final class Lane {
     mustSave = true;
   }
 
-  /** The record to write, if one is due. The lane takes it for written. */
+  /** Returns a progress record if one is due, and treats it as written. */
   Optional<NewEvent> takeRecord() {
     if (!mustSave && scanned - savedScanned < UNSAVED_POSITIONS) {
       return Optional.empty();
     }
     GroupProgress.Builder record = GroupProgress.newBuilder().setScanned(scanned);
-    // A list of changes may be longer than the whole, which is known to fit an entry.
+    // A delta can be larger than the full state, which is known to fit in an entry.
     if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
       record.setWhole(true);
       behind.values().forEach(source -> record.addBehind(source.message()));

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The lanes of one group that are in memory, and whose turn it is. A log in which the group has
- * nothing to do has none. Not thread-safe.
+ * Holds one group's loaded lanes and schedules them round-robin. Idle lanes are evicted. Not
+ * thread-safe.
  */
 final class Lanes {
   private static final long KEPT_IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Loading a lane takes about as long as reading so many events. */
+  /** The cost of loading a lane, in event reads. */
   private static final int LOADING = 32;
 
   private final Group group;
@@ -30,16 +30,16 @@ final class Lanes {
 
   private final Map<String, Lane> lanes = new HashMap<>();
 
-  /** Those that have work, in the order of their turns. */
+  /** Lanes with work, in round-robin order. */
   private final Set<Lane> due = new LinkedHashSet<>();
 
-  /** Those that may have a record to write. */
+  /** Lanes that may have a record to write. */
   private final Set<Lane> touched = new LinkedHashSet<>();
 
-  /** Logs that may have moved. */
+  /** Logs that may have changed. */
   private final Set<String> moved = new LinkedHashSet<>();
 
-  /** The rest of a look at all logs, and whether another must follow it. */
+  /** The logs remaining in the current full scan; {@code lostTrack} requests another. */
   private Iterator<String> unseen = Collections.emptyIterator();
 
   private boolean lostTrack = true;
@@ -52,7 +52,7 @@ final class Lanes {
     this.sweptNanos = nowNanos;
   }
 
-  /** These logs have moved; empty = any may have. */
+  /** Records which logs have changed; empty if unknown. */
   void moved(Optional<Set<String>> logs) {
     lostTrack |= logs.isEmpty();
     if (key.isPrefix()) {
@@ -62,18 +62,18 @@ final class Lanes {
     }
   }
 
-  /** Whether there are logs that {@link #look} has not come to. */
+  /** Whether {@link #look} has logs left to check. */
   boolean hasUnseen() {
     return lostTrack || unseen.hasNext() || !moved.isEmpty();
   }
 
-  /** Finds out which of the logs that have moved have work. */
+  /** Checks the changed logs for work. */
   void look(Budget budget) {
     if (lostTrack && !unseen.hasNext()) {
       lostTrack = false;
       unseen = records.logs(Reach.whole(key)).toList().iterator();
     }
-    // Half of the budget stays for delivering.
+    // Leave half of the budget for deliveries.
     for (int looks = 0; looks < 128 && (unseen.hasNext() || !moved.isEmpty()); looks++) {
       String log =
           moved.isEmpty() || (looks % 2 == 0 && unseen.hasNext())
@@ -110,19 +110,19 @@ final class Lanes {
                     .orElse(null)));
   }
 
-  /** A log was dropped. */
+  /** Discards a dropped log's lane. */
   void forget(String log) {
     Lane lane = lanes.remove(log);
     due.remove(lane);
     touched.remove(lane);
   }
 
-  /** Whether a lane is in memory still. */
+  /** Whether the lane is still loaded. */
   boolean has(Lane lane) {
     return lane.equals(lanes.get(lane.logName()));
   }
 
-  /** A lane has changed. One that has work keeps its place in the order of turns. */
+  /** Marks a lane as changed and queues it if it has work. A queued lane keeps its place. */
   void touch(Lane lane) {
     if (has(lane)) {
       touched.add(lane);
@@ -136,7 +136,7 @@ final class Lanes {
     return due.size();
   }
 
-  /** The lane whose turn it is. {@link #touch} puts it back. */
+  /** Dequeues the next lane; {@link #touch} requeues it. */
   Lane takeDue() {
     Iterator<Lane> turns = due.iterator();
     Lane first = turns.next();
@@ -154,13 +154,13 @@ final class Lanes {
             .allMatch(lane -> lane.isIdle() || !reach.includes(lane.logName()));
   }
 
-  /** Adds the records that are due, and takes them for written. */
+  /** Collects the due progress records and treats them as written. */
   void takeRecords(List<NewEvent> into) {
     touched.forEach(lane -> lane.takeRecord().ifPresent(into::add));
     touched.clear();
   }
 
-  /** Lets go of idle lanes now and then. Only when all is written. */
+  /** Periodically evicts idle lanes. All progress must be written first. */
   void sweep(long nowNanos) {
     if (nowNanos - sweptNanos > KEPT_IDLE_NANOS) {
       sweptNanos = nowNanos;

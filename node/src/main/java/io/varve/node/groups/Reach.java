@@ -5,9 +5,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The group that a call names, and which of its logs the call is about.
+ * The group that a call names, and the logs it selects.
  *
- * @param only the one log that the call names, if it does
+ * @param only the single log that the call names, if any
  * @param mayUse whether the caller may use a log
  */
 record Reach(GroupKey key, Optional<String> only, Predicate<String> mayUse) {

@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Fits the groups of a store that was taken from a backup to its logs, before anybody reads it. A
- * group stands where it stood when the backup was taken, but not beyond a log's head.
+ * Reconciles group progress with the logs of a restored store before it is read. Each group keeps
+ * its position from the backup, capped at the log's head.
  */
 public final class RestoredGroups {
   private RestoredGroups() {}
 
   /**
-   * Cuts them back. Before anything but the record of the restore is appended to the logs.
+   * Caps group progress at the heads. Call before appending anything but the restore record.
    *
    * @param heads the restored position of each log, by name
    * @param apply applies a command to the store
@@ -72,7 +72,7 @@ public final class RestoredGroups {
     return Optional.of(GroupRecords.progressed(source, cut.build()));
   }
 
-  /** Removes what they know of logs that the restore has dropped again. */
+  /** Removes group progress for logs that the restore dropped again. */
   public static void forgetDropped(StoreCore core, Consumer<Command.Builder> apply) {
     GroupRecords.of(core.reader(), core.logs()).ifPresent(records -> records.removeOrphans(apply));
   }

@@ -37,18 +37,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group while it has consumers or open deliveries: who gets which parcel, and what answers and
- * time-outs do. Not thread-safe.
+ * A group with consumers or open deliveries. Assigns parcels to consumers and handles answers and
+ * timeouts. Not thread-safe.
  */
 final class RunningGroup {
   private static final Logger LOG = LoggerFactory.getLogger(RunningGroup.class);
 
-  /** Callers that fetch come and go: the group is not loaded anew for each. */
+  /** Keeps the group loaded between fetch calls. */
   private static final long KEPT_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private static final int MOST_WORKERS = 10_000;
 
-  /** A delivery that is not answered. It keeps none of its events. */
+  /** An unanswered delivery, without its events. */
   private static final class Open {
     final Lane lane;
     final Behind source;
@@ -78,10 +78,10 @@ final class RunningGroup {
   /** In the order in which they are offered deliveries. */
   private final Deque<Worker> workers = new ArrayDeque<>();
 
-  /** By number. All have the same time to answer, so this order is that of their deadlines. */
+  /** By delivery number. All share one timeout, so insertion order is deadline order. */
   private final Map<Long, Open> open = new LinkedHashMap<>();
 
-  /** Planned in this round. Their time begins when they are sent. */
+  /** Deliveries planned in this round. Their timeout starts when they are sent. */
   private final Map<Long, Open> unsent = new LinkedHashMap<>();
 
   private final Queue<Pause> pauses =
@@ -111,7 +111,7 @@ final class RunningGroup {
     return workers;
   }
 
-  // ---- what consumers say ----
+  // ---- consumer messages ----
 
   void join(Worker worker) {
     if (workers.size() == MOST_WORKERS) {
@@ -179,13 +179,13 @@ final class RunningGroup {
     }
   }
 
-  /** A consumer leaves in good order: what it has not answered was not tried. */
+  /** Handles a graceful leave: unanswered deliveries do not count as attempts. */
   void leave(Worker worker) {
     worker.leaves = true;
     withdraw(worker).forEach(this::goOn);
   }
 
-  /** A consumer's call has ended otherwise, perhaps because an event has crashed it. */
+  /** Fails a lost consumer's open deliveries, since one of them may have crashed it. */
   void lose(Worker worker, long nowNanos) {
     if (workers.remove(worker)) {
       withdraw(worker)
@@ -240,7 +240,7 @@ final class RunningGroup {
     lanes.touch(lane);
   }
 
-  /** Cut between characters. */
+  /** Truncates at a character boundary. */
   private static String shortened(String error) {
     CharBuffer text = CharBuffer.wrap(error);
     CoderResult unused =
@@ -252,7 +252,7 @@ final class RunningGroup {
 
   // ---- a round ----
 
-  /** Ends the deliveries and pauses whose time has passed, and hands out what there is room for. */
+  /** Expires overdue deliveries and backoffs, then assigns deliveries as credit allows. */
   void plan(Budget budget, long nowNanos) {
     for (Iterator<Open> oldest = open.values().iterator(); oldest.hasNext(); ) {
       Open delivery = oldest.next();
@@ -304,7 +304,7 @@ final class RunningGroup {
         turn.lane.deliver(turn, budget);
         lanes.touch(turn.lane);
       } catch (LogDroppedException | StoreException e) {
-        // Rows that are missing under a cursor are no damage if their log was dropped.
+        // Missing rows are not corruption if the log was dropped.
         if (journal.records().log(turn.lane.logName()).isPresent()) {
           throw e;
         }
@@ -364,7 +364,9 @@ final class RunningGroup {
     }
   }
 
-  /** Ends a fetch that has what it came for; tells a stream that the group has become idle. */
+  /**
+   * Ends a fetch that has deliveries or has timed out; notifies a stream once the group is idle.
+   */
   private void conclude(Worker worker, long nowNanos) {
     if (worker.fetchesUntil.isPresent()) {
       if (worker.hasDeliveries()
@@ -384,7 +386,7 @@ final class RunningGroup {
     return workers.stream().anyMatch(Worker::hasNews);
   }
 
-  /** Sends what the round has planned, which is durable now. */
+  /** Sends the round's messages once its progress is durable. */
   void release(long nowNanos) {
     unsent.values().forEach(delivery -> delivery.deadlineNanos = nowNanos + answerNanos);
     open.putAll(unsent);
@@ -397,7 +399,7 @@ final class RunningGroup {
     lanes.sweep(nowNanos);
   }
 
-  /** How long nothing is to be done unless a consumer speaks or a log moves; at most a bound. */
+  /** The time until work is due, barring new messages or events, capped at {@code most}. */
   long restNanos(long nowNanos, long most) {
     if (workers.stream().anyMatch(worker -> worker.hasRoom() && lanes.hasWork(worker.reach))) {
       return 0;

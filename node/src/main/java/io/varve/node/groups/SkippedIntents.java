@@ -12,13 +12,11 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 
-/** Refuses the intents that an operator skips: their devices would wait for ever. */
+/** Refuses intents that an operator skips, so that their devices do not wait forever. */
 final class SkippedIntents {
   private SkippedIntents() {}
 
-  /**
-   * Appends a refusal for each intent of a source that has no verdict, from one version to another.
-   */
+  /** Appends a refusal for each intent in the version range that has no verdict. */
   static void refuse(
       Leading leader, String logName, LogReader log, String source, long from, long to) {
     try (EventCursor cursor = log.source(source, from, LogReader.Direction.FORWARD)) {

@@ -10,12 +10,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/**
- * One call by which a consumer takes or answers deliveries. Its thread is the {@link
- * Coordinator}'s.
- */
+/** The state of one consumer call. Confined to the {@link Coordinator}'s thread. */
 final class Worker {
-  /** The most that one message carries, and one parcel more. */
+  /** Message size limit; the last parcel may exceed it. */
   private static final int MESSAGE_BYTES = 1 << 20;
 
   private static final long SIGN_OF_LIFE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
@@ -24,27 +21,26 @@ final class Worker {
   final String name;
   final int batchEvents;
 
-  /**
-   * For a fetch, which ends with its first deliveries and leaves them open: when it ends without
-   * any.
-   */
+  /** The deadline of a fetch. A fetch ends earlier with its first deliveries, which stay open. */
   final OptionalLong fetchesUntil;
 
   int credit;
 
-  /** How many deliveries it has not answered. */
+  /** The number of unanswered deliveries. */
   int open;
 
-  /** The log of a delivery whose time has passed since it spoke last. */
+  /** The log of a delivery that timed out since the consumer's last message. */
   Optional<String> silentIn = Optional.empty();
 
-  /** Whether it is silent, and another can stand in: its credit would only use up attempts. */
+  /**
+   * Set while this consumer is unresponsive and another can take over, to avoid wasting attempts.
+   */
   boolean shunned;
 
-  /** Whether it has been told that the group is idle, which it has been since. */
+  /** Whether the consumer was notified of the current idle period. */
   boolean toldIdle;
 
-  /** Whether its call ends after the next message. */
+  /** Whether the call ends after the next message. */
   boolean leaves;
 
   private final MessageSink<ConsumeResponse> sink;
@@ -70,7 +66,7 @@ final class Worker {
     return credit > 0 && !shunned && !leaves && bytes < MESSAGE_BYTES && sink.isReady();
   }
 
-  /** The message that it gets when the round is durable. */
+  /** Returns the pending message, sent once the round is durable. */
   ConsumeResponse.Builder tell() {
     hasNews = true;
     return next;
@@ -92,7 +88,7 @@ final class Worker {
   }
 
   /**
-   * Sends what it was to be told, or a sign of life if one is due; and ends its call if it leaves.
+   * Sends the pending message or a due heartbeat, then ends the call if the consumer is leaving.
    */
   void send(long nowNanos) {
     if (hasNews

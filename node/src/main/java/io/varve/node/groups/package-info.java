@@ -1,6 +1,6 @@
 /**
- * Consumer groups. The leader's {@link io.varve.node.groups.Coordinator} hands events out, and
- * writes what was acknowledged into a log of Varve's own.
+ * Consumer groups. The leader's {@link io.varve.node.groups.Coordinator} delivers events and
+ * records acknowledgements in a system log.
  */
 @NullMarked
 package io.varve.node.groups;

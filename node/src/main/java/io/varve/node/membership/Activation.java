@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Activates the highest format level that this release knows, by a replicated command, once every
- * member has told that it knows it. A member that is stopped may come back with any release, so it
- * is waited for, too. Refusals are {@link StatusRuntimeException}s: {@code FAILED_PRECONDITION}
- * until members change, {@code UNAVAILABLE} for now or on a node that does not lead.
+ * Replicates a command that activates this release's highest format level, once every member
+ * reports support for it. A stopped member blocks activation too, since it may restart with any
+ * release. Fails with a {@link StatusRuntimeException}: {@code FAILED_PRECONDITION} until the
+ * members are ready, {@code UNAVAILABLE} on a transient error or a non-leader.
  */
 public final class Activation {
 
@@ -37,7 +37,7 @@ public final class Activation {
   private final IntSupplier active;
 
   /**
-   * Activates nothing yet.
+   * Prepares an activation.
    *
    * @param active the format level that this node has applied
    */
@@ -49,13 +49,13 @@ public final class Activation {
   }
 
   /**
-   * Activates it, unless it is active already. Blocks a bounded time.
+   * Activates the level unless it is already active. Blocks for a bounded time.
    *
-   * @return the level that is active now
+   * @return the active level
    */
   public int run(Membership membership, Replicator raft) {
     int level = FormatLevels.known(config);
-    // Nobody comes in meanwhile who was not asked.
+    // The lock keeps unchecked members from joining meanwhile.
     synchronized (membership) {
       if (!raft.leads()) {
         throw Status.UNAVAILABLE
@@ -94,7 +94,7 @@ public final class Activation {
     }
   }
 
-  /** The first question to a member that has just come back only begins the connection. */
+  /** Retries, because the first probe of a restarted member only initiates the connection. */
   private Map<String, ProbeResponse> askEverybody() {
     long end = System.nanoTime() + PROBE_DEADLINE.toNanos();
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);

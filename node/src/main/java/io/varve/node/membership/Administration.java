@@ -2,10 +2,10 @@ package io.varve.node.membership;
 
 import io.varve.proto.v1.DescribeResponse;
 
-/** What a node tells about its cluster, and takes to change it. Thread-safe. */
+/** Describes and administers a node's cluster. Thread-safe. */
 public interface Administration {
 
-  /** How the cluster looks from here. Blocks up to a second; needs no majority. */
+  /** Returns this node's view of the cluster. Blocks up to a second; needs no majority. */
   DescribeResponse describe();
 
   /**
@@ -17,18 +17,18 @@ public interface Administration {
   MembershipChanges membership();
 
   /**
-   * Activates the highest format level that this release knows, if every member runs and knows it.
-   * Repeated, it changes nothing. Blocks a bounded time.
+   * Activates this release's highest format level if every member is running and supports it.
+   * Idempotent. Blocks for a bounded time.
    *
-   * @return the level that is active now
-   * @throws io.grpc.StatusRuntimeException {@code FAILED_PRECONDITION} with the members that it
-   *     waits for; {@code UNAVAILABLE} where this node does not lead
+   * @return the active level
+   * @throws io.grpc.StatusRuntimeException {@code FAILED_PRECONDITION} naming the members that are
+   *     not ready; {@code UNAVAILABLE} on a non-leader
    */
   int activate();
 
   /**
-   * Where clients reach the members: how often the membership was changed, a blank, and the
-   * addresses with commas between. Never blocks.
+   * Returns the membership version, a space, and the comma-separated client addresses. Never
+   * blocks.
    */
   String memberAddresses();
 }

@@ -6,17 +6,20 @@ import io.varve.proto.peer.v1.JoinRequest;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.statemachine.FormatLevel;
 
-/** Which {@link FormatLevel} nodes know: those of the first releases tell of none, and know one. */
+/**
+ * The highest {@link FormatLevel} that a node supports. Early releases report none and support the
+ * first.
+ */
 public final class FormatLevels {
 
   private FormatLevels() {}
 
-  /** What this node knows. */
+  /** This node's highest level. */
   public static int known(ClusterConfig config) {
     return config.tuning().store().formatLevel();
   }
 
-  /** What a peer knows. */
+  /** A peer's highest level. */
   public static int known(ProbeResponse peer) {
     return Math.max(FormatLevel.FIRST.number(), peer.getFormatLevel());
   }

@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who takes part in a Raft group.
+ * The membership of a Raft group.
  *
- * @param index the Raft index of the entry that says so
- * @param voters ids of those that vote
- * @param listeners ids of those that only follow
+ * @param index the Raft index of the configuration entry
+ * @param voters ids of the voting members
+ * @param listeners ids of the non-voting members
  */
 public record GroupConfiguration(long index, List<String> voters, List<String> listeners) {
 
@@ -17,12 +17,11 @@ public record GroupConfiguration(long index, List<String> voters, List<String> l
     listeners = List.copyOf(listeners);
   }
 
-  /** Whether a node takes part, with or without a vote. */
+  /** Whether the node is a voter or a listener. */
   boolean has(String id) {
     return voters.contains(id) || listeners.contains(id);
   }
 
-  /** The same without a node. */
   GroupConfiguration without(String id) {
     return new GroupConfiguration(
         index,
@@ -30,12 +29,11 @@ public record GroupConfiguration(long index, List<String> voters, List<String> l
         listeners.stream().filter(other -> !other.equals(id)).toList());
   }
 
-  /** The same with a further listener. */
   GroupConfiguration withListener(String id) {
     return new GroupConfiguration(index, voters, and(listeners, id));
   }
 
-  /** The same with a further voter, which was a listener. */
+  /** Returns a copy with a listener promoted to voter. */
   GroupConfiguration withVoter(String id) {
     GroupConfiguration others = without(id);
     return new GroupConfiguration(index, and(others.voters, id), others.listeners);

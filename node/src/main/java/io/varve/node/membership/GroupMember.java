@@ -16,34 +16,32 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** This node's running Raft server, as its place in the cluster needs it. Thread-safe. */
+/** This node's running Raft server, as formation and membership use it. Thread-safe. */
 public interface GroupMember {
 
-  /** Whether it runs and its disk has taken everything so far. */
+  /** Whether the server is running and no disk write has failed. */
   boolean isWell();
 
-  /** Whether this node leads and may be handed entries. */
+  /** Whether this node leads and accepts entries. */
   boolean leads();
 
-  /** What this node does. */
   MemberRole role();
 
-  /** The term it is in. */
   long term();
 
-  /** The id of the node it takes for the leader. */
+  /** The leader's id, if known. */
   Optional<String> leader();
 
   /** The newest Raft index applied here. */
   long appliedIndex();
 
-  /** The newest Raft index that a snapshot of this node holds; −1 = there is none. */
+  /** The Raft index of the newest local snapshot, or −1 if there is none. */
   long snapshotIndex();
 
   /** Asks for a snapshot to be taken soon. */
   void requestSnapshot();
 
-  /** Hands over an entry; see {@link Replicator#replicate}. */
+  /** Proposes an entry; see {@link Replicator#replicate}. */
   CompletableFuture<List<Outcome>> replicate(ByteString command);
 
   /**
@@ -52,63 +50,64 @@ public interface GroupMember {
    */
   CompletableFuture<Long> readIndex();
 
-  /** Asks another voter to lead, once it has everything; goes on leading if it does not. */
+  /**
+   * Transfers leadership to a voter once it has caught up. If that fails, this node stays leader.
+   */
   void handOver(String id);
 
   /**
-   * On the leader, makes sure that everybody in the group is sent entries, and will be if a later
-   * addition fails. Ratis stops the senders to all that came as listeners then.
+   * On the leader, ensures that replication to every member runs and survives a later failed
+   * addition, after which Ratis stops the senders to all members that joined as listeners.
    */
   void keepSending();
 
-  /** On the leader, how each of these members takes entries; empty elsewhere. */
+  /** The replication status of the given members; empty on a non-leader. */
   Map<String, MemberLink> links(Collection<String> members);
 
-  /** Present while its leader refuses connections: see {@link EarlyElection}. */
+  /** Present while the leader refuses connections; see {@link EarlyElection}. */
   Optional<LeaderLoss> leaderLoss();
 
-  /** The time to stamp an entry with. */
+  /** The timestamp for a new entry. */
   Instant now();
 
-  /** Who takes part in the group. */
+  /** The current Raft configuration, committed or not. */
   GroupConfiguration configuration();
 
   /**
-   * The same once it is committed; empty while a change is under way, which may need the votes of
-   * those that it leaves out.
+   * The committed configuration; empty during a change, which may need the votes of the members it
+   * removes.
    */
   Optional<GroupConfiguration> settledConfiguration();
 
   /**
-   * Replaces the configuration, on the leader.
+   * Replaces the configuration. Leader only.
    *
-   * @param from what it must still be
-   * @param members where those are that are new in it
+   * @param from the expected current configuration
+   * @param members supplies the addresses of new members
    */
   CompletableFuture<Void> change(GroupConfiguration from, GroupConfiguration to, Members members);
 
-  /** The disk beneath it. */
   Disk disk();
 
   /**
-   * Ends it.
+   * Stops the server.
    *
-   * @return whether it has ended in time; if not, it is left to end, or not, by itself
+   * @return false on timeout, in which case the shutdown may or may not finish later
    */
   boolean closeWithin(Duration patience);
 
-  /** What the formation asks of the disk. */
+  /** The disk operations that formation needs. */
   interface Disk {
-    /** Notes how far the log is synced. */
+    /** Records the synced Raft index. */
     void noteSynced();
 
-    /** Something failed that may have been the disk: tries whether it can be written. */
+    /** Tests whether the disk is writable after a failure that it may have caused. */
     void onSuspicion(Throwable cause);
 
     /** The first failure, if there was one. */
     @Nullable DiskFailure failure();
 
-    /** Whether damage keeps this member from applying anything more. */
+    /** Whether corruption prevents this member from applying entries. */
     boolean unusable();
   }
 }

@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Who belongs to the cluster and where each is reached, as far as this node knows. Those that were
- * configured, until the membership was first changed; from then on the log says, and a node that
- * has no log yet is told by its peers. Thread-safe.
+ * This node's view of the members and their addresses. It comes from the configuration until the
+ * first membership change, and from the log afterwards. A node without a log learns it from its
+ * peers. Thread-safe.
  */
 public final class Members {
 
@@ -33,14 +33,14 @@ public final class Members {
   private volatile Roster newest = Roster.getDefaultInstance();
   private volatile Addresses addresses = new Addresses(0, "");
 
-  /** Told with every answer, so made once. */
+  /** Cached, because every response carries it. */
   private record Addresses(long version, String text) {}
 
   /**
-   * Knows what was configured.
+   * Starts with the configured members.
    *
-   * @param logVersion the version of the roster that stands in this node's log
-   * @param log reads it
+   * @param logVersion the roster's version in the local log
+   * @param log reads that roster
    */
   public Members(ClusterConfig config, LongSupplier logVersion, Supplier<Roster> log) {
     this.config = config;
@@ -48,19 +48,19 @@ public final class Members {
     this.log = log;
   }
 
-  /** Looks into this node's log again. */
+  /** Reloads the roster if the local log has a newer one. */
   public Members refresh() {
     try {
       if (logVersion.getAsLong() > newest.getVersion()) {
         learn(log.get());
       }
     } catch (LogClosedException | StoreException e) {
-      // The store is replaced just now: what was known still is.
+      // The store is being replaced; keep the last known roster.
     }
     return this;
   }
 
-  /** Learns from what peers have answered. */
+  /** Adopts a newer roster from probe responses. */
   public void learn(Collection<ProbeResponse> answers) {
     answers.forEach(answer -> learn(answer.getRoster()));
   }
@@ -72,12 +72,12 @@ public final class Members {
     }
   }
 
-  /** How often the membership was changed; 0 = never. */
+  /** The membership version; 0 until the first change. */
   public long version() {
     return newest.getVersion();
   }
 
-  /** What is told to peers: everybody there ever was. */
+  /** All current and former members, as reported to peers. */
   public Roster roster() {
     Roster known = newest;
     if (known.getEntriesCount() > 0) {
@@ -99,7 +99,7 @@ public final class Members {
         .build();
   }
 
-  /** What the node is to the cluster; empty = nobody it ever knew. */
+  /** A node's membership status; empty if it was never a member. */
   public Optional<Belonging> belonging(String id) {
     return roster().getEntriesList().stream()
         .filter(entry -> entry.getId().equals(id))
@@ -126,7 +126,6 @@ public final class Members {
     return List.copyOf(members.values());
   }
 
-  /** A member, if there is one of that id. */
   public Optional<MemberConfig> member(String id) {
     return all().stream().filter(member -> member.id().equals(id)).findFirst();
   }
@@ -136,17 +135,16 @@ public final class Members {
     return all().stream().filter(member -> !member.id().equals(config.nodeId())).toList();
   }
 
-  /** Their ids. */
   public List<String> otherIds() {
     return others().stream().map(MemberConfig::id).toList();
   }
 
-  /** Whether a member is to follow without ever voting. */
+  /** Whether a member is meant to stay a non-voting listener. */
   public boolean listensOnly(String id) {
     return belonging(id).equals(Optional.of(Belonging.BELONGING_LISTENER));
   }
 
-  /** Ids of those that were removed. */
+  /** The ids of removed members. */
   public List<String> removed() {
     return roster().getEntriesList().stream()
         .filter(entry -> entry.getBelonging() == Belonging.BELONGING_REMOVED)
@@ -154,7 +152,7 @@ public final class Members {
         .toList();
   }
 
-  /** The version, a blank, and where clients reach the members, with commas between. */
+  /** Returns the version, a space, and the comma-separated client addresses. */
   public String addresses() {
     Addresses known = addresses;
     long now = newest.getVersion();
@@ -169,9 +167,9 @@ public final class Members {
   }
 
   /**
-   * A member as it shall be: an address that is not said stays what it was.
+   * Fills in a member's empty addresses from the roster.
    *
-   * @throws ErrorException if one is needed, or another member has it
+   * @throws ErrorException if an address is still missing or belongs to another member
    */
   MemberConfig complete(MemberConfig asked) {
     RosterEntry before =
@@ -205,7 +203,7 @@ public final class Members {
     }
   }
 
-  /** How many members shall vote. */
+  /** The number of voters in the roster. */
   public int voters() {
     return (int)
         roster().getEntriesList().stream()

@@ -24,18 +24,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does to change who belongs to the cluster and who votes. Every step may be
- * repeated, on this leader or another. Blocks its caller; one step at a time.
+ * Performs membership changes on the leader. Steps block, run one at a time, and can be retried on
+ * any leader.
  *
- * <p>Who belongs to the cluster stands in the log ({@link RosterLog}); who takes part in the Raft
- * group follows from it, one node at a time. Refusals are {@link StatusRuntimeException}s: {@code
- * FAILED_PRECONDITION} for good, {@code UNAVAILABLE} for now.
+ * <p>The log ({@link RosterLog}) defines the membership; the Raft configuration follows it, one
+ * node at a time. Failures are {@link StatusRuntimeException}s: {@code FAILED_PRECONDITION} if
+ * permanent, {@code UNAVAILABLE} if transient.
  */
 public final class Membership implements MembershipChanges {
 
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
-  /** A step that takes longer goes on by itself; the node that asked asks again. */
+  /** A step that times out continues in the background; the requesting node retries. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
@@ -58,15 +58,15 @@ public final class Membership implements MembershipChanges {
     this.waits = waits;
   }
 
-  // ---- a node without a history comes in, or comes back ----
+  // ---- joining or rejoining with an empty disk ----
 
   /**
-   * Removes a node from the voters and the listeners, as its disk is empty. As long as it was a
-   * voter, the leader held what it once acknowledged against it, and could send it nothing it
-   * believed it to have. A node that nobody knows yet becomes a member.
+   * Removes a node with an empty disk from the Raft configuration. Otherwise the leader would
+   * remember the node's earlier acknowledgements and never resend those entries. An unknown node
+   * becomes a member.
    *
-   * <p>A majority of the members must go on voting, or what only they acknowledged from then on
-   * could be lost with fewer disks than promised.
+   * <p>A majority of the members must remain voters, or later writes would survive fewer disk
+   * losses than promised.
    */
   public synchronized void forget(MemberConfig asking) {
     requireLeader();
@@ -98,7 +98,7 @@ public final class Membership implements MembershipChanges {
               + " back: varve cluster add "
               + asking.id());
     }
-    // Until the membership is first changed, the configuration alone says where members are.
+    // Until the first membership change, addresses come only from the configuration.
     if (members.version() > 0) {
       MemberConfig known = members.member(asking.id()).orElseThrow();
       requirePeerAddress(known, asking);
@@ -116,7 +116,7 @@ public final class Membership implements MembershipChanges {
     }
   }
 
-  /** Ratis goes on sending to the address it first knew. */
+  /** Ratis keeps using the first address it learned for a peer. */
   private static void requirePeerAddress(MemberConfig known, MemberConfig said) {
     if (!known.peerAddress().equals(said.peerAddress())) {
       throw refused(
@@ -130,9 +130,9 @@ public final class Membership implements MembershipChanges {
   }
 
   /**
-   * Takes a forgotten node in as a listener.
+   * Adds a node as a listener after {@link #forget}.
    *
-   * @return the Raft index it must have applied before it may vote
+   * @return the Raft index it must apply before it may vote
    */
   public synchronized long listen(String id) {
     requireLeader();
@@ -148,7 +148,7 @@ public final class Membership implements MembershipChanges {
     return await(reads.asLeader(), "take a read index");
   }
 
-  /** Lets a listener vote that has applied the given index. */
+  /** Promotes a listener that has applied the given index. */
   public synchronized void promote(String id, long appliedIndex) {
     requireLeader();
     GroupConfiguration now = raft.configuration();
@@ -174,9 +174,8 @@ public final class Membership implements MembershipChanges {
   }
 
   /**
-   * A listener starts with the newest snapshot. It must hold the configuration that forgot the
-   * node: were the node sent the log from before, it would meet the configurations in which it
-   * voted, and take itself for a voter again while it is still behind.
+   * A listener starts from the newest snapshot, which must include the configuration that removed
+   * it. Replaying older configurations would make it consider itself a voter while still behind.
    */
   private void requireSnapshotPast(long index) {
     long deadline = waits.nanoTime() + PATIENCE.toNanos();
@@ -248,7 +247,7 @@ public final class Membership implements MembershipChanges {
       if (!evenWithoutMajority) {
         throw e;
       }
-      // As the caller was told: the log says who is removed, and the leader to come carries it out.
+      // The caller accepted this: the removal is in the log, and the next leader completes it.
       LOG.warn("{} leaves the group once a majority of the other voters answers", id);
     }
   }
@@ -321,8 +320,8 @@ public final class Membership implements MembershipChanges {
   }
 
   /**
-   * Removes from the group whoever is no member any more. A leader that is to go itself hands over:
-   * the next one removes it.
+   * Drops removed members from the Raft configuration. A removed leader transfers leadership, and
+   * its successor drops it.
    */
   public synchronized void dropRemoved() {
     if (members.version() == 0 || !raft.leads()) {
@@ -359,7 +358,7 @@ public final class Membership implements MembershipChanges {
     return ids;
   }
 
-  /** Writes a change into the log; with the first one, everybody who was configured. */
+  /** Appends a change to the log. The first change also records all configured members. */
   private void note(List<RosterEntry> changes) {
     long version = members.version();
     List<RosterEntry> entries = new ArrayList<>();

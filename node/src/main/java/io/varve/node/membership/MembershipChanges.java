@@ -6,30 +6,29 @@ import io.varve.node.wire.ErrorException;
 import java.util.Collection;
 
 /**
- * What operators change about who belongs to the cluster. Only the leader can. Each may be
- * repeated, on any leader: what is so already counts as done. Blocks a bounded time.
+ * Membership operations for operators. They run only on the leader, are idempotent across leaders,
+ * and block for a bounded time.
  *
- * <p>Each throws an {@link ErrorException} for an argument that can never be right, and a {@link
- * StatusRuntimeException} for what the cluster cannot do: {@code FAILED_PRECONDITION} as it is now,
- * {@code UNAVAILABLE} at this moment or on this node.
+ * <p>An invalid argument throws {@link ErrorException}. Other failures throw {@link
+ * StatusRuntimeException}: {@code FAILED_PRECONDITION} if the cluster's state forbids the change,
+ * {@code UNAVAILABLE} on a transient error or a non-leader.
  *
- * <p>Where a call takes the members that the caller expects, it is refused if there are others;
- * none = it does not matter.
+ * <p>A call is rejected if {@code expected} is non-empty and differs from the current member ids.
  */
 public interface MembershipChanges {
 
   /**
-   * Makes a node a member, or a member again. It takes part once it runs and has caught up.
+   * Adds or re-adds a member, which participates once it is running and has caught up.
    *
-   * @param member who, and where; an address that is empty stays what it was
-   * @param listener whether it follows without ever voting, until it is promoted
+   * @param member the id and addresses; an empty address keeps its previous value
+   * @param listener whether the member stays non-voting until promoted
    */
   void add(MemberConfig member, boolean listener, Collection<String> expected);
 
   /**
-   * Takes a member out for good.
+   * Removes a member permanently.
    *
-   * @param evenWithoutMajority whether to do it even if too few of the others answer
+   * @param evenWithoutMajority whether to proceed if too few other voters respond
    */
   void remove(String id, Collection<String> expected, boolean evenWithoutMajority);
 
@@ -37,11 +36,11 @@ public interface MembershipChanges {
   void promote(String id, Collection<String> expected);
 
   /**
-   * Hands leadership over.
+   * Transfers leadership.
    *
-   * @param to who shall lead; empty = the one that has come furthest
-   * @param from who shall lead no more: nothing is done if another one does; empty = whoever leads
-   * @return who leads now
+   * @param to the new leader; empty selects the most up-to-date voter
+   * @param from if not empty, transfer only if this member leads
+   * @return the current leader's id
    */
   String transfer(String to, String from);
 }

@@ -20,13 +20,13 @@ import io.varve.node.security.NodeTls;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** How a node connects to the gRPC API of another. */
+/** Creates gRPC channels between nodes. */
 public final class NodeChannels {
 
-  /** A machine that is there accepts a connection at once; the kernel would try for two minutes. */
+  /** A live host accepts a connection immediately; the kernel would retry for two minutes. */
   private static final int CONNECT_MILLIS = 2_000;
 
-  /** The least that gRPC allows. */
+  /** The minimum that gRPC allows. */
   private static final int KEEPALIVE_SECONDS = 10;
 
   private static final int KEEPALIVE_TIMEOUT_SECONDS = 5;
@@ -34,10 +34,10 @@ public final class NodeChannels {
   private NodeChannels() {}
 
   /**
-   * A connection, still to be built.
+   * Returns a channel builder.
    *
    * @param address HOST:PORT
-   * @throws IllegalArgumentException if it is not
+   * @throws IllegalArgumentException if the address is malformed
    */
   public static NettyChannelBuilder to(String address, Optional<NodeTls> tls) {
     HostAndPort target = HostAndPort.parse(address);
@@ -50,17 +50,17 @@ public final class NodeChannels {
                         .build())
             .orElseGet(InsecureChannelCredentials::create);
     return NettyChannelBuilder.forAddress(target.host(), target.port(), credentials)
-        // A call that gRPC retries by itself is a call whose fate we no longer know.
+        // Automatic retries would hide a call's outcome.
         .disableRetry()
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-        // A node that vanished without a word must not hold callers until their deadlines.
+        // Detect a vanished node before callers reach their deadlines.
         .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
         .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
-   * Builds a connection that begins anew when it is refused: only a new one shows a renewed
-   * certificate.
+   * Builds a channel that reconnects when its credentials are rejected, since only a new connection
+   * presents a renewed certificate.
    */
   public static ManagedChannel open(NettyChannelBuilder builder) {
     AnewWhenRefused anew = new AnewWhenRefused();

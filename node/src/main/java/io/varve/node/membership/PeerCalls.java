@@ -9,19 +9,16 @@ import io.varve.proto.peer.v1.PromoteRequest;
 import java.time.Duration;
 import java.util.Map;
 
-/**
- * What nodes ask of each other while they form a cluster. Each call blocks for its deadline at
- * most.
- */
+/** The peer RPCs used to form a cluster. Each blocks at most until its deadline. */
 public interface PeerCalls {
 
-  /** Asks all other members at once how they are; the answers of those that answer, by id. */
+  /** Probes all other members in parallel; returns the responses received, by id. */
   Map<String, ProbeResponse> probe(Duration deadline);
 
-  /** Tells a node that it belongs to a founding. */
+  /** Asks a node to take part in founding a cluster. */
   void found(String id, FoundRequest request, Duration deadline) throws PeerException;
 
-  /** Asks the leader to forget this node, or to take it in as a listener. */
+  /** Asks the leader to drop this node from the Raft group, or to add it as a listener. */
   JoinResponse join(String id, JoinRequest request, Duration deadline) throws PeerException;
 
   /** Asks the leader to let this node vote. */

@@ -21,18 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far the other nodes' clocks are from this node's. Each answer to a probe tells what time it
- * was there; it was given somewhere between the question and the answer, so the difference is known
- * to half of the time between them. Operators are told, and {@link ClusterClock} asks. Thread-safe.
+ * Estimates the peers' clock offsets, for operators and {@link ClusterClock}. Each probe response
+ * carries the peer's time, which gives the offset to within half the round-trip time. Thread-safe.
  */
 public final class PeerClocks {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerClocks.class);
 
-  /** A clock that is certainly further away than this is warned about. */
+  /** An offset that certainly exceeds this logs a warning. */
   static final Duration FAR = Duration.ofMillis(500);
 
-  /** What was measured longer ago than this is not told any more. */
+  /** Older measurements are omitted from the metric. */
   private static final Duration FORGOTTEN = Duration.ofMinutes(2);
 
   private final InstantSource clock;
@@ -40,11 +39,11 @@ public final class PeerClocks {
   private final Map<String, Offset> offsets = new ConcurrentHashMap<>();
   private final Map<String, Reading> readings = new ConcurrentHashMap<>();
 
-  /** What a peer's clock showed, and when that was heard here, on the monotonic clock. */
+  /** A peer's reported time, and the local nanoTime at which it arrived. */
   private record Reading(long millis, long heardNanos) {}
 
   /**
-   * What is known of one clock: how far ahead of this node's, since when, and whether that is far.
+   * How far a peer's clock is ahead, when that was measured, and whether it exceeds {@link #FAR}.
    */
   private record Offset(long millis, long measuredNanos, boolean far) {}
 
@@ -62,12 +61,12 @@ public final class PeerClocks {
         this::samples);
   }
 
-  /** What this node tells its peers of its clock. */
+  /** The time that this node reports to its peers. */
   public long ownMillis() {
     return clock.millis();
   }
 
-  /** Measures by the answer to a probe that has just been sent. */
+  /** Measures the offset using a probe that was just sent. */
   void measure(String peer, ListenableFuture<ProbeResponse> asked) {
     long sentNanos = nanoTime.getAsLong();
     Futures.addCallback(
@@ -75,7 +74,7 @@ public final class PeerClocks {
         new FutureCallback<>() {
           @Override
           public void onSuccess(ProbeResponse answer) {
-            // Older nodes do not tell.
+            // Older releases report no time.
             if (answer.getClockMillis() != 0) {
               heard(peer, answer.getClockMillis());
               answered(peer, sentNanos, nanoTime.getAsLong(), answer.getClockMillis());
@@ -84,20 +83,20 @@ public final class PeerClocks {
 
           @Override
           public void onFailure(Throwable e) {
-            // Whoever asked deals with it.
+            // The probe's sender handles the failure.
           }
         },
         MoreExecutors.directExecutor());
   }
 
-  /** A peer has told what its clock showed; 0 = it does not tell. */
+  /** Records a peer's reported time; 0 means none. */
   public void heard(String peer, long millis) {
     if (millis != 0) {
       readings.put(peer, new Reading(millis, nanoTime.getAsLong()));
     }
   }
 
-  /** What a peer's clock shows now at least, whatever this node's wall clock has done since. */
+  /** A lower bound on a peer's current time, independent of the local wall clock. */
   public Optional<Instant> now(String peer) {
     return Optional.ofNullable(readings.get(peer))
         .map(
@@ -109,14 +108,14 @@ public final class PeerClocks {
   private void answered(String peer, long sentNanos, long receivedNanos, long peerMillis) {
     long half = Duration.ofNanos(receivedNanos - sentNanos).toMillis() / 2;
     if (half > FAR.toMillis()) {
-      return; // An answer this slow tells nothing that matters here.
+      return; // Too slow for a useful measurement.
     }
     long offset = peerMillis - (clock.millis() - half);
     offsets.compute(
         peer,
         (id, before) -> {
           boolean wasFar = before != null && before.far();
-          // Where the error of the measurement decides, it stays what it was.
+          // Keep the previous state when within measurement error of the threshold.
           boolean far = Math.abs(offset) + (wasFar ? half : -half) > FAR.toMillis();
           if (far != wasFar) {
             tell(peer, offset, far);

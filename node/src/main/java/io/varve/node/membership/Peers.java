@@ -39,7 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Connections to the other members' peer service, whoever they are now. Thread-safe. */
+/** Connections to the peer service of the other current members. Thread-safe. */
 public final class Peers implements PeerCalls, AutoCloseable {
 
   /** How long a probe waits for a peer that did not answer the last time. */
@@ -54,12 +54,12 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   private final Map<String, String> absent = new ConcurrentSkipListMap<>();
 
-  /** Addresses at which the newest deadline passed without an answer. */
+  /** Addresses where a call timed out and none has succeeded since. */
   private final Set<String> silent = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
-  /** Somebody to ask: a member, or the address of one whose id is not known yet. */
+  /** A probe in flight. The id is empty for a contact known only by address. */
   private record Asked(String id, String address, Future<ProbeResponse> answer) {}
 
   public Peers(ClusterConfig config, Members members, PeerClocks clocks) {
@@ -83,7 +83,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
       Duration deadline,
       Function<PeerServiceFutureStub, ListenableFuture<T>> method) {
     ManagedChannel channel = channel(address);
-    // Whether it answers matters now, not when gRPC's back-off, of up to two minutes, is over.
+    // Reconnect now: gRPC's backoff can last two minutes.
     channel.resetConnectBackoff();
     ListenableFuture<T> answer =
         method.apply(
@@ -101,7 +101,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
           public void onFailure(Throwable e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.DEADLINE_EXCEEDED) {
               silent.add(address);
-              // Its machine may be gone, or back elsewhere: the next call connects anew.
+              // The host may be gone or have moved, so reconnect on the next call.
               channel.enterIdle();
             }
           }
@@ -118,7 +118,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
         .orElseGet(() -> Futures.immediateFailedFuture(noMember(id)));
   }
 
-  /** What a call of a node fails with that was removed since it was chosen. */
+  /** The error for a call to a node that is no longer a member. */
   public static StatusRuntimeException noMember(String id) {
     return Status.UNAVAILABLE
         .withDescription(id + " is no member, as far as is known here")
@@ -126,9 +126,9 @@ public final class Peers implements PeerCalls, AutoCloseable {
   }
 
   /**
-   * Asks all others at once; the answers of those that answer in time. Those that did not the last
-   * time are waited for no longer than a moment: what they say then counts the next time. A node
-   * that joins a cluster asks its contacts, too, until it knows the members.
+   * Probes all peers in parallel and returns the timely responses. A peer that last timed out gets
+   * only a short wait; a late response restores the full wait for the next probe. A joining node
+   * also probes its contacts.
    */
   @Override
   public Map<String, ProbeResponse> probe(Duration deadline) {
@@ -179,7 +179,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
         isAbsent(asked, "is answered by " + answer.getNodeId());
       }
     } catch (PeerException e) {
-      // Without what the network said: that changes with each attempt.
+      // Omit the network error, which varies between attempts.
       isAbsent(asked, e.reason());
     }
   }
@@ -192,7 +192,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     }
   }
 
-  /** Those that are members no more, or moved. */
+  /** Drops the channels and status of removed or moved members. */
   private void forgetOthers(Set<String> addresses) {
     channels
         .entrySet()
@@ -210,7 +210,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     absent.keySet().retainAll(labels);
   }
 
-  /** Who did not answer the last time it was asked, by id, with a sentence that says why. */
+  /** The peers that missed the last probe, by id, each with the reason. */
   public Map<String, String> absent() {
     return Collections.unmodifiableMap(absent);
   }
@@ -230,7 +230,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     get(callMember(id, deadline, stub -> stub.promote(request)), patience(deadline));
   }
 
-  /** Asks the node taken for the leader for a read index. */
+  /** Requests a read index from the presumed leader. */
   public CompletableFuture<Long> readIndex(String id, ByteString clusterId, Duration deadline) {
     CompletableFuture<Long> index = new CompletableFuture<>();
     ReadIndexRequest request = ReadIndexRequest.newBuilder().setClusterId(clusterId).build();
@@ -253,7 +253,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     return index;
   }
 
-  /** The call has its own deadline; this one is for what it may fail to see. */
+  /** A fallback timeout, in case the call's own deadline does not fire. */
   private static long patience(Duration deadline) {
     return deadline.toMillis() + 500;
   }
@@ -292,12 +292,12 @@ public final class Peers implements PeerCalls, AutoCloseable {
       super(cause.toString(), cause);
     }
 
-    /** What follows the peer's name in a sentence that says why. */
+    /** The reason, phrased to follow the peer's name. */
     String reason() {
       if (NodeChannels.isRefusal(Status.fromThrowable(this))) {
         return "refuses this node: " + Status.fromThrowable(this).getDescription();
       }
-      // gRPC tells it by these words only.
+      // gRPC identifies this failure only by its message.
       if (String.valueOf(getMessage()).contains("Unable to resolve host")) {
         return "has a name that cannot be resolved";
       }

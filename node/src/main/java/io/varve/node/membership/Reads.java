@@ -3,13 +3,13 @@ package io.varve.node.membership;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.CompletableFuture;
 
-/** Read indexes, as the formation needs them. Thread-safe. */
+/** The read-index operations that formation needs. Thread-safe. */
 public interface Reads {
 
-  /** The Raft server that runs from now on, and the cluster it is of. */
+  /** Sets the running Raft server and its cluster id. */
   void member(ByteString clusterId, GroupMember member);
 
-  /** There is none now. */
+  /** Clears the running Raft server. */
   void noMember();
 
   /** Completes when whatever was acknowledged before this call is applied here. */

@@ -9,46 +9,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the append pipeline and the read path need of the Raft group: hand over an entry, learn its
- * outcomes, take a read index. Thread-safe.
+ * The Raft operations that appends and reads need: proposing entries and taking read indexes.
+ * Thread-safe.
  */
 public interface Replicator {
 
-  /** Whether this node leads and may be handed entries now. May be out of date at once. */
+  /** Whether this node leads and accepts entries. The result may be stale immediately. */
   boolean leads();
 
-  /**
-   * Why appends must be refused: no majority of the nodes has room on its disks. Empty = one has.
-   * Never blocks.
-   */
+  /** The reason to reject appends, present while no majority has disk space. Never blocks. */
   default Optional<String> full() {
     return Optional.empty();
   }
 
   /**
-   * Why appends must wait although this node leads: too few members have the log. Empty = they need
-   * not. Never blocks.
+   * The reason the leader holds appends back, present while too few members have the log. Never
+   * blocks.
    */
   default Optional<String> holdsBack() {
     return Optional.empty();
   }
 
-  /** The quota that a log beside the default one has of its own. */
+  /** The individual quota of a non-default log. */
   default OwnQuota quotaOf(String log) {
     return OwnQuota.NONE;
   }
 
-  /** About how many bytes the events of a log beside the default one take; 0 if there is none. */
+  /** The approximate size of a non-default log's events; 0 for an unknown log. */
   default long bytesOf(String log) {
     return 0;
   }
 
-  /** What this node has applied of a log, if it has one of that name; "" = the default one. */
+  /** The local reader of a log, if it exists; "" names the default log. */
   default Optional<LogReader> readerOf(String log) {
     return Optional.empty();
   }
 
-  /** The id of the node this one takes for the leader, if it knows one. */
+  /** The leader's id, if known. */
   Optional<String> leader();
 
   /**
@@ -72,10 +69,10 @@ public interface Replicator {
    */
   CompletableFuture<Void> readBarrier();
 
-  /** Tells followers the commit index at once; called when the pipe falls idle after a commit. */
+  /** Sends followers the commit index now; called when the pipeline goes idle after a commit. */
   void announceCommit();
 
-  /** Certain: the entry is in no log and never will be (or a read could not be served). */
+  /** The entry was definitely not appended and never will be, or a read could not be served. */
   final class NotAppendedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -84,10 +81,7 @@ public interface Replicator {
     }
   }
 
-  /**
-   * The entry was handed to Raft and its fate is not known here: it may be in the log, now or
-   * later.
-   */
+  /** The entry was submitted to Raft and may or may not be committed, now or later. */
   final class OutcomeUnknownException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -20,8 +20,8 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * The membership as it stands in the log: one event for each change in the source {@link #SOURCE},
- * keyed by the member's id. So it is as durable, ordered and visible as everything else.
+ * Stores the membership in {@link #SOURCE}, one event per change, keyed by member id. Changes are
+ * thus as durable, ordered and visible as any other event.
  */
 public final class RosterLog {
 
@@ -60,7 +60,7 @@ public final class RosterLog {
             .build());
   }
 
-  /** The command that records changes, if the membership still has a version. */
+  /** Builds a command that records changes only if the membership is still at {@code version}. */
   static Command change(long version, Collection<RosterEntry> entries, Instant now) {
     return Stamps.append(
             ENTRIES.fenced(version, entries.stream().map(RosterLog::event).toList()), now)

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What all nodes of a cluster must be told alike, and where this node and its peers were told
- * otherwise. A cluster that runs goes on, as files are changed one after the other; a founding
- * waits until all agree on who the members are. Thread-safe.
+ * Detects differences in the settings that all nodes must share. A running cluster tolerates them,
+ * because configuration files change one at a time; founding waits until all nodes agree on the
+ * members. Thread-safe.
  */
 public final class SharedSettings {
 
@@ -31,14 +31,14 @@ public final class SharedSettings {
   private final Map<String, String> own = new TreeMap<>();
   private final BooleanSupplier membersCount;
 
-  /** By peer; each as it was when the peer answered last. */
+  /** By peer, as of its last response. */
   private volatile Map<String, List<String>> differences = Map.of();
 
   /**
-   * What this node was told.
+   * Collects this node's settings.
    *
-   * @param membersCount whether the configured members count still: not once the log says who they
-   *     are, nor on a node that did not help to found the cluster
+   * @param membersCount whether to compare the configured members: false once the log defines the
+   *     membership, and on a non-founding node
    */
   public SharedSettings(ClusterConfig config, BooleanSupplier membersCount) {
     this.membersCount = membersCount;
@@ -52,17 +52,17 @@ public final class SharedSettings {
     own.put("tuning.electionTimeoutMax", config.tuning().electionTimeoutMax().toMillis() + "ms");
   }
 
-  /** This node's, by configuration key. */
+  /** This node's settings, by configuration key. */
   public Map<String, String> own() {
     return own;
   }
 
-  /** Where the nodes were told otherwise, one sentence each; empty = nowhere that is known. */
+  /** Describes each known difference in one sentence. */
   public List<String> differences() {
     return differences.values().stream().flatMap(Collection::stream).toList();
   }
 
-  /** Compares with the peers that have answered, and logs what is new. One thread at a time. */
+  /** Compares the responding peers' settings and logs changes. Call from one thread at a time. */
   public void compare(Map<String, ProbeResponse> answers) {
     Map<String, List<String>> now = new TreeMap<>(differences);
     answers.forEach(
@@ -110,14 +110,15 @@ public final class SharedSettings {
     if (!membersCount.getAsBoolean()) {
       keys.removeIf(key -> key.startsWith(MEMBERS));
     }
-    for (String key : theirs.isEmpty() ? Set.<String>of() : keys) { // Older nodes do not tell.
+    for (String key :
+        theirs.isEmpty() ? Set.<String>of() : keys) { // Older releases report no settings.
       String here = own.get(key);
       String there = theirs.get(key);
       if (here != null && there != null) {
         if (!here.equals(there)) {
           found.add(key + " is " + here + " here and " + there + " on " + peer);
         }
-      } else if (isMember(key)) { // Other keys may be those of another release.
+      } else if (isMember(key)) { // Other unmatched keys may belong to another release.
         found.add(
             there == null
                 ? member(key) + " is a member here and not on " + peer

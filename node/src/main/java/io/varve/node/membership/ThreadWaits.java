@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits of real threads, in real time. */
+/** Implements {@link Waits} with real threads and time. */
 public final class ThreadWaits implements Waits {
 
   private boolean woken;

@@ -5,22 +5,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/** How the formation waits: for time, for news, for answers. A simulation has its own. */
+/** The clock and blocking operations of formation, replaceable in simulations. */
 public interface Waits {
 
   /** Now, on the scale of {@link System#nanoTime()}. */
   long nanoTime();
 
-  /** Waits; less long when somebody calls {@link #wake}, or did since the last pause. */
+  /** Sleeps, but returns early if {@link #wake} was called since the last pause ended. */
   void pause(long millis) throws InterruptedException;
 
-  /** Waits, whoever calls {@link #wake}. */
+  /** Sleeps, ignoring {@link #wake}. */
   void sleep(long millis) throws InterruptedException;
 
-  /** Ends a pause, now or the next one. Any thread. */
+  /** Ends the current or next pause. Thread-safe. */
   void wake();
 
-  /** Waits for a result, for so long at most. */
+  /** Waits for a result, with a timeout. */
   <T> T await(CompletableFuture<T> result, Duration patience)
       throws InterruptedException, ExecutionException, TimeoutException;
 }

@@ -1,6 +1,4 @@
-/**
- * Who belongs to the cluster, the calls to them, and changes of members and of the format level.
- */
+/** Cluster membership and its changes, peer RPCs, and format level activation. */
 @NullMarked
 package io.varve.node.membership;
 

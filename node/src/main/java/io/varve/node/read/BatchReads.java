@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 
-/** Answers those reads of a batch that can be answered at once from what is applied here. */
+/** Serves the reads in a batch that local state can answer without waiting. */
 final class BatchReads {
   private static final int MAX_READS = 256;
 
-  /** A batch is given no further answer once so many bytes of events were read for it. */
+  /** After this many event bytes, a batch's remaining reads go unanswered. */
   private static final long MAX_BYTES = 1 << 20;
 
   private final Function<String, ServedLog> logs;
@@ -36,7 +36,7 @@ final class BatchReads {
     this.options = options;
   }
 
-  /** What a batch waits for: a read index if any of its reads needs one. Refuses one too long. */
+  /** Requires a read index if any read in the batch does. Rejects an oversized batch. */
   static ReadConsistency consistency(ReadBatchRequest batch) {
     if (batch.getReadsCount() > MAX_READS) {
       throw new ErrorException(
@@ -68,7 +68,7 @@ final class BatchReads {
           bytes += answer(read, logs.apply(name), answer);
         }
       } catch (ErrorException | LogDroppedException refused) {
-        // Left unanswered: its own method tells what is wrong.
+        // Leave it unanswered: the individual RPC will report the error.
       }
       response.addAnswers(answer);
     }

@@ -16,45 +16,43 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of events to one caller. It works only while the caller takes, a bounded stretch at a
- * time, so that a few threads serve many.
+ * Streams events to one caller. Runs in bounded turns, and only while the caller is ready, so that
+ * a few threads serve many streams.
  *
- * @param <T> its messages
+ * @param <T> the message type
  */
 abstract class EventStream<T> extends Serial {
 
   /** How many messages are sent before it is another stream's turn. */
   private static final int MESSAGES_PER_TURN = 8;
 
-  /**
-   * A cursor keeps files that the store could free, also those of what was erased in another log.
-   */
+  /** Limited because a cursor pins obsolete files, including data erased from other logs. */
   private static final long CURSOR_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LogReader reader;
   private final MessageSink<T> sink;
   private final Runnable whenOver;
 
-  // Asked for from any thread.
+  // Set by any thread.
   private volatile boolean started;
   private volatile boolean cancelled;
   private volatile @Nullable Error failure;
   private volatile boolean shallRest;
 
-  // Written by the worker at it, looked at by others.
+  // Written by the current worker, read by any thread.
   private volatile boolean holdsCursor;
   private volatile long lastSentNanos = System.nanoTime();
 
-  // Confined to the worker at it.
+  // Confined to the current worker.
   private @Nullable EventCursor cursor;
   private long cursorOpenedNanos;
   private long erased;
   private boolean over;
 
   /**
-   * A stream that waits for {@link #start()}.
+   * Creates a stream that waits for {@link #start()}.
    *
-   * @param whenOver runs once, when the stream has ended in whatever way
+   * @param whenOver runs once, when the stream ends for any reason
    */
   EventStream(Executor workers, LogReader reader, MessageSink<T> sink, Runnable whenOver) {
     super(workers);
@@ -63,13 +61,12 @@ abstract class EventStream<T> extends Serial {
     this.whenOver = whenOver;
   }
 
-  /** Begins to send. */
   final void start() {
     started = true;
     schedule();
   }
 
-  /** The caller is gone. */
+  /** Ends the stream because the caller is gone. */
   final void cancel() {
     cancelled = true;
     schedule();
@@ -81,19 +78,18 @@ abstract class EventStream<T> extends Serial {
     schedule();
   }
 
-  /** Whether it has begun and its caller does not take what it could be sent. */
+  /** Whether the stream has started and is under backpressure. */
   final boolean isHeldBack() {
     return started && !sink.isReady();
   }
 
-  /** Whether it has a cursor open. */
   final boolean holdsCursor() {
     return holdsCursor;
   }
 
   /**
-   * Closes its cursor if its caller has taken nothing for so long: a cursor keeps files and memory
-   * that the store could free. It is opened again where it was when the caller takes more.
+   * Closes the cursor, which pins files and memory, if nothing was sent for {@code idleNanos}. It
+   * reopens at the same position when the caller is ready.
    */
   final void restIfIdle(long idleNanos) {
     if (holdsCursor && System.nanoTime() - lastSentNanos > idleNanos) {
@@ -103,9 +99,9 @@ abstract class EventStream<T> extends Serial {
   }
 
   /**
-   * Sends at most one message. The cursor may have been closed since the last time.
+   * Sends at most one message. The cursor may have been closed since the last step.
    *
-   * @return whether there may be more to do; false = not before something schedules this again
+   * @return false if there is nothing to do until the stream is scheduled again
    */
   abstract boolean step();
 
@@ -117,7 +113,7 @@ abstract class EventStream<T> extends Serial {
     return cursor;
   }
 
-  /** Takes a cursor over; it is closed with the stream. */
+  /** Takes ownership of a cursor. */
   final EventCursor hold(EventCursor opened) {
     cursor = opened;
     cursorOpenedNanos = System.nanoTime();
@@ -134,7 +130,7 @@ abstract class EventStream<T> extends Serial {
     }
   }
 
-  /** Ends the stream: everything was sent. */
+  /** Ends the stream successfully. */
   final void complete() {
     if (finish()) {
       sink.completed();
@@ -180,7 +176,7 @@ abstract class EventStream<T> extends Serial {
     long unused = reader.head();
   }
 
-  /** A cursor would go on showing what was erased since it was opened. */
+  /** An open cursor would still return events erased since it was opened. */
   private void closeStaleCursor() {
     long erasedNow = reader.gone().erased();
     if (erasedNow != erased || System.nanoTime() - cursorOpenedNanos > CURSOR_LIFE_NANOS) {
@@ -189,7 +185,7 @@ abstract class EventStream<T> extends Serial {
     erased = erasedNow;
   }
 
-  /** Rows that are missing under a cursor are no damage if their log was dropped. */
+  /** Missing rows are not corruption if the log was dropped. */
   private RuntimeException cause(RuntimeException failure) {
     try {
       requireLog();
@@ -216,7 +212,7 @@ abstract class EventStream<T> extends Serial {
     return true;
   }
 
-  /** Events for one message, up to its bounds. */
+  /** The events of one message, limited by count and size. */
   static final class Batch {
     private final int maxEvents;
     private final int maxBytes;
@@ -230,7 +226,7 @@ abstract class EventStream<T> extends Serial {
       this.maxBytes = maxBytes;
     }
 
-    /** Throws for expired events that the caller would not notice. */
+    /** Adds an event. Throws for a gap marker unless the caller accepts them. */
     void add(StoredEvent event) {
       if (event.isMissing() && !takesMissing) {
         throw new ErrorException(

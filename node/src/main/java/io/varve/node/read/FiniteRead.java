@@ -16,7 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Sends the events that exist when it begins. */
+/** Streams the events that exist when the read starts. */
 final class FiniteRead extends EventStream<ReadResponse> {
 
   /**
@@ -31,7 +31,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
       long limit,
       boolean tellsMissing,
       Supplier<EventCursor> first) {
-    /** What a request asks for; throws an {@link ErrorException} if it is malformed. */
+    /** Parses a request; throws an {@link ErrorException} if it is malformed. */
     static Range of(ReadRequest request, Selections selections, LogReader reader) {
       Selection selection = selections.of(request, reader);
       Direction direction = request.getBackward() ? Direction.BACKWARD : Direction.FORWARD;
@@ -64,16 +64,16 @@ final class FiniteRead extends EventStream<ReadResponse> {
   private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
 
-  /** Is shown each message. */
+  /** Observes each sent message. */
   private final Consumer<ReadResponse> sent;
 
   private long left;
   private boolean begun;
 
-  /** The head this read answers from, once it has begun. */
+  /** The head at the start of the read. */
   private long head;
 
-  /** The position of the event looked at last; 0 = none yet. */
+  /** The last position scanned; initially 0. */
   private long lookedAt;
 
   FiniteRead(
@@ -103,7 +103,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
       begun = true;
       head = cursor.head();
     } else if (cursor == null) {
-      // It was closed meanwhile, and had found something before.
+      // The cursor was closed; resume after the last position scanned.
       long next = lookedAt + (range.direction() == Direction.FORWARD ? 1 : -1);
       cursor = hold(range.selection().open(reader, next, range.direction()));
     }
@@ -149,7 +149,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
     return !exhausted;
   }
 
-  /** A cursor that was opened again reaches beyond the head, and so may what it says is missing. */
+  /** Clips events and gap markers to the original head, which a reopened cursor can pass. */
   private Optional<StoredEvent> upToHead(StoredEvent found) {
     if (found.position() <= head) {
       return Optional.of(found);

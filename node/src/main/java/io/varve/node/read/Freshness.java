@@ -12,10 +12,10 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
-/** Waits until this node may answer. Thread-safe. */
+/** Waits until local state meets a read's consistency level. Thread-safe. */
 final class Freshness {
 
-  /** How long to wait before asking for a read index again that no leader gave. */
+  /** The delay before retrying a failed read-index request. */
   private static final long RETRY_MILLIS = 25;
 
   private final Replicator replicator;
@@ -36,8 +36,8 @@ final class Freshness {
   }
 
   /**
-   * Completes when a read of the given consistency may be answered, or with an error. Whoever
-   * cancels it is waited for no more.
+   * Completes when a read of the given consistency can be served, or fails. Cancelling the future
+   * ends the wait.
    */
   CompletableFuture<Void> reached(ReadConsistency consistency, long deadlineNanos) {
     long atLeast = Positions.checked(consistency.getAtLeast(), "consistency.at_least");
@@ -73,7 +73,7 @@ final class Freshness {
     return alongWith(result, reached);
   }
 
-  /** One wait after the other; cancelling the result cancels whichever is under way. */
+  /** Chains two waits; cancelling the result cancels the current one. */
   private static CompletableFuture<Void> then(
       CompletableFuture<Void> first, Supplier<CompletableFuture<Void>> second) {
     AtomicReference<CompletableFuture<Void>> underWay = new AtomicReference<>(first);
@@ -89,7 +89,7 @@ final class Freshness {
     return result;
   }
 
-  /** Whatever ends the result ends what it waits for. */
+  /** Cancels {@code awaited} when {@code result} completes in any way. */
   private static CompletableFuture<Void> alongWith(
       CompletableFuture<Void> result, CompletableFuture<Void> awaited) {
     CompletableFuture<Void> unused = result.whenComplete((done, failure) -> awaited.cancel(false));
@@ -98,7 +98,7 @@ final class Freshness {
 
   private void askForReadIndex(long deadlineNanos, CompletableFuture<Void> result) {
     if (result.isDone()) {
-      return; // nobody waits for it any more
+      return; // the caller has stopped waiting
     }
     CompletableFuture<Void> unused =
         within(deadlineNanos, replicator.readBarrier().copy())
@@ -112,7 +112,7 @@ final class Freshness {
                             ErrorCode.ERROR_CODE_UNAVAILABLE,
                             "no leader confirmed a read index within the deadline"));
                   } else {
-                    // No leader at the moment; within the deadline there may be one.
+                    // No leader now, but one may be elected before the deadline.
                     laterOnWorkers.execute(() -> askForReadIndex(deadlineNanos, result));
                   }
                 },

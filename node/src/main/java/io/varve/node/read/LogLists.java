@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Lists the logs that a caller may know of. */
+/** Lists the logs visible to a caller. */
 final class LogLists {
   private static final LogEntry DEFAULT = new LogEntry(LogNames.DEFAULT, 0, 0, false);
 
@@ -45,7 +45,7 @@ final class LogLists {
   }
 
   /**
-   * A page.
+   * Returns a page of logs.
    *
    * @param visible see {@link Grant#visibleLogs}
    */
@@ -75,19 +75,18 @@ final class LogLists {
         .build();
   }
 
-  /** The log of a name; empty if there is none, or none any more. */
+  /** Describes a log; empty if it is unknown or dropped. */
   Optional<LogInfo> info(String name) {
     return LogNames.isDefault(name)
         ? info(DEFAULT)
         : logs.find(name).filter(log -> !LogNames.isOwn(name)).flatMap(this::info);
   }
 
-  /** Whether a log was there, and is dropped. */
   boolean isDropped(String name) {
     return logs.find(name).filter(LogEntry::dropped).isPresent();
   }
 
-  /** Empty if it was dropped just now. */
+  /** Empty if the log was dropped concurrently. */
   private Optional<LogInfo> info(LogEntry log) {
     LogInfo.Builder info = LogInfo.newBuilder().setName(log.name()).setBytes(logs.bytes(log));
     LogReader reader = log.number() == 0 ? defaultLog : logs.reader(log);

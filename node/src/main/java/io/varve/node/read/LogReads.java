@@ -54,14 +54,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Every read a node serves. Thread-safe; nothing here blocks its caller. Log name and identity of a
- * request were checked before.
+ * Serves all reads of a node. Thread-safe and non-blocking. A request's log name and identity must
+ * already be validated.
  *
- * <p>Futures complete, and sinks are failed, with what {@link Errors#of(Throwable)} understands.
+ * <p>Futures and sinks fail with errors that {@link Errors#of(Throwable)} can map.
  */
 public final class LogReads implements AutoCloseable {
 
-  /** After so long without a message to its caller, a stream gives its cursor back. */
+  /** A stream closes its cursor after sending nothing for this long. */
   private static final Duration IDLE = Duration.ofSeconds(5);
 
   private final Logs logs;
@@ -84,9 +84,9 @@ public final class LogReads implements AutoCloseable {
   private volatile ReadMetrics metrics;
 
   /**
-   * Reads of one node.
+   * Creates the read service.
    *
-   * @param reader of the default log
+   * @param reader the default log's reader
    * @param logIdentity the default log's identity, not empty
    */
   public LogReads(
@@ -114,11 +114,11 @@ public final class LogReads implements AutoCloseable {
           restIdleStreams(IDLE.toNanos());
           reassureWatches();
         });
-    // Clients take a node for cut off that is silent for two seconds though the log has moved on.
+    // Clients assume a partition if a node is silent for two seconds while the log advances.
     checkpoints.every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
   }
 
-  /** Counts what is sent from now on, and shows how far behind streams are. Call it once. */
+  /** Registers the read and lag metrics. Call once. */
   public void measure(Metrics metrics) {
     this.metrics = ReadMetrics.of(metrics, streams, window);
     metrics.gauge(
@@ -129,7 +129,7 @@ public final class LogReads implements AutoCloseable {
         tail::waiting);
   }
 
-  /** The head has moved. May be called on the apply thread: short. */
+  /** Signals that the head has advanced. Cheap enough for the apply thread. */
   public void headMoved() {
     tail.moved();
   }
@@ -139,7 +139,7 @@ public final class LogReads implements AutoCloseable {
     return streams.size();
   }
 
-  /** How many events were read from the store once for all who follow the tail. */
+  /** The number of events read into the shared tail cache. */
   public long tailEventsRead() {
     return window.eventsRead();
   }
@@ -149,7 +149,7 @@ public final class LogReads implements AutoCloseable {
     return tail.waiting();
   }
 
-  /** How many calls with a single answer are open. */
+  /** The number of open unary calls. */
   public int openCalls() {
     return calls.size();
   }
@@ -188,9 +188,9 @@ public final class LogReads implements AutoCloseable {
   }
 
   /**
-   * A page of logs.
+   * Returns a page of logs.
    *
-   * @param visible the names and prefixes of those that the caller may know of
+   * @param visible the log names and prefixes visible to the caller
    */
   public CompletableFuture<ListLogsResponse> logs(
       ListLogsRequest request, List<String> visible, long deadlineNanos) {
@@ -203,7 +203,6 @@ public final class LogReads implements AutoCloseable {
         log -> lists.page(request, visible));
   }
 
-  /** The head. */
   public CompletableFuture<GetHeadResponse> head(GetHeadRequest request, long deadlineNanos) {
     return answer(
         request.getLog(),
@@ -222,7 +221,7 @@ public final class LogReads implements AutoCloseable {
         log -> log.points().source(request.getSource()));
   }
 
-  /** What became of an append. */
+  /** Looks up an append's outcome. */
   public CompletableFuture<GetAppendResponse> append(GetAppendRequest request, long deadlineNanos) {
     return answer(
         request.getLog(),
@@ -233,14 +232,14 @@ public final class LogReads implements AutoCloseable {
         log -> log.points().append(request.getAppendId()));
   }
 
-  /** A page of the newest events of a source's keys. */
+  /** Returns a page of the newest event per key. */
   public CompletableFuture<ReadLatestResponse> latest(
       ReadLatestRequest request, long deadlineNanos) {
     return answer(
         request.getLog(),
         log -> {
           log.pages().check(request);
-          // A later page need not be newer than the first, only no older.
+          // A later page only has to be as fresh as the first.
           return request.getAsOf() == 0
               ? log.freshness().reached(request.getConsistency(), deadlineNanos)
               : log.freshness().applied(request.getAsOf(), deadlineNanos);
@@ -272,7 +271,7 @@ public final class LogReads implements AutoCloseable {
         log -> log.points().position(request));
   }
 
-  /** How far a client's buffer has landed. */
+  /** Returns the last sequence number that landed from a client's buffer. */
   public CompletableFuture<GetOriginResponse> origin(GetOriginRequest request, long deadlineNanos) {
     return answer(
         request.getLog(),
@@ -301,9 +300,9 @@ public final class LogReads implements AutoCloseable {
   }
 
   /**
-   * Many small reads.
+   * Serves a batch of small reads.
    *
-   * @param isKnown whether this node has a log of a name and an identity
+   * @param isKnown whether this node has a log with a given name and identity
    */
   public CompletableFuture<ReadBatchResponse> batch(
       ReadBatchRequest request, BiPredicate<String, ByteString> isKnown, long deadlineNanos) {
@@ -317,7 +316,7 @@ public final class LogReads implements AutoCloseable {
         });
   }
 
-  /** Sends the events that exist. */
+  /** Streams existing events. */
   public void read(ReadRequest request, MessageSink<ReadResponse> sink, long deadlineNanos) {
     ServedLog log;
     FiniteRead.Range range;
@@ -341,7 +340,7 @@ public final class LogReads implements AutoCloseable {
     }
   }
 
-  /** Sends the events that exist, and those to come. */
+  /** Streams existing events, then new ones. */
   public void subscribe(
       SubscribeRequest request, MessageSink<SubscribeResponse> sink, long deadlineNanos) {
     ServedLog log;
@@ -380,7 +379,7 @@ public final class LogReads implements AutoCloseable {
   }
 
   /**
-   * Tells how logs move.
+   * Streams changes to logs.
    *
    * @param visible as for {@link #logs}
    */
@@ -405,7 +404,7 @@ public final class LogReads implements AutoCloseable {
     }
   }
 
-  /** Ends every stream: another node may serve it. Later calls are refused. */
+  /** Fails all streams, so that clients can use another node, and rejects later calls. */
   @Override
   public void close() {
     closing = true;
@@ -420,15 +419,15 @@ public final class LogReads implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    workers.shutdownNow().forEach(Runnable::run); // nothing, when they ended in time
+    workers.shutdownNow().forEach(Runnable::run); // empty unless the wait timed out
   }
 
-  /** Closes the cursors of streams whose callers have taken nothing for so long. */
+  /** Closes the cursors of streams that sent nothing for {@code idleNanos}. */
   void restIdleStreams(long idleNanos) {
     streams.forEach(stream -> stream.restIfIdle(idleNanos));
   }
 
-  /** A node that is cut off would look like one whose logs stand still. */
+  /** Sends heartbeats, so that watchers can distinguish idle logs from a partitioned node. */
   private void reassureWatches() {
     for (EventStream<?> stream : streams) {
       if (stream instanceof LogWatch watch) {
@@ -454,9 +453,8 @@ public final class LogReads implements AutoCloseable {
   /**
    * Where a subscription starts.
    *
-   * @param isKnown whether this node can tell the position by itself; if not now, then once it is
-   *     as far as everything acknowledged before the call
-   * @param position tells it
+   * @param isKnown whether local state can resolve the position without a read barrier
+   * @param position resolves the position
    */
   private record Start(BooleanSupplier isKnown, Supplier<Long> position) {}
 
@@ -523,7 +521,7 @@ public final class LogReads implements AutoCloseable {
     return true;
   }
 
-  /** Starts a stream once it may be; gives up waiting when the stream ends before. */
+  /** Starts a stream when {@code wait} completes; cancels the wait if the stream ends first. */
   private static void startWhen(
       Supplier<CompletableFuture<Void>> wait,
       Runnable start,
@@ -544,15 +542,14 @@ public final class LogReads implements AutoCloseable {
   }
 
   /**
-   * Answers a call once it may be. Whoever cancels the answer is waited for no more.
+   * Serves a unary call. Cancelling the result ends the wait.
    *
-   * @param wait checks the request, and says when it may be answered; may throw
-   * @param read answers from what is applied here
+   * @param wait validates the request and completes when it can be served; may throw
+   * @param read builds the response from local state
    */
   private <T> CompletableFuture<T> answer(
       String name, Function<ServedLog, CompletableFuture<Void>> wait, Function<ServedLog, T> read) {
-    // Before anything is done for it. Callers that come at once may exceed the bound by their
-    // number.
+    // Reject before doing any work. Each concurrent caller may exceed the limit by one.
     if (calls.size() >= options.maxStreams()) {
       return CompletableFuture.failedFuture(
           new ErrorException(
@@ -599,16 +596,15 @@ public final class LogReads implements AutoCloseable {
 
   private static ExecutorService newWorkers(int threads) {
 
-    // The queue is bounded by what is put there: each stream at most once, and one continuation per
-    // call. After the close, who still asks for work does it: a stream that a worker was at when it
-    // was told to end must end all the same.
+    // The queue holds at most one task per stream and per call. After shutdown, tasks run on the
+    // submitting thread, so that a stream that was mid-turn during close still ends.
     ThreadPoolExecutor pool = ThreadPools.bounded("read", threads, Integer.MAX_VALUE);
     pool.allowCoreThreadTimeOut(false);
     pool.setRejectedExecutionHandler((task, shutDown) -> task.run());
     return pool;
   }
 
-  /** A call with a single answer, until it is given. */
+  /** A pending unary call. */
   private static final class OpenCall {
     private final CompletableFuture<?> answer;
 
@@ -617,7 +613,7 @@ public final class LogReads implements AutoCloseable {
     }
   }
 
-  /** Forgets a stream that has ended. */
+  /** Cleans up after a stream ends. */
   private final class StreamEnd implements Runnable {
     private EventStream<?> stream;
     private volatile boolean over;
@@ -632,7 +628,7 @@ public final class LogReads implements AutoCloseable {
       wait.cancel(false);
     }
 
-    /** What ends its following of the tail. */
+    /** Sets the action that unregisters the stream from the tail. */
     void follows(Runnable until) {
       unfollow = until;
       if (over) {
@@ -640,7 +636,7 @@ public final class LogReads implements AutoCloseable {
       }
     }
 
-    /** What the stream waits for before it starts; of no interest once the stream is over. */
+    /** Sets the stream's initial wait, to be cancelled when the stream ends. */
     void ends(CompletableFuture<Void> awaited) {
       wait = awaited;
       if (over) {

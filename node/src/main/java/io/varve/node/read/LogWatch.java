@@ -17,8 +17,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Lists the logs of a prefix, and then tells of each that changes. It remembers only the names that
- * it has yet to tell; when those are too many or not known, it lists all again.
+ * Lists the logs with a prefix, then reports each one that changes. Keeps only the unreported
+ * names; if they are too many or unknown, lists all logs again.
  */
 final class LogWatch extends EventStream<WatchLogsResponse> {
   private static final int MOST_UNTOLD = 16_384;
@@ -32,7 +32,7 @@ final class LogWatch extends EventStream<WatchLogsResponse> {
   private final AtomicBoolean lostTrack = new AtomicBoolean();
   private final AtomicBoolean owesSignOfLife = new AtomicBoolean();
 
-  // Confined to the worker at it.
+  // Confined to the current worker.
   private Optional<ListLogsRequest> nextPage;
   private long toldDefaultHead;
 
@@ -52,7 +52,7 @@ final class LogWatch extends EventStream<WatchLogsResponse> {
     this.nextPage = Optional.of(firstPage);
   }
 
-  /** An entry was applied, and has changed these logs; empty = any may have. */
+  /** Records which logs an applied entry changed; empty if unknown. */
   void changed(Optional<Set<String>> names) {
     if (names.isEmpty() || untold.size() > MOST_UNTOLD) {
       lostTrack.set(true);
@@ -64,7 +64,10 @@ final class LogWatch extends EventStream<WatchLogsResponse> {
     }
   }
 
-  /** Says a word once the node has proved to be in touch with its cluster, or ends. */
+  /**
+   * Sends a heartbeat if {@code inTouch} confirms contact with the cluster; otherwise fails the
+   * stream.
+   */
   void reassure(CompletableFuture<Void> inTouch) {
     var unused =
         inTouch.whenComplete(

@@ -9,12 +9,14 @@ import io.varve.proto.v1.Error;
  */
 public interface MessageSink<T> {
 
-  /** Who receives the messages, for metrics; empty = not known. */
+  /** The caller's name for metrics; empty if unknown. */
   default String caller() {
     return "";
   }
 
-  /** Whether the caller takes more now. When it does again, the {@link #onReady} action runs. */
+  /**
+   * Whether the caller can accept a message. The {@link #onReady} action runs when it can again.
+   */
   boolean isReady();
 
   /** Writes a message. */
@@ -27,11 +29,10 @@ public interface MessageSink<T> {
   void failed(Error error);
 
   /**
-   * What to run when the caller takes more again. Set before the call that opens the stream
-   * returns.
+   * Sets the action to run when the caller becomes ready. Set it before the opening call returns.
    */
   void onReady(Runnable action);
 
-  /** What to run when the caller is gone. Set before the call that opens the stream returns. */
+  /** Sets the action to run when the caller is gone. Set it before the opening call returns. */
   void onCancel(Runnable action);
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * The newest expired position under some prefixes of sources; looked up again only when more has
- * expired. For one stream.
+ * Caches the newest expired position under some source prefixes until more events expire. One
+ * instance per stream.
  */
 final class NewestExpired implements LongSupplier {
   private final LogReader reader;

@@ -19,13 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Answers in pages: each bounded, and each says where the next one begins. */
+/** Serves paginated reads. Each page is bounded and says where the next begins. */
 final class PageReads {
 
-  /** The most entries on a page. */
   static final int MAX_ENTRIES = 1_000;
 
-  /** A page of events takes no further one once payloads and metadata have this many bytes. */
+  /** A page is full once its payloads and metadata reach this size. */
   static final long PAGE_BYTES = 1 << 20;
 
   private final LogReader reader;
@@ -56,7 +55,7 @@ final class PageReads {
   }
 
   ReadLatestResponse latest(ReadLatestRequest request) {
-    // Read first: nothing on the page is older.
+    // Read the head first, so that the page is at least that fresh.
     long head = reader.head();
     ReadLatestResponse.Builder response =
         ReadLatestResponse.newBuilder()
@@ -101,7 +100,7 @@ final class PageReads {
     ListSourcesResponse.Builder response =
         ListSourcesResponse.newBuilder()
             .setLogIdentity(logIdentity.get())
-            // Read last: what is listed may have come while it was.
+            // Read the head last, to cover events applied during the listing.
             .setHead(reader.head())
             .setMore(page.more());
     page.sources()

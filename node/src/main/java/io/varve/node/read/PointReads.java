@@ -26,8 +26,8 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Single answers from what is applied here. Each names a head at which it holds, though it takes
- * several reads of a state that moves meanwhile.
+ * Serves point lookups from local state. Each response names a head at which it is valid, although
+ * the state may change between the reads that build it.
  */
 final class PointReads {
 
@@ -64,7 +64,7 @@ final class PointReads {
   GetSourceResponse source(String source) {
     long head = reader.head();
     ListedSource newest = reader.newest(source);
-    // If the version is from after the first look at the head, it holds exactly at its own event.
+    // A version newer than the head read above is valid at its own event's position.
     return GetSourceResponse.newBuilder()
         .setLogIdentity(logIdentity.get())
         .setHead(Math.max(head, newest.lastPosition()))
@@ -83,7 +83,7 @@ final class PointReads {
           .build();
     }
     checkKnownPosition(appendId.getKnownPosition(), reader.head());
-    // Nothing was found in a state no older than the first look at the head.
+    // The lookup saw a state at least as new as the head read first.
     return response(head).build();
   }
 
@@ -97,7 +97,7 @@ final class PointReads {
         .build();
   }
 
-  /** Refuses a time that is none. */
+  /** Rejects a missing or invalid timestamp. */
   static void check(GetPositionRequest request) {
     if (!request.hasRecorded()) {
       throw new ErrorException(Errors.invalid("recorded", "recorded is required: a time"));
@@ -120,7 +120,7 @@ final class PointReads {
         .setLogIdentity(logIdentity.get())
         .setLastSequence(reader.lastSequence(request.getClientId(), request.getBufferId()))
         .setLostEvents(reader.lostEvents(request.getClientId(), request.getBufferId()))
-        // Read again: a number that landed since the first look has no older head.
+        // Reread the head, to cover a sequence number that landed meanwhile.
         .setHead(Math.max(head, reader.head()))
         .build();
   }

@@ -3,12 +3,12 @@ package io.varve.node.read;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 
-/** Checks numbers of a request. */
+/** Validates numeric request fields. */
 final class Positions {
 
   private Positions() {}
 
-  /** A position, version or count as a request gave it: an unsigned number that must fit. */
+  /** Rejects an unsigned position, version or count that overflows a signed long. */
   static long checked(long value, String field) {
     if (value < 0) {
       throw new ErrorException(

@@ -10,21 +10,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A page of the newest events of all sources of a prefix.
+ * A page of the newest event per key, across the sources with a prefix.
  *
- * @param lastSource where the next page goes on; empty = this is the last
- * @param lastKey the last key looked at in that source; empty = the source is done
+ * @param lastSource where the next page resumes; empty on the last page
+ * @param lastKey the last key scanned in that source; empty if the source is finished
  */
 record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
 
-  /** Sources whose keys are all removed add nothing to a page, which must end soon all the same. */
+  /** Time limit per page, since sources whose keys are all deleted never fill one. */
   private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   static PrefixPage read(LogReader reader, ReadLatestRequest request, int most) {
     long began = System.nanoTime();
     SourcePage listed = reader.sources(request.getSourcePrefix(), request.getAfterSource(), most);
     List<String> sources = new ArrayList<>();
-    // The caller's right was checked for the prefix only.
+    // The caller is authorized only for the prefix.
     boolean resumes =
         !request.getAfterKey().isEmpty()
             && request.getAfterSource().startsWith(request.getSourcePrefix());

@@ -10,7 +10,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What reads and subscriptions have sent, and how far behind they are. */
+/** Throughput and lag metrics of reads and subscriptions. */
 final class ReadMetrics {
 
   private static final int MOST_SUBSCRIBERS = 50;
@@ -25,7 +25,7 @@ final class ReadMetrics {
     subscribed = metrics.counter(EVENTS, EVENTS_HELP, "kind", "subscription");
   }
 
-  /** Those of the given streams, which come and go. */
+  /** Registers metrics over a live collection of streams. */
   static ReadMetrics of(Metrics metrics, Collection<EventStream<?>> streams, TailWindow window) {
     metrics.samples(
         "varve_streams_open",
@@ -90,12 +90,12 @@ final class ReadMetrics {
         .mapToLong(stream -> ((Subscription) stream).lag());
   }
 
-  /** A read sent something. */
+  /** Counts the events sent by a read. */
   void sent(ReadResponse message) {
     read.inc(Events.count(message, ReadResponse.EVENTS_FIELD_NUMBER));
   }
 
-  /** A subscription sent so many events. */
+  /** Counts the events sent by a subscription. */
   void subscribed(int events) {
     subscribed.inc(events);
   }

@@ -3,18 +3,16 @@ package io.varve.node.read;
 import java.time.Duration;
 
 /**
- * Bounds of reading.
+ * Limits of the read path.
  *
- * @param workers how many threads serve all streams
- * @param maxStreams how many reads and subscriptions may be open; past it callers are told to back
- *     off
- * @param batchEvents how many events one message of a read holds
- * @param batchBytes how many bytes of events, after which a message takes no further one
- * @param windowEvents how many of the newest events are kept in memory for those that follow the
- *     tail
- * @param windowBytes how many bytes of them
- * @param checkpointPositions how many positions a filter may skip before a checkpoint tells of it
- * @param checkpointInterval after how long a shorter skip is told of
+ * @param workers threads shared by all streams
+ * @param maxStreams open reads and subscriptions; further callers must back off
+ * @param batchEvents events per read message
+ * @param batchBytes event bytes at which a message is full
+ * @param windowEvents recent events cached for caught-up subscriptions
+ * @param windowBytes bytes in that cache
+ * @param checkpointPositions positions a filter may skip before a checkpoint is sent
+ * @param checkpointInterval the delay before a checkpoint reports a shorter skip
  */
 public record ReadOptions(
     int workers,
@@ -43,20 +41,19 @@ public record ReadOptions(
     return new ReadOptions(2, 4_096, 256, 256 << 10, 4_096, 8 << 20, 1_000, Duration.ofSeconds(1));
   }
 
-  /** How many events a subscription's message holds: each costs both sides a change of threads. */
+  /** Events per subscription message. Each message costs both sides a thread handoff. */
   int subscriptionEvents() {
     return 4 * batchEvents;
   }
 
   /**
-   * After how many bytes a subscription's message takes no further event. As many more may wait for
-   * the network, so that the next message is read while one is sent.
+   * The size at which a subscription message is full. The same amount may be buffered for the
+   * network, so that reading overlaps sending.
    */
   int subscriptionBytes() {
     return Math.max(1, batchBytes / 2);
   }
 
-  /** These, with other sizes of messages and of the window. */
   public ReadOptions withSizes(
       int newBatchEvents, int newWindowEvents, int newCheckpointPositions) {
     return new ReadOptions(
@@ -70,7 +67,6 @@ public record ReadOptions(
         checkpointInterval);
   }
 
-  /** These, with another time after which a short skip is told of. */
   ReadOptions withCheckpointInterval(Duration newCheckpointInterval) {
     return new ReadOptions(
         workers,
@@ -83,7 +79,6 @@ public record ReadOptions(
         newCheckpointInterval);
   }
 
-  /** These, with another number of streams. */
   public ReadOptions withMaxStreams(int newMaxStreams) {
     return new ReadOptions(
         workers,
@@ -96,7 +91,6 @@ public record ReadOptions(
         checkpointInterval);
   }
 
-  /** These, with another number of threads. */
   public ReadOptions withWorkers(int newWorkers) {
     return new ReadOptions(
         newWorkers,

@@ -17,7 +17,7 @@ interface RecentEvents {
    */
   Optional<List<StoredEvent>> after(long position, int max);
 
-  /** Read from the store for each who asks, so that nothing is kept for the log. */
+  /** Returns an uncached implementation that reads the store on each call. */
   static RecentEvents of(LogReader reader, int maxBytes) {
     return (position, max) -> {
       long behind = reader.head() - position;

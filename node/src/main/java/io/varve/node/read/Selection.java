@@ -11,19 +11,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Which events a stream is about. */
+/** Selects the events of a stream. */
 public sealed interface Selection {
 
-  /**
-   * Walks them in the store, from a position on (inclusive); those that are {@linkplain #leavesOut
-   * left out} too.
-   */
+  /** Opens a cursor at a position (inclusive); filter its events with {@link #leavesOut}. */
   EventCursor open(LogReader reader, long fromPosition, Direction direction);
 
-  /** Whether an event is one of them. */
+  /** Whether an event is selected. */
   boolean includes(StoredEvent event);
 
-  /** Whether an event that the cursor walks is none of them after all. */
+  /** Whether to skip an event that the cursor returned. */
   default boolean leavesOut(StoredEvent event) {
     return false;
   }
@@ -41,7 +38,7 @@ public sealed interface Selection {
     }
   }
 
-  /** Those of one source, from a version on. */
+  /** One source's events, starting at a version. */
   record OneSource(String source, long leastVersion) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
@@ -55,7 +52,7 @@ public sealed interface Selection {
     }
   }
 
-  /** Those a filter matches. */
+  /** Events that match a filter. */
   record Matching(Filter filter, FilterMatcher matcher) implements Selection {
     Matching(Filter filter) {
       this(filter, new FilterMatcher(filter));
@@ -73,8 +70,8 @@ public sealed interface Selection {
   }
 
   /**
-   * Those of another selection, but none of some types. There is no list of what has not a type, so
-   * they are walked and left out.
+   * Excludes event types from another selection. No index supports exclusion, so these events are
+   * read and skipped.
    */
   record AllBut(Selection of, Set<String> types) implements Selection {
     @Override
@@ -93,7 +90,7 @@ public sealed interface Selection {
     }
   }
 
-  /** Those of another selection whose source begins with one of some prefixes. */
+  /** Restricts another selection to sources with given prefixes. */
   record Under(Selection of, List<String> prefixes, LongSupplier newestExpired)
       implements Selection {
     @Override

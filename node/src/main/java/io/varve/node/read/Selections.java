@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes selections of requests, and refuses those that are malformed or over a limit. */
+/** Builds selections from requests, rejecting those that are malformed or over a limit. */
 public final class Selections {
 
   private final AppendValidator validator;
@@ -42,13 +42,13 @@ public final class Selections {
     };
   }
 
-  /** A source's name, if it may be one. */
+  /** Validates and returns a source name. */
   String source(String source) {
     throwIfPresent(validator.checkSource(source, "source"));
     return source;
   }
 
-  /** A name that must be there, if it may be one. */
+  /** Validates and returns a required name. */
   String name(String name, String field) {
     throwIfPresent(validator.checkName(name, field));
     return name;
@@ -59,7 +59,7 @@ public final class Selections {
     return filter;
   }
 
-  /** What a well-formed filter selects, with the notices of erasures or without. */
+  /** Builds the selection for a valid filter, optionally including erasure notices. */
   public static Selection matching(Filter filter, boolean notices, LogReader reader) {
     if (filter.hasPrefixed()) {
       List<String> prefixes = filter.getPrefixed().getSourcePrefixesList();

@@ -4,9 +4,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Work that any thread may ask for and that runs on an executor, never twice at a time. What is
- * asked for while it runs makes it run again, behind whatever else waits there. The executor must
- * run all it is given.
+ * A task that any thread may schedule and that never runs concurrently with itself. If scheduled
+ * while running, it is queued again behind the executor's other tasks. The executor must run every
+ * submitted task.
  */
 abstract class Serial {
 
@@ -17,7 +17,7 @@ abstract class Serial {
     this.executor = executor;
   }
 
-  /** Asks for the work. Never blocks. */
+  /** Requests a run. Never blocks. */
   final void schedule() {
     if (asked.getAndIncrement() == 0) {
       executor.execute(this::run);
@@ -32,6 +32,6 @@ abstract class Serial {
     }
   }
 
-  /** Does what there is to do now. Must not throw. */
+  /** Does the pending work. Must not throw. */
   abstract void work();
 }

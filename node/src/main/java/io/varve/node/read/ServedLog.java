@@ -5,11 +5,10 @@ import io.varve.statemachine.LogReader;
 import java.util.function.Supplier;
 
 /**
- * One log, as reads go through it. That of another log than the default one is made for a call, and
- * ends with it.
+ * The components that serve reads of one log. Created per call, except for the default log.
  *
- * @param name empty = the default log
- * @param recent its newest events, for those who follow the tail
+ * @param name empty for the default log
+ * @param recent the newest events, for caught-up subscriptions
  */
 record ServedLog(
     String name,

@@ -17,11 +17,10 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /**
- * Sends the events after a position, and then those that come.
+ * Streams the events after a position, then follows the tail.
  *
- * <p>{@code upTo} is its whole memory: every selected event up to there was sent, none behind it.
- * So whether the next events come from a cursor over the store or from the window of recent ones,
- * there is neither a gap nor a duplicate.
+ * <p>Every selected event up to {@code upTo} has been sent, and none after it. Switching between a
+ * store cursor and the window of recent events therefore causes no gaps or duplicates.
  */
 final class Subscription extends EventStream<SubscribeResponse> {
 
@@ -32,21 +31,21 @@ final class Subscription extends EventStream<SubscribeResponse> {
   private final Supplier<ByteString> logIdentity;
   private final ReadOptions options;
 
-  /** Hears how many events each message has. */
+  /** Receives each message's event count. */
   private final IntConsumer sent;
 
   private long upTo;
 
-  /** The same, for those who look from outside. */
+  /** A copy of {@code upTo} for other threads. */
   private volatile long sentUpTo;
 
-  /** The newest position the caller can know of: of an event or a notice. */
+  /** The last position sent in an event, checkpoint or caught-up message. */
   private long told;
 
   private long toldAtNanos = System.nanoTime();
   private boolean toldCaughtUp;
 
-  /** Whether a filter has skipped events that the caller does not yet know to be behind it. */
+  /** Whether the filter has skipped positions not yet reported to the caller. */
   private volatile boolean owesCheckpoint;
 
   Subscription(
@@ -78,7 +77,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
     start();
   }
 
-  /** By how many positions its caller is behind its log's head. Any thread may ask. */
+  /** The number of positions the caller is behind the head. Thread-safe. */
   long lag() {
     try {
       return Math.max(0, reader.head() - sentUpTo);
@@ -87,7 +86,7 @@ final class Subscription extends EventStream<SubscribeResponse> {
     }
   }
 
-  /** Has it send the checkpoint that it owes, if it is time: the head may not move for long. */
+  /** Schedules a pending checkpoint, since no new event may come to trigger it. */
   void remind() {
     if (owesCheckpoint) {
       schedule();

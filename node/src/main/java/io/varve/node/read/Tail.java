@@ -11,21 +11,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** Tells those who wait for a log's head to move, and no others. Thread-safe. */
+/**
+ * Notifies a log's listeners when its head advances, without waking those of other logs.
+ * Thread-safe.
+ */
 final class Tail {
   private final LogReader defaultLog;
   private final Logs logs;
   private final Serial notifier;
 
-  /**
-   * By the names of their logs, the default one's being empty. A log that has none has no entry.
-   */
+  /** By log name, "" for the default log. Logs without listeners have no entry. */
   private final Map<String, Set<Runnable>> listeners = new ConcurrentHashMap<>();
 
   private final Set<Consumer<Optional<Set<String>>>> watchers = ConcurrentHashMap.newKeySet();
   private final AtomicInteger waiting = new AtomicInteger();
 
-  /** The Raft index up to which listeners were told. The notifier's own. */
+  /** The Raft index of the last notification. Confined to the notifier. */
   private long told;
 
   Tail(LogReader defaultLog, Logs logs, Executor workers) {
@@ -40,7 +41,7 @@ final class Tail {
         };
   }
 
-  /** An entry was applied. Called on the apply thread: does nothing itself, and only if needed. */
+  /** Called on the apply thread after an entry. Only schedules the notifier, if anyone listens. */
   void moved() {
     if (!listeners.isEmpty() || !watchers.isEmpty()) {
       notifier.schedule();
@@ -48,8 +49,8 @@ final class Tail {
   }
 
   /**
-   * Completes when a position of a log has been applied here. Callers bound the wait; a future that
-   * is done for whatever reason is forgotten.
+   * Completes when a log position is applied locally. Callers set the timeout; completing the
+   * future in any way removes its listener.
    */
   CompletableFuture<Void> reached(String log, LogReader reader, long position) {
     CompletableFuture<Void> reached = new CompletableFuture<>();
@@ -73,18 +74,20 @@ final class Tail {
                 forget.run();
                 waiting.decrementAndGet();
               });
-      // It may have come while the listener was not there yet to be told.
+      // The position may have been applied before the listener was registered.
       look.run();
     }
     return reached;
   }
 
-  /** How many wait for a position. */
+  /** The number of calls waiting for a position. */
   int waiting() {
     return waiting.get();
   }
 
-  /** Runs a listener whenever a log may have moved or was dropped; returns what ends that. */
+  /**
+   * Runs a listener whenever a log may have advanced or was dropped. Returns an unregister action.
+   */
   Runnable follow(String log, Runnable listener) {
     listeners.compute(
         log,
@@ -103,8 +106,8 @@ final class Tail {
   }
 
   /**
-   * Tells which logs beside the default one have changed, after every entry; empty = any may have.
-   * Returns what ends that.
+   * Reports the changed non-default logs (empty if unknown) after entries are applied. Returns an
+   * unregister action.
    */
   Runnable followAll(Consumer<Optional<Set<String>>> watcher) {
     watchers.add(watcher);

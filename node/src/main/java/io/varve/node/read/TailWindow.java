@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest events, read from the store and encoded once for all who follow the tail. Bounded by
- * number and bytes; reads only while somebody follows. Thread-safe.
+ * Caches the newest events, read and encoded once for all caught-up subscriptions. Bounded by count
+ * and size; filled on demand. Thread-safe.
  */
 final class TailWindow implements RecentEvents {
 
@@ -38,7 +38,7 @@ final class TailWindow implements RecentEvents {
     this.ring = new StoredEvent[maxEvents];
   }
 
-  /** How many events were read from the store for all who follow the tail. */
+  /** The number of events read into this cache. */
   long eventsRead() {
     return eventsRead;
   }
@@ -58,7 +58,6 @@ final class TailWindow implements RecentEvents {
     return Optional.of(events);
   }
 
-  /** How many bytes the window holds. */
   synchronized long bytes() {
     return bytes;
   }
@@ -66,7 +65,7 @@ final class TailWindow implements RecentEvents {
   private void extend() {
     long head = reader.head();
     if (head - last > maxEvents) {
-      // Nobody followed for a while, or a burst came: those behind it catch up from the store.
+      // After an unused period or a burst, skip ahead; subscribers catch up from the store.
       skipTo(head);
     }
     if (head <= last) {

@@ -1,10 +1,10 @@
 /**
- * Reading: how fresh an answer is, finite reads, and subscriptions that catch up and then follow
- * the tail.
+ * The read path: consistency, finite reads, and subscriptions that catch up and then follow the
+ * tail.
  *
- * <p>A few worker threads serve every stream. A stream sends while its caller takes, and otherwise
- * holds no thread and no events, only its place. Nothing here knows gRPC: a stream writes to a
- * {@link io.varve.node.read.MessageSink}.
+ * <p>A few worker threads serve all streams. Under backpressure a stream keeps its position but
+ * holds no thread or events. Streams write to a {@link io.varve.node.read.MessageSink} and do not
+ * depend on gRPC.
  */
 @NullMarked
 package io.varve.node.read;

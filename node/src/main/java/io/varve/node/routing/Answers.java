@@ -16,7 +16,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.statemachine.Outcome;
 import java.util.function.Supplier;
 
-/** Puts results of appends into words. */
+/** Converts append outcomes to responses. */
 final class Answers {
 
   private final String nodeId;
@@ -27,7 +27,7 @@ final class Answers {
     this.logIdentity = logIdentity;
   }
 
-  /** What the local pipeline answered. */
+  /** Converts the local pipeline's answer. */
   AppendResult of(PipelineAnswer answer) {
     if (answer instanceof Decided decided) {
       return decided(decided.outcome());
@@ -47,7 +47,7 @@ final class Answers {
     return unknown(((Unknown) answer).message());
   }
 
-  /** What the node that an append was forwarded to answered. */
+  /** Converts the response to a forwarded append. */
   AppendResult of(AppendStreamResponse response) {
     if (response.hasAppended()) {
       return new Answered(response, Effect.LANDED);
@@ -64,29 +64,28 @@ final class Answers {
     return new Answered(response, Effect.NONE);
   }
 
-  /** An error that appended nothing. */
+  /** Builds an error for an append that definitely did not land. */
   Answered error(Error error) {
     return new Answered(response().setError(error).build(), Effect.NONE);
   }
 
-  /** An error that appended nothing. */
   Answered error(ErrorCode code, String message) {
     return error(Errors.of(code, message));
   }
 
-  /** The append may have landed or may land yet. */
+  /** Builds an error for an append that may have landed or may still land. */
   Answered unknown(String message) {
     return new Answered(
         response().setError(Errors.of(ErrorCode.ERROR_CODE_OUTCOME_UNKNOWN, message)).build(),
         Effect.UNKNOWN);
   }
 
-  /** This node does not lead, and may not forward. */
+  /** Builds the error of a non-leader that may not forward. */
   Answered doesNotLead() {
     return error(unavailable("node " + nodeId + " does not lead"));
   }
 
-  /** An answer with the identity of the log that it is about, and no other log's. */
+  /** Ensures that a response carries its destination's identity, not the default log's. */
   AppendStreamResponse ofItsLog(AppendStreamResponse response, Destination destination) {
     return destination.isDefault() || !response.getLogIdentity().equals(logIdentity.get())
         ? response

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How many unanswered appends a node holds, over all of its callers: whether they are queued, in
- * flight, forwarded, or wait for a leader. Thread-safe.
+ * Limits a node's unanswered appends across all callers, whether queued, in flight, forwarded or
+ * waiting for a leader. Thread-safe.
  */
 final class AppendBudget {
 
@@ -19,7 +19,7 @@ final class AppendBudget {
     this.maxBytes = maxBytes;
   }
 
-  /** Takes an append's share; false when a bound is reached. */
+  /** Reserves capacity for an append; false if that would exceed a limit. */
   boolean acquire(int size) {
     if (appends.incrementAndGet() > maxAppends) {
       appends.decrementAndGet();
@@ -32,7 +32,6 @@ final class AppendBudget {
     return true;
   }
 
-  /** Gives an append's share back. */
   void release(int size) {
     appends.decrementAndGet();
     bytes.addAndGet(-size);
@@ -43,7 +42,6 @@ final class AppendBudget {
     return appends.get();
   }
 
-  /** How many bytes they have. */
   long bytes() {
     return bytes.get();
   }

@@ -3,26 +3,23 @@ package io.varve.node.routing;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
 
-/** How one attempt at an append went. */
+/** The result of one append attempt. */
 sealed interface AppendResult {
 
-  /** To be told to the caller. */
+  /** A final result for the caller. */
   record Answered(AppendStreamResponse response, Effect effect) implements AppendResult {}
 
   /**
-   * Certainly not appended by this attempt, and another may be made.
+   * This attempt definitely appended nothing and can be retried.
    *
-   * @param error what to tell the caller if none is
+   * @param error the caller's response if there is no retry
    */
   record Returned(Error error) implements AppendResult {}
 
   /** What an answered append did to the log. */
   enum Effect {
-    /** Nothing. */
     NONE,
-    /** It landed. */
     LANDED,
-    /** Not known. */
     UNKNOWN
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** What the sessions of one node share. Thread-safe. */
+/** Opens append sessions and owns their shared resources. Thread-safe. */
 public final class AppendRouter implements AutoCloseable {
 
   private final String nodeId;
@@ -25,15 +25,15 @@ public final class AppendRouter implements AutoCloseable {
   private volatile boolean stopping;
 
   /**
-   * A router.
+   * Creates a router.
    *
    * @param nodeId this node's id
-   * @param replicator tells who leads
-   * @param pipeline takes appends while this node leads
-   * @param clientAddresses a node id's client address, if that node is a known member
-   * @param logIdentity the log identity, empty while the log is not founded
-   * @param connect opens a channel to a node's client address; the router shuts it down
-   * @param clock the router closes it
+   * @param replicator identifies the leader
+   * @param pipeline receives appends while this node leads
+   * @param clientAddresses maps a known member's id to its client address
+   * @param logIdentity the log identity, empty before founding
+   * @param connect opens a channel to a client address; the router shuts it down
+   * @param clock closed with the router
    */
   public AppendRouter(
       String nodeId,
@@ -57,9 +57,9 @@ public final class AppendRouter implements AutoCloseable {
   /**
    * Opens a session.
    *
-   * @param sink takes the answers
-   * @param forwarded whether another node forwards through it; then its appends go no further
-   * @param window how many of its appends may be unanswered at a time, at most
+   * @param sink receives the responses
+   * @param forwarded whether the caller is a forwarding node; its appends are not forwarded again
+   * @param window the maximum number of unanswered appends
    */
   public AppendSession open(AppendSession.Sink sink, boolean forwarded, int window) {
     AppendSession session = new AppendSession(shared, sink, forwarded, window, sessions::remove);
@@ -70,13 +70,13 @@ public final class AppendRouter implements AutoCloseable {
     return session;
   }
 
-  /** Ends every session after the answers it still owes; later ones take no append. */
+  /** Ends each session after its outstanding responses. Later sessions accept no appends. */
   public void stop() {
     stopping = true;
     sessions.forEach(AppendSession::finish);
   }
 
-  /** The node that leads, if this one knows it and where it is. */
+  /** The leader, if its id and address are known. */
   public Optional<Leader> leader() {
     return leadership.leader();
   }
@@ -86,7 +86,7 @@ public final class AppendRouter implements AutoCloseable {
     return channels.to(leader.address());
   }
 
-  /** Shows what is held for callers. Call it once. */
+  /** Registers the metrics of pending appends. Call once. */
   public void measure(Metrics metrics) {
     metrics.gauge(
         "varve_append_held_appends",
@@ -112,7 +112,6 @@ public final class AppendRouter implements AutoCloseable {
     channels.close();
   }
 
-  /** This node's id. */
   public String nodeId() {
     return nodeId;
   }

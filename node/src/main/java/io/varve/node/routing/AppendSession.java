@@ -19,45 +19,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One caller's appends, in order, and their answers, in the same order.
+ * Routes one caller's appends to the leader and returns the responses in request order.
  *
- * <p>Appends are handed over as they come, to wherever the leader is. If one comes back not
- * appended (the leader changed), nothing more is handed over until everything before and behind it
- * has settled; then it and those behind it go out again, in order, to the new leader. If one's
- * outcome is unknown the session ends: those behind it that were not handed over never will be, and
- * those that were are told what is known of them.
+ * <p>Appends are dispatched on arrival. If one is returned unappended (the leader changed),
+ * dispatch pauses until all appends in flight have settled; it and its successors are then resent
+ * in order to the new leader. An unknown outcome ends the session: later appends are no longer
+ * dispatched, and those already dispatched get whatever outcome is known.
  *
- * <p>{@link #append}, {@link #refuse} and {@link #finish} are called by one thread at a time,
- * {@link #cancel} by any. The work is done by whichever thread brings news, one at a time, without
- * a lock: a thread that finds another at work leaves its news to that one.
+ * <p>Call {@link #append}, {@link #refuse} and {@link #finish} from one thread at a time, {@link
+ * #cancel} from any. Processing is serialized without a lock: the thread that brings an update
+ * processes it, or leaves it to a thread that is already processing.
  */
 public final class AppendSession implements Routes.Results {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendSession.class);
 
-  /** Takes the answers. Called by one thread at a time; must not block. */
+  /** Receives the responses. Called by one thread at a time; must not block. */
   public interface Sink {
     /**
-     * The answer to the next append.
+     * Receives the next append's response.
      *
-     * @param appendBytes the append's encoded size; 0 for one that was refused by the caller's side
+     * @param appendBytes the append's encoded size; 0 if it was rejected through {@link
+     *     AppendSession#refuse}
      */
     void answer(AppendStreamResponse response, int appendBytes);
 
-    /** No further answer follows at once: those that were gathered should go out. */
+    /** Sends buffered responses; no other follows immediately. */
     default void flush() {}
 
-    /** The last answer was given: the caller finished, or an outcome is unknown. */
+    /** Called after the last response: the caller finished, or an outcome is unknown. */
     void ended();
 
-    /** A fault of the session's own: what was not answered is unknown. */
+    /** Called on an internal error. Unanswered appends have unknown outcomes. */
     void failed();
   }
 
   /**
-   * What all sessions of a node share.
+   * Resources shared by a node's sessions.
    *
-   * @param tick how often a session looks at what only the passing of time tells
+   * @param tick how often a session checks for deadlines and leader changes
    */
   record Shared(
       Routes routes, AppendBudget budget, Answers answers, RoutingClock clock, Duration tick) {}
@@ -68,7 +68,7 @@ public final class AppendSession implements Routes.Results {
   private final int window;
   private final Consumer<AppendSession> whenEnded;
 
-  // News, from any thread.
+  // Written by any thread.
   private final ConcurrentLinkedQueue<Slot> arrivals = new ConcurrentLinkedQueue<>();
   private final AtomicInteger news = new AtomicInteger();
   private volatile boolean finishing;
@@ -76,10 +76,10 @@ public final class AppendSession implements Routes.Results {
   private volatile boolean ticked;
   private volatile boolean returned;
 
-  // Only the caller.
+  // Confined to the caller.
   private boolean gathering;
 
-  // Confined to the thread at work.
+  // Confined to the thread running step().
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private final ArrayDeque<Slot> toHandOver = new ArrayDeque<>();
   private @Nullable Route route;
@@ -98,9 +98,9 @@ public final class AppendSession implements Routes.Results {
   }
 
   /**
-   * The caller's next append; already validated.
+   * Submits the caller's next append, which must be valid.
    *
-   * @param deadlineNanos when it must have its answer, on the {@link System#nanoTime()} scale
+   * @param deadlineNanos the response deadline, on the {@link System#nanoTime()} scale
    */
   public void append(Destination destination, Append append, long deadlineNanos) {
     int bytes = append.getSerializedSize();
@@ -114,12 +114,12 @@ public final class AppendSession implements Routes.Results {
     }
   }
 
-  /** The caller's next append cannot go anywhere; the error is its answer, in its turn. */
+  /** Answers the caller's next append with an error, in request order. */
   public void refuse(Destination destination, Error error) {
     arrive(new Slot(destination, node.answers().error(error), 0));
   }
 
-  /** Hands over together what {@code calls} appends, so that it can become one entry. */
+  /** Dispatches the appends made by {@code calls} together, so that they can share an entry. */
   public void together(Runnable calls) {
     gathering = true;
     try {
@@ -130,13 +130,13 @@ public final class AppendSession implements Routes.Results {
     }
   }
 
-  /** The caller sends no more. */
+  /** Signals that the caller has finished sending. */
   public void finish() {
     finishing = true;
     work();
   }
 
-  /** The caller is gone. What was not handed over will not be; nothing more is answered. */
+  /** Drops undispatched appends and stops responding, because the caller is gone. */
   public void cancel() {
     cancelled = true;
     work();
@@ -252,7 +252,9 @@ public final class AppendSession implements Routes.Results {
     }
   }
 
-  /** Nothing behind them is taken either, should this node lead again: it would overtake them. */
+  /**
+   * Rejects queued and all later appends, which could otherwise overtake if this node leads again.
+   */
   private void refuseToForwardAgain() {
     refusing = true;
     Slot slot;
@@ -262,9 +264,9 @@ public final class AppendSession implements Routes.Results {
   }
 
   /**
-   * At least one append came back. Everything that is still out is taken back or waited for; then
-   * those that came back wait for the next attempt, unless one behind them has landed: to append
-   * them now would change the caller's order.
+   * Handles returned appends. Withdraws or awaits all appends in flight, then queues the returned
+   * ones for retry, unless a later one may have landed: a retry would then break the caller's
+   * order.
    */
   private void returnToSender() {
     boolean stillOut = false;
@@ -305,11 +307,11 @@ public final class AppendSession implements Routes.Results {
       route = null;
     }
     returned = false;
-    // Whoever leads next is not known this very moment.
+    // Wait a tick: the next leader is not known yet.
     pausing = true;
   }
 
-  /** What only the passing of time tells: deadlines, and that another node leads now. */
+  /** Checks for expired deadlines and a leader change. */
   private void lookAround() {
     pausing = false;
     long now = node.clock().nanoTime();
@@ -352,7 +354,7 @@ public final class AppendSession implements Routes.Results {
     sink.answer(node.answers().ofItsLog(answered.response(), slot.destination()), slot.bytes());
   }
 
-  /** Nothing may overtake an append whose outcome is unknown: what is behind it goes no further. */
+  /** Ends the session, since no append may overtake one with an unknown outcome. */
   private void endAfterUnknown() {
     Slot slot;
     while ((slot = slots.poll()) != null) {
@@ -408,7 +410,7 @@ public final class AppendSession implements Routes.Results {
   }
 
   private void tickWhileNeeded() {
-    // The pipeline looks after the deadlines of what it has.
+    // The local pipeline enforces the deadlines of the appends it holds.
     if (ended) {
       return;
     }

@@ -1,6 +1,6 @@
 package io.varve.node.routing;
 
-/** How deadlines shrink on their way inward, so that precise answers travel back in time. */
+/** Shortens deadlines at each hop, so that a specific error reaches the caller in time. */
 public final class Deadlines {
 
   private static final long MAX_MARGIN_MILLIS = 500;

@@ -3,10 +3,10 @@ package io.varve.node.routing;
 import com.google.protobuf.ByteString;
 
 /**
- * The log that an append is for. It travels with the append, to the leader too.
+ * The target log of an append, forwarded with it to the leader.
  *
- * @param log its name; empty = the default one
- * @param identity of another log, as the node that took the append in knows it; empty = not known
+ * @param log the log's name; empty for the default log
+ * @param identity a non-default log's identity according to the receiving node; empty if unknown
  */
 public record Destination(String log, ByteString identity) {
   public static final Destination DEFAULT = new Destination("", ByteString.EMPTY);

@@ -17,11 +17,10 @@ final class ForwardChannels implements AutoCloseable {
     this.connect = connect;
   }
 
-  /** The channel to an address. */
   ManagedChannel to(String address) {
     ManagedChannel channel = channels.computeIfAbsent(address, connect);
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // Its own back-off grows to minutes; callers here already wait between attempts.
+      // gRPC's backoff grows to minutes, and callers already pause between attempts.
       channel.resetConnectBackoff();
     }
     return channel;

@@ -20,23 +20,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * To the node that leads: one AppendStream per session, marked as forwarded, so that its order is
- * the session's and an unknown outcome ends no other caller's stream.
+ * Forwards appends to the leader. Each session has its own AppendStream, marked as forwarded, which
+ * preserves its order and keeps an unknown outcome from ending other callers' streams.
  *
- * <p>When the stream ends, what was sent and not answered is unknown, with two exceptions: nothing
- * can have reached a leader over a connection that never stood; and a leader that ends the stream
- * in good order has answered everything it took.
+ * <p>When the stream ends, unanswered appends have unknown outcomes, with two exceptions: the
+ * connection was never established, or the leader closed the stream normally and so answered
+ * everything it accepted.
  */
 final class ForwardStream implements Route, Slot.Attempt {
 
-  /** How long a node that no longer leads may take to answer what it was sent before. */
+  /** How long a former leader has to answer outstanding appends. */
   private static final long LAST_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /**
-   * What a stream needs of this node.
+   * A stream's dependencies.
    *
    * @param nodeId this node's id
-   * @param results takes the answers
+   * @param results receives the results
    */
   record Context(
       String nodeId,
@@ -52,12 +52,12 @@ final class ForwardStream implements Route, Slot.Attempt {
   private final ClientCall<AppendStreamRequest, AppendStreamResponse> call;
   private final ConcurrentLinkedQueue<Slot> unanswered = new ConcurrentLinkedQueue<>();
 
-  /** Set before the first byte can have left. */
+  /** Set before any byte can be sent. */
   private volatile boolean connected;
 
   private volatile boolean closed;
 
-  /** Since when another node is known to lead. The session's own. */
+  /** When a different leader was first seen. Confined to the session. */
   private OptionalLong overtakenNanos = OptionalLong.empty();
 
   private ForwardStream(Leader leader, ManagedChannel channel, Context context) {
@@ -74,7 +74,7 @@ final class ForwardStream implements Route, Slot.Attempt {
   /**
    * Opens a stream.
    *
-   * @param window how many appends may be unanswered at a time, at most
+   * @param window the maximum number of unanswered appends
    */
   static ForwardStream open(Leader leader, ManagedChannel channel, Context context, int window) {
     ForwardStream stream = new ForwardStream(leader, channel, context);
@@ -116,7 +116,7 @@ final class ForwardStream implements Route, Slot.Attempt {
             .setTimeoutMillis(timeoutMillis(slot))
             .build());
     if (closed) {
-      // It closed meanwhile, and may have looked through the unanswered before this one was there.
+      // A concurrent close may have drained the queue before this slot was added.
       settleUnanswered(Status.UNAVAILABLE);
     }
   }
@@ -127,8 +127,8 @@ final class ForwardStream implements Route, Slot.Attempt {
   }
 
   /**
-   * A node that is overtaken while it works says so at once. One that says nothing has vanished,
-   * perhaps without closing its connections; callers should not wait until those are given up.
+   * Cancels the call if the former leader stays silent. A live one responds immediately; a dead one
+   * may leave its connections open, and callers should not wait for those to time out.
    */
   @Override
   public void overtaken(long nowNanos) {
@@ -141,7 +141,7 @@ final class ForwardStream implements Route, Slot.Attempt {
       overtakenNanos = OptionalLong.of(nowNanos);
     } else if (nowNanos - overtakenNanos.getAsLong() > LAST_ANSWERS_NANOS && !closed) {
       call.cancel("another node leads, and this one does not answer", null);
-      // Should it lead again, it is connected to anew.
+      // Use a new connection if that node leads again.
       channel.enterIdle();
     }
   }
@@ -158,13 +158,13 @@ final class ForwardStream implements Route, Slot.Attempt {
     call.cancel("the caller is gone", null);
   }
 
-  /** Never: whether the leader has it cannot be known here. */
+  /** Always false: the leader may already have the append. */
   @Override
   public boolean withdraw() {
     return false;
   }
 
-  /** A little less than is left, so that the leader's precise answer is here in time. */
+  /** The remaining time minus a margin, so that the leader's response arrives in time. */
   private int timeoutMillis(Slot slot) {
     long left = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNanos() - context.clock().nanoTime());
     return (int) Math.min(Math.max(1, left - Deadlines.marginMillis(left)), Integer.MAX_VALUE);
@@ -204,7 +204,7 @@ final class ForwardStream implements Route, Slot.Attempt {
     public void onMessage(AppendStreamResponse response) {
       Slot slot = unanswered.poll();
       if (slot == null) {
-        return; // more answers than appends: of no use to anybody
+        return; // ignore a surplus response
       }
       call.request(1);
       context.results().resultCame(slot, context.answers().of(response));

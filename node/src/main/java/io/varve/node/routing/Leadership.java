@@ -4,28 +4,28 @@ import io.varve.node.membership.Replicator;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Who leads, as this node knows it. Thread-safe. */
+/** This node's view of the current leader. Thread-safe. */
 final class Leadership {
 
   private final Replicator replicator;
   private final Function<String, Optional<String>> clientAddresses;
 
   /**
-   * Asks the Raft group.
+   * Creates a view backed by Raft.
    *
-   * @param clientAddresses a node id's client address, if that node is a known member
+   * @param clientAddresses maps a known member's id to its client address
    */
   Leadership(Replicator replicator, Function<String, Optional<String>> clientAddresses) {
     this.replicator = replicator;
     this.clientAddresses = clientAddresses;
   }
 
-  /** Whether this node does. */
+  /** Whether this node leads. */
   boolean isHere() {
     return replicator.leads();
   }
 
-  /** The node that does, if this one knows it and where it is. */
+  /** The leader, if its id and address are known. */
   Optional<Leader> leader() {
     return replicator
         .leader()

@@ -4,7 +4,7 @@ import io.varve.node.pipeline.PendingAppend;
 import io.varve.node.pipeline.PipelineAnswer;
 import java.util.function.Consumer;
 
-/** To this node's own pipeline. */
+/** Routes appends to the local pipeline. */
 final class LocalRoute implements Route {
 
   private final Leadership leadership;
@@ -35,7 +35,7 @@ final class LocalRoute implements Route {
     return leadership.isHere();
   }
 
-  /** The pipeline answers whatever happens. */
+  /** Does nothing: the pipeline always answers. */
   @Override
   public void overtaken(long nowNanos) {}
 

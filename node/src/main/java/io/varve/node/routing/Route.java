@@ -1,28 +1,28 @@
 package io.varve.node.routing;
 
-/** Where a session hands its appends, in order. Used by one thread at a time. */
+/** Carries a session's appends to the leader, in order. Used by one thread at a time. */
 interface Route {
 
   /**
-   * Hands an append over; its result comes through the slot. Never blocks.
+   * Dispatches an append; its result arrives in the slot. Never blocks.
    *
-   * @param followed whether another is certain to be sent at once
+   * @param followed whether another append is certain to follow immediately
    */
   void send(Slot slot, boolean followed);
 
-  /** Whether this still leads to the leader, as far as this node knows. */
+  /** Whether the target is still the leader, as far as this node knows. */
   boolean leadsToLeader();
 
   /**
-   * Time has passed since it ceased to lead to the leader, and answers are still out.
+   * Called on each tick while the target no longer leads and responses are outstanding.
    *
    * @param nowNanos on the {@link System#nanoTime()} scale
    */
   void overtaken(long nowNanos);
 
-  /** Nothing more will be sent. What was sent is still answered. */
+  /** Closes the route; outstanding appends are still answered. */
   void finish();
 
-  /** Nothing more will be sent, and nobody waits for what was sent. */
+  /** Closes the route without awaiting outstanding responses. */
   void abandon();
 }

@@ -6,17 +6,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/**
- * Finds the way to the leader: this node's own pipeline, or a stream to another node. Thread-safe.
- */
+/** Opens routes to the leader: the local pipeline or a forwarding stream. Thread-safe. */
 final class Routes {
 
-  /** Whoever hands appends over. */
+  /** Receives the results of dispatched appends. */
   interface Results {
-    /** An attempt is over. Called on whatever thread learnt it. */
+    /** Reports an attempt's result. Called on any thread. */
     void resultCame(Slot slot, AppendResult result);
 
-    /** Slots were given what the log has decided. */
+    /** Signals that decided outcomes were stored in their slots. */
     void decisionsCame();
   }
 
@@ -46,10 +44,10 @@ final class Routes {
   }
 
   /**
-   * A way to the leader, if one is known.
+   * Opens a route if the leader is known.
    *
-   * @param forwarded whether another node forwards the appends; then they go no further
-   * @param window how many of them may be unanswered at a time, at most
+   * @param forwarded whether the appends were already forwarded, and so cannot be again
+   * @param window the maximum number of unanswered appends
    */
   Optional<Route> open(Results results, boolean forwarded, int window) {
     if (leadership.isHere()) {

@@ -2,10 +2,9 @@ package io.varve.node.routing;
 
 import java.time.Duration;
 
-/** Time as the routing needs it. A simulation may have its own. Thread-safe. */
+/** The clock and timer for routing, replaceable in simulations. Thread-safe. */
 public interface RoutingClock extends AutoCloseable {
 
-  /** The real time. */
   static RoutingClock system() {
     return new SystemClock();
   }

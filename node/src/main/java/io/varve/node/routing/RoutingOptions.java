@@ -3,11 +3,11 @@ package io.varve.node.routing;
 import java.time.Duration;
 
 /**
- * Bounds of the routing.
+ * Limits of append routing.
  *
- * @param maxHeldAppends how many unanswered appends the node holds, over all callers
- * @param maxHeldBytes how many bytes of them
- * @param tick how often sessions that wait for a leader, or for one's answers, look again
+ * @param maxHeldAppends unanswered appends per node, across all callers
+ * @param maxHeldBytes their total size
+ * @param tick the polling interval of sessions that wait for a leader or its responses
  */
 public record RoutingOptions(int maxHeldAppends, long maxHeldBytes, Duration tick) {
 

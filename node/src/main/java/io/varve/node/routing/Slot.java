@@ -13,7 +13,7 @@ final class Slot {
   private final boolean held;
   private volatile @Nullable AppendResult result;
 
-  /** Where it was handed to; only the session looks here. */
+  /** Confined to the session. */
   private @Nullable Attempt attempt;
 
   /** A slot for an append that holds a share of the node's budget. */
@@ -25,7 +25,7 @@ final class Slot {
     this.deadlineNanos = deadlineNanos;
   }
 
-  /** A slot that only keeps the place of an answer. */
+  /** A slot for an already rejected append, which keeps its response in order. */
   Slot(Destination destination, AppendResult.Answered answered, int bytes) {
     this.destination = destination;
     this.append = Append.getDefaultInstance();
@@ -35,7 +35,7 @@ final class Slot {
     this.result = answered;
   }
 
-  /** Whether it holds a share of the node's budget. */
+  /** Whether the slot counts against the node's budget. */
   boolean held() {
     return held;
   }
@@ -72,30 +72,30 @@ final class Slot {
     attempt = newAttempt;
   }
 
-  /** Whether it was handed over and its result is still out. */
+  /** Whether the append was dispatched and has no result yet. */
   boolean isOut() {
     return attempt != null && result == null;
   }
 
-  /** Whether it was forwarded and its result is still out. */
+  /** Whether the append was forwarded and has no result yet. */
   boolean isOutAtAnotherNode() {
     return isOut() && attempt instanceof ForwardStream;
   }
 
-  /** Takes it back; true if it is certain that nothing of it will be appended. */
+  /** Tries to withdraw the append; true if it definitely will not land. */
   boolean withdraw() {
     return attempt == null || attempt.withdraw();
   }
 
-  /** Makes it wait for another attempt. */
+  /** Prepares the slot for a retry. */
   void reset() {
     attempt = null;
     result = null;
   }
 
-  /** Something an append was handed to. */
+  /** One dispatch of an append. */
   interface Attempt {
-    /** Takes the append back; true if it is certain that nothing of it will be appended. */
+    /** Tries to withdraw the append; true if it definitely will not land. */
     boolean withdraw();
   }
 }

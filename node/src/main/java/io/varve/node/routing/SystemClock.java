@@ -6,7 +6,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The real time, and a thread that waits for it. */
+/** The system clock with a timer thread. */
 final class SystemClock implements RoutingClock {
 
   private final ScheduledExecutorService timer = ThreadPools.timer("append-timer");

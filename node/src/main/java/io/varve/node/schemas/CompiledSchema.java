@@ -19,14 +19,14 @@ import java.util.Set;
  */
 record CompiledSchema(Schema schema, int size) {
 
-  /** Their errors stand at an object, but are about one of its properties. */
+  /** Keywords whose errors point at an object but concern one of its properties. */
   private static final Set<String> OF_A_PROPERTY =
       Set.of("required", "additionalProperties", "unevaluatedProperties", "propertyNames");
 
-  /** The first thing that is wrong with a payload. */
+  /** Returns a payload's first violation. */
   Optional<SchemaViolation> check(String contentType, ByteString data, Steps steps) {
     if (schema.getSchemaNode().booleanValue()) {
-      return Optional.empty(); // The schema true lets a type with any payload into a closed log.
+      return Optional.empty(); // The schema "true" admits any payload, even to a closed log.
     }
     if (!isJson(contentType)) {
       return Optional.of(Violations.of("", Violations.JSON, "is " + contentType + ", not JSON"));
@@ -40,7 +40,7 @@ record CompiledSchema(Schema schema, int size) {
     return check(payload, steps);
   }
 
-  /** The same for a payload that is read. */
+  /** Returns a parsed payload's first violation. */
   Optional<SchemaViolation> check(JsonNode payload, Steps steps) {
     CountedExecution execution = new CountedExecution(steps);
     try {

@@ -8,9 +8,7 @@ import java.util.Locale;
 /** One run of the validator, which counts its {@link Steps} and bounds its depth. */
 final class CountedExecution extends ExecutionContext {
 
-  /**
-   * How many schemas may be inside each other, references included; well within a thread's stack.
-   */
+  /** Maximum schema nesting, including references; well within a thread's stack. */
   private static final int MOST_DEPTH = 320;
 
   /** The branches of {@code anyOf} keep their errors, so this also bounds memory. */
@@ -43,7 +41,7 @@ final class CountedExecution extends ExecutionContext {
 
   @Override
   public void addError(Error error) {
-    // The next keyword ends the check: the validator would log what is thrown here.
+    // Let the next keyword abort: the validator would log an exception thrown here.
     var unused = steps.afford(STEPS_OF_AN_ERROR);
     super.addError(error);
   }

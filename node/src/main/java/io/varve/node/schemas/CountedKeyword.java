@@ -12,12 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/**
- * A keyword whose work grows with the value or with the schema, and is counted before it is done.
- */
+/** Wraps a keyword whose cost grows with the value or schema, and charges that cost up front. */
 final class CountedKeyword implements KeywordValidator {
 
-  /** The keywords that need it. The others take a fixed time, beside that of their subschemas. */
+  /** The keywords to wrap. All others take constant time, apart from their subschemas. */
   static final Set<String> NAMES =
       Set.of(
           "additionalProperties",
@@ -104,7 +102,7 @@ final class CountedKeyword implements KeywordValidator {
     return digits * digits / CHARACTERS_PER_STEP;
   }
 
-  /** Items with the same hash, which a writer can choose, are compared each with each. */
+  /** Items with equal hashes, which a writer can craft, are compared pairwise. */
   private static long comparisons(JsonNode array) {
     Map<Integer, Integer> byHash = new HashMap<>();
     long steps = 0;
@@ -118,7 +116,7 @@ final class CountedKeyword implements KeywordValidator {
   public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath at) {
     long steps = stepsFor.applyAsLong(value);
     if (context.isUnevaluatedPropertiesPresent() || context.isUnevaluatedItemsPresent()) {
-      // The validator goes through all that it has noted of this value.
+      // The validator iterates over all annotations collected for this value.
       steps +=
           (long) Steps.KEYWORD
               * context.getAnnotations().asMap().getOrDefault(at, List.of()).size();

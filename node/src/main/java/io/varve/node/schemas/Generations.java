@@ -9,7 +9,7 @@ import java.io.IOException;
 /** Reads an event's generation from its metadata, as the Java client does. */
 final class Generations {
 
-  /** The metadata has the field, and its value is no generation. */
+  /** Returned when the field is present but is not a valid generation. */
   static final int MALFORMED = 0;
 
   static final String FIELD = "eventGeneration";
@@ -18,7 +18,7 @@ final class Generations {
 
   private Generations() {}
 
-  /** Metadata that is no JSON object, or lacks the field, means the first generation. */
+  /** Returns 1 if the metadata is not a JSON object or lacks the field. */
   static int of(ByteString metadata) {
     if (metadata.isEmpty()) {
       return 1;

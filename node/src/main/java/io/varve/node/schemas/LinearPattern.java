@@ -8,10 +8,10 @@ import com.networknt.schema.regex.RegularExpression;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** A schema's regular expression, matched by RE2/J: in a time that is known beforehand. */
+/** A schema's regular expression, matched in linear time by RE2/J. */
 final class LinearPattern implements RegularExpression {
 
-  /** Of the instructions that a pattern compiles to, about. */
+  /** Approximate limit on a pattern's compiled instructions. */
   private static final int MOST_SIZE = 10_000;
 
   private static final int MOST_CHARACTERS = 1_000;
@@ -31,7 +31,7 @@ final class LinearPattern implements RegularExpression {
   /**
    * Compiles a pattern.
    *
-   * @throws IllegalArgumentException if it is none, is too large, or needs backtracking
+   * @throws IllegalArgumentException if it is invalid, is too large, or needs backtracking
    */
   LinearPattern(String source) {
     if (source.length() > MOST_CHARACTERS) {
@@ -58,7 +58,9 @@ final class LinearPattern implements RegularExpression {
     }
   }
 
-  /** RE2 writes a code point otherwise than ECMAScript, and has a quotation that hides groups. */
+  /**
+   * Converts ECMAScript code point escapes to RE2's, and rejects RE2's quoting, which hides groups.
+   */
   private static String translate(String source) {
     StringBuilder result = new StringBuilder();
     int copied = 0;
@@ -73,7 +75,7 @@ final class LinearPattern implements RegularExpression {
     return result.append(source, copied, source.length()).toString();
   }
 
-  /** RE2/J writes counted repetitions out, nested ones too, and has no limit of its own. */
+  /** RE2/J unrolls counted repetitions, including nested ones, without any limit. */
   private static double expandedSize(String source) {
     Deque<Double> outer = new ArrayDeque<>();
     double group = 0;
@@ -98,7 +100,7 @@ final class LinearPattern implements RegularExpression {
     return group;
   }
 
-  /** How many instructions it has. */
+  /** The number of compiled instructions. */
   int size() {
     return pattern.programSize();
   }

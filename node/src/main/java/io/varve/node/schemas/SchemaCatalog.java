@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the mode and the schemas that hold for an event, by what this node has applied. Keeps what
- * was used lately, within bounds for the whole node. Thread-safe.
+ * Looks up the mode and schemas for an event in local state, through bounded node-wide caches.
+ * Thread-safe.
  */
 public final class SchemaCatalog {
 
   private static final int MOST_MODES = 16_384;
 
-  /** Of types and their generations together. */
+  /** Limit on cached types plus their generations. */
   private static final int MOST_KNOWN = 32_768;
 
   /** In the unit of {@link CompiledSchema#size}: about 32 MB. */
@@ -40,7 +40,7 @@ public final class SchemaCatalog {
 
   private record Revision(long head, long number) {}
 
-  /** What was looked up since the newest change. */
+  /** Lookups cached for one revision. */
   private final class Known {
     final long revision;
     final LoadingCache<String, SchemaMode> modes =
@@ -67,13 +67,12 @@ public final class SchemaCatalog {
   private volatile Revision revision = new Revision(0, 0);
   private volatile Known known = new Known(0);
 
-  /** Reads nothing yet. */
   public SchemaCatalog(LogReader defaultLog) {
     this.defaultLog = defaultLog;
     this.records = new SchemaLog(defaultLog);
     this.compiled =
         CacheBuilder.newBuilder()
-            // Each segment has its part of the weight, and the largest schema must fit.
+            // Segments split the weight limit, and the largest schema must fit in one.
             .concurrencyLevel(1)
             .maximumWeight(MOST_COMPILED)
             .<Long, CompiledSchema>weigher((position, schema) -> schema.size())
@@ -81,7 +80,7 @@ public final class SchemaCatalog {
                 CacheLoader.from(position -> SchemaCompiler.compile(records.document(position))));
   }
 
-  /** Rises with every change; 0 = there has been none. Asks the store once for each new head. */
+  /** Starts at 0 and increases with every change. Reads the store once per new head. */
   long revision() {
     long head = defaultLog.head();
     Revision seen = revision;
@@ -92,12 +91,12 @@ public final class SchemaCatalog {
     return seen.number();
   }
 
-  /** The mode of a log; empty = the default one. */
+  /** Returns a log's mode; "" names the default log. */
   SchemaMode mode(String log) {
     return get(known().modes, log);
   }
 
-  /** Holds an event against the schemas of its log and of that log's prefixes. */
+  /** Validates an event against the schemas of its log and of the log's prefixes. */
   Verdict judge(String log, Subject event) {
     ListMultimap<Integer, Long> positions = get(known().types, new TypeInLog(log, event.type()));
     if (positions.isEmpty()) {
@@ -114,7 +113,7 @@ public final class SchemaCatalog {
     return schemas.isEmpty() ? Verdict.NO_SCHEMA : Verdict.of(event, schemas);
   }
 
-  /** Threads may race: each gets lookups that began at the revision that it has seen. */
+  /** Races are harmless: each thread gets a cache at least as new as the revision it saw. */
   private Known known() {
     long now = revision();
     Known current = known;
@@ -136,7 +135,7 @@ public final class SchemaCatalog {
     return positions.build();
   }
 
-  /** Callers tell the faults of a store apart by their classes. */
+  /** Unwraps loader exceptions, because callers distinguish store failures by class. */
   private static <K, V> V get(LoadingCache<K, V> cache, K key) {
     try {
       return cache.getUnchecked(key);

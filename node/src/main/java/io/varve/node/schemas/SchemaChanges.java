@@ -27,13 +27,12 @@ public final class SchemaChanges {
   private final Leading leader;
   private final SchemaLog records;
 
-  /** Changes nothing yet. */
   public SchemaChanges(Leading leader) {
     this.leader = leader;
     this.records = new SchemaLog(leader.defaultLog());
   }
 
-  /** On the leader. */
+  /** Registers a schema. Leader only. */
   public AddSchemaResponse add(AddSchemaRequest request) {
     Offered schema = SchemaRequests.read(request.getSchema());
     String scope = scopeToChange(request.getScope());
@@ -69,7 +68,7 @@ public final class SchemaChanges {
     return true;
   }
 
-  /** On the leader. */
+  /** Sets a scope's mode. Leader only. */
   public SetSchemaModeResponse setMode(SetSchemaModeRequest request) {
     setMode(scopeToChange(request.getScope()), request.getMode());
     return SetSchemaModeResponse.getDefaultInstance();
@@ -87,7 +86,7 @@ public final class SchemaChanges {
     return SchemaRequests.scope(leader, requested);
   }
 
-  /** On any node. */
+  /** Lists schemas; works on any node. */
   public ListSchemasResponse list(ListSchemasRequest request) {
 
     leader.catchUp();
@@ -95,7 +94,7 @@ public final class SchemaChanges {
     ListSchemasResponse.Builder response =
         ListSchemasResponse.newBuilder().setMode(records.mode(wanted));
     List<String> scopes = SchemaLog.including(wanted);
-    // A page ends with a key, which begins with its scope.
+    // The page token is a key, which begins with its scope.
     String after = request.getAfter();
     int first = Math.max(0, scopes.indexOf(after.split(" ", 2)[0]));
     for (String scope : scopes.subList(first, scopes.size())) {

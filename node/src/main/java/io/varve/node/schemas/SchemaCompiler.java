@@ -24,12 +24,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Makes a {@link CompiledSchema} of one document. Reads no file and no network. */
+/** Compiles one document to a {@link CompiledSchema}, without file or network access. */
 final class SchemaCompiler {
 
   private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
 
-  /** Of keywords, each as much as {@link #KEYWORD_SIZE}, and patterns' instructions. */
+  /** Size limit: a keyword counts {@link #KEYWORD_SIZE}, a pattern instruction 1. */
   private static final int MOST_SIZE = 100_000;
 
   private static final int KEYWORD_SIZE = 10;
@@ -52,10 +52,10 @@ final class SchemaCompiler {
   private SchemaCompiler() {}
 
   /**
-   * Compiles a document that a caller has sent.
+   * Validates and compiles a caller's document.
    *
-   * @throws IllegalArgumentException if it is no schema that can be used; the message has no
-   *     subject
+   * @throws IllegalArgumentException if it is not a usable schema; the message is phrased to follow
+   *     a field name
    */
   static CompiledSchema compileNew(JsonNode document) {
     if (document.has("$schema")
@@ -98,7 +98,7 @@ final class SchemaCompiler {
 
   private CompiledSchema run(JsonNode document) {
     Schema schema = registry().getSchema(document);
-    // In a loop, since the validator's own preloading recurses as deep as references lead.
+    // Resolve iteratively: the validator's preloading recurses along every reference.
     while (!unresolved.isEmpty()) {
       unresolved.remove().run();
     }
@@ -108,12 +108,11 @@ final class SchemaCompiler {
   private SchemaRegistry registry() {
     Dialect dialect =
         Dialect.builder(Dialects.getDraft202012())
-            // Their keywords would replace the counted ones.
+            // The vocabularies' keywords would replace the counted ones.
             .vocabularies(Map::clear)
             .keywords(
                 Dialects.getDraft202012().getKeywords().values().stream()
-                    // The validator lets nothing stand in for this one, which is only an
-                    // annotation.
+                    // The validator forbids overriding "format", which is only an annotation.
                     .map(
                         keyword ->
                             keyword.getValue().equals("format") ? keyword : new Counted(keyword))
@@ -167,7 +166,7 @@ final class SchemaCompiler {
     }
   }
 
-  /** A keyword that notes its uses, and whose steps are counted. */
+  /** Wraps a keyword to count its compiled size and validation steps. */
   private final class Counted implements Keyword {
     private final Keyword standard;
 
@@ -191,7 +190,7 @@ final class SchemaCompiler {
         throw new IllegalArgumentException("has $dynamicRef, which is not supported; use $ref");
       }
       if (name.equals("pattern")) {
-        // Before the validator does, which would log a bad one as an error of this node.
+        // Compile it first: the validator would log an invalid pattern as a node error.
         var unused = pattern(argument.asText());
       }
       KeywordValidator validator = standard.newValidator(location, argument, parent, context);

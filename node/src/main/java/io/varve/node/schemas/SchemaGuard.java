@@ -12,10 +12,10 @@ import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaViolation;
 import java.util.Optional;
 
-/** Holds appends to the schemas of their logs, as each log's mode says. Thread-safe. */
+/** Validates appends against their log's schemas, according to the log's mode. Thread-safe. */
 public final class SchemaGuard implements AppendCheck {
 
-  /** No further event of an append is checked after so many {@link Steps}. */
+  /** Validation of an append stops after this many {@link Steps}. */
   private static final long MOST_STEPS = 20_000_000;
 
   private static final Error TOO_COSTLY =
@@ -30,7 +30,6 @@ public final class SchemaGuard implements AppendCheck {
   private final Counter warned;
   private final Counter invalid;
 
-  /** Registers its metrics. */
   public SchemaGuard(SchemaCatalog catalog, Metrics metrics) {
     this.catalog = catalog;
     this.valid = checks(metrics, "valid");
@@ -66,7 +65,7 @@ public final class SchemaGuard implements AppendCheck {
       }
       if (steps > MOST_STEPS) {
         (refuses ? invalid : warned).inc();
-        // Once the first event proves to have landed, the rest may be within the limit.
+        // Object to the first event: if it has already landed, the rest may fit the limit.
         return refuses ? objection(fromEvent, TOO_COSTLY) : Optional.empty();
       }
       Verdict verdict = catalog.judge(log, event);

@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Schemas and modes as they stand in {@link OwnSource#SCHEMAS}. A <i>scope</i> is a log's name, or
- * a prefix of names and {@code *}. The key of a mode is {@code SCOPE mode}, that of a schema {@code
- * SCOPE schema TYPE GENERATION}. Thread-safe.
+ * Stores schemas and modes in {@link OwnSource#SCHEMAS}. A <i>scope</i> is a log name, or a prefix
+ * followed by {@code *}. A mode's key is {@code SCOPE mode}; a schema's is {@code SCOPE schema TYPE
+ * GENERATION}. Thread-safe.
  */
 final class SchemaLog {
 
@@ -69,12 +69,12 @@ final class SchemaLog {
     return List.copyOf(scopes);
   }
 
-  /** Rises with every change; 0 = there has been none. */
+  /** Starts at 0 and increases with every change. */
   long revision() {
     return SCHEMAS.version(defaultLog);
   }
 
-  /** The mode that holds for a scope: that of the narrowest one that has a mode. */
+  /** The effective mode, from the narrowest enclosing scope that sets one. */
   SchemaMode mode(String scope) {
     return including(scope).stream()
         .map(this::ownMode)

@@ -23,7 +23,7 @@ public final class SchemaRequests {
   private static final int MOST_AFTER_BYTES = 1_024;
   private static final String DEFINITION = "schema.definition";
 
-  /** A schema of a request that can be used. */
+  /** A request's validated and compiled schema. */
   record Offered(String type, int generation, JsonNode document, CompiledSchema compiled) {}
 
   private SchemaRequests() {}
@@ -94,7 +94,7 @@ public final class SchemaRequests {
     }
   }
 
-  /** The log of a name; LOG_NOT_FOUND if there is none. */
+  /** Returns a log's reader, or fails with LOG_NOT_FOUND. */
   static LogReader log(Leading node, String field, String name) {
     return node.readable(name)
         .orElseThrow(

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Tries schemas on stored events, on any node. Thread-safe; blocks its caller for a short time. */
+/** Validates stored events against schemas, on any node. Thread-safe; blocks briefly. */
 public final class SchemaTrials {
 
   private static final Duration TIME_OF_A_CALL = Duration.ofMillis(500);
@@ -25,7 +25,6 @@ public final class SchemaTrials {
   private final SchemaCatalog catalog;
   private final Duration timeOfACall;
 
-  /** Reads nothing yet. */
   public SchemaTrials(Leading node, SchemaCatalog catalog) {
     this(node, catalog, TIME_OF_A_CALL);
   }
@@ -36,7 +35,7 @@ public final class SchemaTrials {
     this.timeOfACall = timeOfACall;
   }
 
-  /** Checks the events after a position, for as long as a call may take. */
+  /** Checks the events after a position, up to the per-call time limit. */
   public CheckSchemasResponse check(CheckSchemasRequest request) {
     if (request.getAfterPosition() < 0) {
       throw Fields.invalid(
@@ -77,7 +76,7 @@ public final class SchemaTrials {
     return response.build();
   }
 
-  /** Empty for another generation than the offered one. */
+  /** Empty if the event's generation differs from the offered schema's. */
   private Optional<Verdict> judge(String log, Subject event, Optional<Offered> offered) {
     if (offered.isEmpty()) {
       return Optional.of(catalog.judge(log, event));

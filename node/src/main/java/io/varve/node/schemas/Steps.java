@@ -4,21 +4,21 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the work of checking one event, and ends it at a limit. Steps are counted rather than
- * time, so that a pause of the node never refuses a valid event. Used by one thread.
+ * Limits the work of validating one event. Counts steps rather than time, so that a process pause
+ * never rejects a valid event. Used by one thread.
  */
 final class Steps {
 
-  /** What a keyword costs, beside what it looks at. A step takes some ten nanoseconds. */
+  /** A keyword's base cost. A step takes on the order of ten nanoseconds. */
   static final int KEYWORD = 10;
 
   private static final long FOR_ANY_EVENT = 1_000_000;
   private static final long FOR_EACH_BYTE = 10;
 
-  /** The validator gives its patterns nothing but the text. */
+  /** Thread-local because the validator passes patterns no context. */
   private static final ThreadLocal<@Nullable Steps> CURRENT = new ThreadLocal<>();
 
-  /** The check takes too much. Its message says how much is allowed. */
+  /** Validation exceeded a limit, which the message states. */
   static final class Exhausted extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -30,12 +30,12 @@ final class Steps {
   private final long limit;
   private long taken;
 
-  /** For a payload of a size. */
+  /** Creates the budget for a payload of the given size. */
   Steps(int bytes) {
     this.limit = FOR_ANY_EVENT + FOR_EACH_BYTE * bytes;
   }
 
-  /** Those of the check that runs on this thread. */
+  /** The budget of the validation running on this thread. */
   static Steps current() {
     return Objects.requireNonNull(CURRENT.get());
   }
@@ -51,16 +51,16 @@ final class Steps {
     }
   }
 
-  /** Whether so many more are allowed. If not, the next {@link #take} throws. */
+  /** Charges steps. Returns false if over the limit; the next {@link #take} then throws. */
   boolean afford(long steps) {
     taken += steps;
     return taken <= limit;
   }
 
   /**
-   * Counts some.
+   * Charges steps.
    *
-   * @throws Exhausted at the limit
+   * @throws Exhausted if over the limit
    */
   void take(long steps) {
     if (!afford(steps)) {

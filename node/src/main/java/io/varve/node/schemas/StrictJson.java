@@ -12,12 +12,12 @@ import com.fasterxml.jackson.databind.node.ValueNode;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
 
-/** Reads schemas and payloads so that no other reader can take them for something else. */
+/** Parses schemas and payloads, rejecting JSON that other parsers could read differently. */
 final class StrictJson {
 
   private static final int MOST_DEPTH = 100;
 
-  /** Of a number's digits, and of its exponent: arithmetic on larger ones takes too long. */
+  /** Limits a number's digits and exponent, since arithmetic on larger numbers is too slow. */
   private static final int MOST_DIGITS = 400;
 
   private static final JsonMapper MAPPER =
@@ -39,9 +39,9 @@ final class StrictJson {
   private StrictJson() {}
 
   /**
-   * The one value of a text.
+   * Parses exactly one JSON value.
    *
-   * @throws IllegalArgumentException if there is none; its message begins with "is"
+   * @throws IllegalArgumentException if the text is invalid; the message begins with "is"
    */
   static JsonNode read(ByteString text) {
     if (!text.isValidUtf8()) {
@@ -62,7 +62,7 @@ final class StrictJson {
     return value;
   }
 
-  /** A value without white space. */
+  /** Serializes a value without whitespace. */
   static ByteString write(JsonNode value) {
     try {
       return ByteString.copyFrom(MAPPER.writeValueAsBytes(value));

@@ -7,7 +7,7 @@ import io.varve.sources.OwnSource;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.StoredEvent;
 
-/** What a schema looks at of an event, new or stored. */
+/** The fields of a new or stored event that validation uses. */
 record Subject(
     String source,
     String type,
@@ -36,7 +36,7 @@ record Subject(
         event.metadata());
   }
 
-  /** Whether no mode checks it: a record of Varve's own, or a removal that says nothing else. */
+  /** Whether every mode skips this event: a system record, or a tombstone without a payload. */
   boolean isExempt() {
     return (OwnSource.isReserved(source) && !Intents.areIn(source))
         || OwnType.isOwn(type)

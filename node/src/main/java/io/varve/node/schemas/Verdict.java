@@ -5,17 +5,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What its schemas say of an event.
+ * The result of validating an event.
  *
- * @param hasSchema whether any applies to it
- * @param violation the first thing that is wrong
- * @param steps what finding that out has taken
+ * @param hasSchema whether any schema applies
+ * @param violation the first violation
+ * @param steps the cost of the validation
  */
 record Verdict(boolean hasSchema, Optional<SchemaViolation> violation, long steps) {
 
   static final Verdict NO_SCHEMA = new Verdict(false, Optional.empty(), 0);
 
-  /** Holds an event against schemas, all of which it must satisfy. */
+  /** Validates an event against all of the given schemas. */
   static Verdict of(Subject event, List<CompiledSchema> schemas) {
     Steps steps = new Steps(event.data().size());
     for (CompiledSchema schema : schemas) {

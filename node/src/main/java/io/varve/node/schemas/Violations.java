@@ -9,16 +9,16 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CodingErrorAction;
 
-/** Puts into words how an event breaks its schema. */
+/** Builds schema violations and their error messages. */
 final class Violations {
 
-  // The rules that are Varve's own, beside the keywords of schemas.
+  // Rule names that Varve reports in addition to schema keywords.
   static final String CLOSED = "closed";
   static final String GENERATION = "generation";
   static final String JSON = "json";
   static final String LIMIT = "limit";
 
-  /** An error travels in gRPC's trailers, several times over, and those may have 8 KiB in all. */
+  /** An error appears several times in the gRPC trailers, which are limited to 8 KiB. */
   private static final int MOST_BYTES = 200;
 
   private Violations() {}
@@ -31,7 +31,7 @@ final class Violations {
         .build();
   }
 
-  /** The answer to an append, for one of its events. */
+  /** Builds the error that rejects an append because of one event. */
   static Error refusal(int event, String type, SchemaViolation violation) {
     String field = "append.events[" + event + "]";
     String message =
@@ -47,7 +47,7 @@ final class Violations {
     return Errors.invalid(field, message).toBuilder().setViolation(violation).build();
   }
 
-  /** A text in UTF-8, cut between two characters. */
+  /** Truncates text to the UTF-8 byte limit, at a character boundary. */
   static String cut(String text) {
     CharBuffer rest = CharBuffer.wrap(text);
     ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
