@@ -110,9 +110,9 @@ final class ClusterWatch implements AutoCloseable {
       raft.get().ifPresent(this::leaveToOthersWhileDiskHangs);
       pauseCompactions.accept(own.level() != DiskRoom.Level.ROOM);
     } catch (IOException e) {
-      LOG.warn("cannot see how much room {} has", config.dataDirectory(), e);
+      LOG.warn("cannot determine the free disk space of {}", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {
-      LOG.debug("the store is not there to be asked", e);
+      LOG.debug("skipped a cluster check: the store is unavailable", e);
     }
   }
 
@@ -163,7 +163,7 @@ final class ClusterWatch implements AutoCloseable {
     hangingLooks = hangs ? hangingLooks + 1 : 0;
     syncedIndex = synced;
     if (hangingLooks >= HANGING_LOOKS) {
-      handOver(member, "the disk has taken no sync for some seconds");
+      handOver(member, "no disk sync has completed for several seconds");
     }
   }
 

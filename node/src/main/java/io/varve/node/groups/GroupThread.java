@@ -130,7 +130,7 @@ final class GroupThread implements AutoCloseable {
   }
 
   private Error reset(RuntimeException failure) {
-    LOG.debug("the groups begin anew", failure);
+    LOG.debug("resetting all consumer groups after a failure", failure);
     Error error =
         failure instanceof StatusRuntimeException status
             ? Errors.of(

@@ -143,7 +143,7 @@ public final class Membership implements MembershipChanges {
       }
       requireSnapshotPast(now.index());
       change(now, now.withListener(id));
-      LOG.info("{} listens", id);
+      LOG.info("{} joined as a listener", id);
     }
     return await(reads.asLeader(), "take a read index");
   }
@@ -170,7 +170,7 @@ public final class Membership implements MembershipChanges {
               + now.index());
     }
     change(now, now.withVoter(id));
-    LOG.info("{} votes", id);
+    LOG.info("{} was promoted to voter", id);
   }
 
   /**

@@ -177,7 +177,7 @@ public final class AppendSession implements Routes.Results {
       try {
         step();
       } catch (Throwable e) {
-        LOG.error("An append session failed and is given up", e);
+        LOG.error("An append session failed and was aborted", e);
         giveUp();
         sink.failed();
       }
