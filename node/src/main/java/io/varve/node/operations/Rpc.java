@@ -155,8 +155,9 @@ public final class Rpc<Q, A> {
 
   /** Validates a request, and returns it as it is handled or forwarded. */
   public Q prepare(Handlers node, Q request, Optional<String> tokenName) {
-    validation.accept(node, request);
-    return tokenName.map(name -> attribution.apply(request, name)).orElse(request);
+    Q attributed = tokenName.map(name -> attribution.apply(request, name)).orElse(request);
+    validation.accept(node, attributed);
+    return attributed;
   }
 
   /** Checks the format level, and runs the handler on this node. */

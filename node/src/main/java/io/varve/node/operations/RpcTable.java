@@ -20,6 +20,7 @@ import io.varve.node.security.Right;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupServiceGrpc;
@@ -146,7 +147,7 @@ public final class RpcTable {
         .level(FormatLevel.LOGS)
         .dryRun(r -> r.getDryRun())
         .attribute(Erasure::attributed)
-        .audit(r -> r.toBuilder().clearPositions().clearWholeSources().clearBy().build())
+        .audit(r -> EraseRequest.newBuilder().setLog(r.getLog()).build())
         .run(LEADER, (node, r, logs) -> node.erasure().erase(r));
     row(ClusterServiceGrpc.getGetErasureStatusMethod())
         .right(Right.ERASE)

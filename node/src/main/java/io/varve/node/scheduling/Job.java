@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 public final class Job implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Job.class);
-  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
   private final String name;
   private final Scheduler.Clock clock;
@@ -96,7 +96,7 @@ public final class Job implements AutoCloseable {
     LockSupport.unpark(thread);
   }
 
-  /** Waits up to 30 s for a stopped job to end. */
+  /** Waits up to 10 s for a stopped job to end. */
   public void join() {
     if (thread != null) {
       Uninterruptibles.joinUninterruptibly(thread, JOIN_TIMEOUT);

@@ -2,9 +2,11 @@ package io.varve.node.schemas;
 
 import io.varve.node.leader.Leading;
 import io.varve.node.schemas.SchemaRequests.Offered;
+import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Fields;
 import io.varve.proto.v1.CheckSchemasRequest;
 import io.varve.proto.v1.CheckSchemasResponse;
+import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.InvalidEvent;
@@ -14,12 +16,16 @@ import io.varve.statemachine.StoredEvent;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 
 /** Validates stored events against schemas, on any node. Thread-safe; blocks briefly. */
 public final class SchemaTrials {
 
   private static final Duration TIME_OF_A_CALL = Duration.ofMillis(500);
   private static final int MOST_EXAMPLES = 100;
+
+  /** Any reader may call this, and must not occupy the threads of administrative calls. */
+  private final Semaphore slots = new Semaphore(2);
 
   private final Leading node;
   private final SchemaCatalog catalog;
@@ -45,12 +51,20 @@ public final class SchemaTrials {
               + "; the limit is "
               + Long.MAX_VALUE);
     }
-    Optional<Offered> offered =
-        request.hasSchema()
-            ? Optional.of(SchemaRequests.read(request.getSchema()))
-            : Optional.empty();
-    node.catchUp();
-    return walk(SchemaRequests.log(node, "log", request.getLog()), request, offered);
+    if (!slots.tryAcquire()) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_OVERLOADED, "other checks of schemas are under way");
+    }
+    try {
+      Optional<Offered> offered =
+          request.hasSchema()
+              ? Optional.of(SchemaRequests.read(request.getSchema()))
+              : Optional.empty();
+      node.catchUp();
+      return walk(SchemaRequests.log(node, "log", request.getLog()), request, offered);
+    } finally {
+      slots.release();
+    }
   }
 
   private CheckSchemasResponse walk(

@@ -11,8 +11,6 @@ import com.google.protobuf.Timestamp;
 import io.grpc.MethodDescriptor;
 import io.varve.node.LocalNode;
 import io.varve.node.Requests;
-import io.varve.proto.replicated.v1.Activation;
-import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddMemberRequest;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Answer;
@@ -56,7 +54,6 @@ import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.Verdict;
-import io.varve.statemachine.FormatLevel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -674,6 +671,10 @@ class FieldLimitsTest {
     int tried = 0;
     try (LocalNode node = new LocalNode(directory)) {
       for (MethodDescriptor<?, ?> method : Rpcs.all()) {
+        // The log service comes first, and has the fields that need a format level.
+        if (!LogServiceGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+          node.raft.activate();
+        }
         Message empty = Rpcs.request(method);
         for (List<FieldDescriptor> path : fields(method)) {
           Rule rule = RULES.get(ruleName(last(path)));
@@ -741,13 +742,7 @@ class FieldLimitsTest {
   @Test
   void theTemplatesThemselvesAreAccepted() throws Exception {
     try (LocalNode node = new LocalNode(directory)) {
-      node.raft
-          .replicate(
-              Command.newBuilder()
-                  .setFormat(FormatLevel.NEWEST)
-                  .setActivation(Activation.getDefaultInstance())
-                  .build())
-          .join();
+      node.raft.activate();
       var unused =
           ClusterServiceGrpc.newBlockingStub(node.channel())
               .createLogs(CreateLogsRequest.newBuilder().addNames("leaving").build());

@@ -9,8 +9,6 @@ import io.varve.node.leader.Leading;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.records.Stamps;
-import io.varve.proto.replicated.v1.Activation;
-import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.CheckSchemasRequest;
@@ -61,7 +59,7 @@ class SchemaGuardTest {
     catalog = new SchemaCatalog(raft.reader());
     guard = new SchemaGuard(catalog, metrics);
     assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
-    leader.replicate(Command.newBuilder().setActivation(Activation.getDefaultInstance()));
+    raft.activate();
     leader.replicate(Stamps.create(List.of("t-a", "t-b"), Instant.now()));
   }
 

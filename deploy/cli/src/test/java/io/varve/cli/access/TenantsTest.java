@@ -136,7 +136,8 @@ class TenantsTest {
     assertThat(audit).map(Event::type).containsOnly("Trim", "Erase").containsOnlyOnce("Trim");
     assertThat(audit)
         .map(event -> event.data().toUtf8())
-        .noneMatch(data -> data.contains("person-7") || data.contains("dry_run"))
+        .noneMatch(
+            data -> data.contains("person-7") || data.contains("asked") || data.contains("dry_run"))
         .anyMatch(data -> data.contains("sha256:" + ErasureRecord.digest(log, "person-7")));
   }
 
