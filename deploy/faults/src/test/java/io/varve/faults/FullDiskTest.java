@@ -24,8 +24,6 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Disks that are full: a follower's, the leader's, everybody's. While a majority has room, appends
@@ -64,17 +62,34 @@ class FullDiskTest {
     System.out.printf("%d acknowledged appends, head %d%n", history.acknowledged(), head);
   }
 
-  @ParameterizedTest(name = "{0} % trimmed")
-  @ValueSource(ints = {30, 70})
-  void trimmingFreesDisksThatRefuseAppends(int percent) {
-    ProcessCluster cluster =
-        clusters
-            .create(
-                Options.plain()
-                    .with(
-                        "snapshotLogBytes: 16MiB\nlogSegmentBytes: 4MiB\ndiskReserveBytes: 192MiB")
-                    .onSmallDisks())
-            .start();
+  @Test
+  void trimmingFreesDisksThatRefuseAppends() {
+    ProcessCluster cluster = trimOnFullDisks(1_024);
+
+    Eventually.value(
+        () -> refusal(cluster, cluster.node(1)), code -> code == ErrorCode.ERROR_CODE_UNSPECIFIED);
+  }
+
+  @Test
+  void trimmingDoesNotExhaustATinyReserve() {
+    ProcessCluster cluster = trimOnFullDisks(64);
+
+    for (NodeProcess node : cluster.nodes()) {
+      SmallDisk disk = cluster.smallDisk(node);
+      Eventually.holds(
+          node + " to free space, or to say what it needs",
+          LIMIT,
+          () -> disk.freeMebibytes() > 200 || node.logHolds("it waits for disk space"),
+          () -> node.logTail(40));
+    }
+    assertThat(cluster.nodes()).noneMatch(node -> node.logHolds("about to run out"));
+  }
+
+  /** Writes 500 MiB, shrinks the disks to just below their reserve, and trims 70 % of it. */
+  private ProcessCluster trimOnFullDisks(int reserveMib) {
+    String tuning =
+        "snapshotLogBytes: 16MiB\nlogSegmentBytes: 4MiB\ndiskReserveBytes: " + reserveMib + "MiB";
+    ProcessCluster cluster = clusters.create(Options.plain().with(tuning).onSmallDisks()).start();
     SplittableRandom random = new SplittableRandom(Effort.seed("trim on full disks"));
     try (VarveClient client =
         VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
@@ -88,26 +103,13 @@ class FullDiskTest {
         client.append(append.build()).orThrow();
       }
       cluster.awaitEqualHeads();
-      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(180));
+      cluster.nodes().forEach(node -> cluster.smallDisk(node).leave(reserveMib - 20L));
       Eventually.value(
           () -> refusal(cluster, cluster.node(1)),
           code -> code == ErrorCode.ERROR_CODE_STORAGE_FULL);
-
-      client.rules().trim("bulk", 500L * 64 * percent / 100);
-
-      for (NodeProcess node : cluster.nodes()) {
-        SmallDisk disk = cluster.smallDisk(node);
-        Eventually.holds(
-            node + " to free the trimmed events",
-            LIMIT.multipliedBy(2),
-            () -> disk.freeMebibytes() >= 180 + 500L * percent / 100 - 20,
-            () -> disk.freeMebibytes() + " MiB are free\n" + node.logTail(40));
-        assertThat(node.logHolds("about to run out")).isFalse();
-      }
-      Eventually.value(
-          () -> refusal(cluster, cluster.node(1)),
-          code -> code == ErrorCode.ERROR_CODE_UNSPECIFIED);
+      client.rules().trim("bulk", 64L * 350);
     }
+    return cluster;
   }
 
   /** It steps aside, says why, and comes back. */

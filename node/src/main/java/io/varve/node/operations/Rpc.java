@@ -174,7 +174,10 @@ public final class Rpc<Q, A> {
     return route;
   }
 
-  /** False if the RPC is implemented in its service class. */
+  /**
+   * False if the RPC is implemented in its service class, which then also checks the request, the
+   * format level and the gateway token.
+   */
   public boolean hasHandler() {
     return handler.isPresent();
   }
