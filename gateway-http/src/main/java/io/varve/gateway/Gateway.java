@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,9 +69,16 @@ public final class Gateway implements AutoCloseable {
 
   /** Starts a gateway with the given components and returns once it is listening. */
   static Gateway start(GatewayConfig config, GatewayParts.Maker maker) {
-    Cluster own =
-        new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), () -> client(config));
-    ServedLogs logs = new ServedLogs(own, config.servedLogs(), () -> client(config));
+    return start(config, () -> client(config), maker);
+  }
+
+  /**
+   * Starts a gateway that reaches its cluster through {@code clients}, not the configured targets.
+   */
+  static Gateway start(
+      GatewayConfig config, Supplier<VarveClient> clients, GatewayParts.Maker maker) {
+    Cluster own = new Cluster(config.log().isEmpty() ? LogNames.DEFAULT : config.log(), clients);
+    ServedLogs logs = new ServedLogs(own, config.servedLogs(), clients);
     MetricRegistry registry = new MetricRegistry();
     GatewayParts parts;
     try {

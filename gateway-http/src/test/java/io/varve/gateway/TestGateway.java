@@ -1,43 +1,181 @@
 package io.varve.gateway;
 
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import com.linecorp.armeria.client.ClientFactory;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.server.ServerBuilder;
+import io.varve.client.VarveClient;
+import io.varve.gateway.cluster.ServedLogs;
+import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.identity.IdentityService;
+import io.varve.gateway.sse.StreamOptions;
+import io.varve.gateway.sse.StreamService;
 import io.varve.gateway.web.Authenticator;
+import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.Problems;
 import io.varve.gateway.web.Router;
+import io.varve.testing.Eventually;
+import java.net.URI;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Starts gateways of the routes alone, with callers of the test's own. */
-public final class TestGateway {
-  private TestGateway() {}
+/**
+ * A real {@link Gateway} on a free port, whose authentication, streams and clock a test chooses.
+ */
+public final class TestGateway implements AutoCloseable {
+  /** Grants every right to every caller, as the open mode does. */
+  public static final Authenticator OPEN =
+      headers ->
+          CompletableFuture.completedFuture(
+              new Caller(Optional.empty(), Grants.everything(), Optional.empty()));
 
-  /** A gateway before one node. */
-  public static Gateway start(String target, Authenticator callers) {
+  private final Gateway gateway;
+  private Parts parts;
+
+  private TestGateway(
+      Function<GatewayParts.Maker, Gateway> start,
+      BiFunction<ServedLogs, MetricRegistry, Parts> factory) {
+    gateway =
+        start.apply(
+            (logs, metrics) -> {
+              parts = factory.apply(logs, metrics);
+              return parts;
+            });
+  }
+
+  /** Starts a gateway without the identity and stream routes. */
+  public static TestGateway start(String target, Authenticator callers) {
     return start(target, callers, config -> config);
   }
 
-  /** A gateway before one node, set up as a test wants. */
-  public static Gateway start(
-      String target, Authenticator callers, UnaryOperator<GatewayConfig> further) {
-    GatewayConfig config =
-        GatewayConfig.of(List.of(target), IdentityOptions.open())
-            .withDeadline(Duration.ofSeconds(20));
-    return Gateway.start(further.apply(config), (cluster, registry) -> new Parts(callers));
+  public static TestGateway start(
+      String target, Authenticator callers, UnaryOperator<GatewayConfig> change) {
+    return new TestGateway(
+        maker -> Gateway.start(change.apply(config(target)), maker),
+        (logs, metrics) -> new Parts(callers, Optional.empty(), metrics));
   }
 
-  private record Parts(Authenticator authenticator) implements GatewayParts {
+  /** Starts a gateway that also serves streams. */
+  public static TestGateway withStreams(
+      Supplier<VarveClient> clients, Authenticator callers, StreamOptions options) {
+    return withStreams(
+        clients, callers, (logs, metrics) -> new StreamService(logs, callers, options, metrics));
+  }
 
-    @Override
-    public void addTo(ServerBuilder server, Router router) {}
+  public static TestGateway withStreams(
+      Supplier<VarveClient> clients,
+      Authenticator callers,
+      BiFunction<ServedLogs, MetricRegistry, StreamService> streams) {
+    return withClients(
+        clients,
+        (logs, metrics) -> new Parts(callers, Optional.of(streams.apply(logs, metrics)), metrics));
+  }
 
+  /** Starts a gateway with the identity routes and {@code /who}, which returns the caller's id. */
+  public static TestGateway withIdentity(
+      Supplier<VarveClient> clients, IdentityOptions options, Clock clock) {
+    return withClients(
+        clients,
+        (logs, metrics) ->
+            new Parts(new IdentityService(logs.own(), options, clock), Optional.empty(), metrics));
+  }
+
+  private static TestGateway withClients(
+      Supplier<VarveClient> clients, BiFunction<ServedLogs, MetricRegistry, Parts> factory) {
+    return new TestGateway(
+        maker -> Gateway.start(config("unused.invalid:1"), clients, maker), factory);
+  }
+
+  private static GatewayConfig config(String target) {
+    return GatewayConfig.of(List.of(target), IdentityOptions.open())
+        .withDeadline(Duration.ofSeconds(20));
+  }
+
+  /** Creates a connection pool for one test's HTTP clients. */
+  public static ClientFactory clientFactory() {
+    return ClientFactory.builder().connectTimeout(Eventually.PATIENCE).build();
+  }
+
+  public URI uri() {
+    return gateway.uri();
+  }
+
+  public int port() {
+    return gateway.port();
+  }
+
+  public IdentityService identity() {
+    return (IdentityService) parts.authenticator();
+  }
+
+  public StreamService streams() {
+    return parts.streams().orElseThrow();
+  }
+
+  public MetricRegistry metrics() {
+    return parts.metrics();
+  }
+
+  public long gauge(String name) {
+    Gauge<?> gauge = (Gauge<?>) metrics().getMetrics().get(name);
+    return ((Number) gauge.getValue()).longValue();
+  }
+
+  public long counter(String name) {
+    return metrics().counter(name).getCount();
+  }
+
+  @Override
+  public void close() {
+    gateway.close();
+  }
+
+  private record Parts(
+      Authenticator authenticator, Optional<StreamService> streams, MetricRegistry metrics)
+      implements GatewayParts {
     @Override
-    public CompletableFuture<Void> handOver() {
-      return CompletableFuture.completedFuture(null);
+    public void addTo(ServerBuilder server, Router router) {
+      if (authenticator instanceof IdentityService identity) {
+        identity.addTo(server, router);
+        server.service("/who", (context, request) -> who(request.headers()));
+      }
+      if (streams.isPresent()) {
+        streams.get().addTo(server, router);
+        // Do not wait for clients that a test has stalled on purpose.
+        server.gracefulShutdownTimeoutMillis(0, 0);
+      }
+    }
+
+    private HttpResponse who(RequestHeaders headers) {
+      return HttpResponse.of(
+          authenticator
+              .authenticate(headers)
+              .thenApply(caller -> HttpResponse.of(caller.clientId().orElse("(anybody)")))
+              .exceptionally(failure -> Problems.of(failure).toResponse()));
     }
 
     @Override
-    public void close() {}
+    public CompletableFuture<Void> handOver() {
+      return streams
+          .map(StreamService::shutdown)
+          .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    @Override
+    public void close() {
+      if (authenticator instanceof IdentityService identity) {
+        identity.close();
+      }
+    }
   }
 }

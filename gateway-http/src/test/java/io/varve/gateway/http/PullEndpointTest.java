@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.NewEvent;
-import io.varve.gateway.Gateway;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testkit.EmbeddedVarve;
@@ -240,7 +239,7 @@ class PullEndpointTest extends RouteTest {
 
   @Test
   void noMoreThanSoManyWaitAtATime(EmbeddedVarve varve) {
-    try (Gateway small =
+    try (TestGateway small =
         TestGateway.start(
             varve.target(),
             callers(),
@@ -261,7 +260,7 @@ class PullEndpointTest extends RouteTest {
 
   @Test
   void aGatewayThatStopsLetsThoseWhoWaitGo(EmbeddedVarve varve) {
-    Gateway stopping = TestGateway.start(varve.target(), callers());
+    TestGateway stopping = TestGateway.start(varve.target(), callers());
     Http client = new Http(stopping.uri());
     CompletableFuture<Http.Answer> waiting = client.getAsync(of(fresh("shared/")) + "&wait=60");
     awaitWaiters(client, 1);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
-import io.varve.gateway.Gateway;
 import io.varve.gateway.TestCallers;
 import io.varve.gateway.TestGateway;
 import io.varve.testkit.EmbeddedVarve;
@@ -28,7 +27,7 @@ abstract class RouteTest {
   static final String NOBODY = "nobody";
 
   VarveClient log;
-  Gateway gateway;
+  TestGateway gateway;
   Http http;
 
   @BeforeAll

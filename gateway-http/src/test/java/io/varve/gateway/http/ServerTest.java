@@ -2,7 +2,6 @@ package io.varve.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.gateway.Gateway;
 import io.varve.gateway.TestCallers;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
@@ -189,7 +188,7 @@ class ServerTest extends RouteTest {
     assertThat(answer.header("access-control-allow-origin")).isEmpty();
     assertThat(answer.header("vary")).isEqualTo("Origin");
 
-    try (Gateway open =
+    try (TestGateway open =
         TestGateway.start(
             varve.target(),
             callers(),
@@ -253,7 +252,7 @@ class ServerTest extends RouteTest {
 
   @Test
   void bodiesBeyondWhatTheGatewayHoldsAreTurnedAway(EmbeddedVarve varve) {
-    try (Gateway small =
+    try (TestGateway small =
         TestGateway.start(
             varve.target(),
             callers(),
@@ -291,7 +290,7 @@ class ServerTest extends RouteTest {
   @Test
   void aGatewayStaysReadyWithoutItsClusterAndSaysSo() {
     EmbeddedVarve own = EmbeddedVarve.start();
-    try (Gateway before =
+    try (TestGateway before =
         TestGateway.start(
             own.target(), callers(), config -> config.withDeadline(Duration.ofSeconds(5)))) {
       Http client = new Http(before.uri()).as("");

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
-import io.varve.gateway.Gateway;
 import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testkit.EmbeddedVarve;
@@ -96,7 +95,7 @@ class StatsEndpointTest extends RouteTest {
     node.start();
     String up = "127.0.0.1:" + node.getAddress().getPort();
     String down = "127.0.0.1:1";
-    try (Gateway gateway =
+    try (TestGateway gateway =
         TestGateway.start(
             varve.target(), callers(), config -> config.withAdmin(List.of(up, down)))) {
       Http client = new Http(gateway.uri());

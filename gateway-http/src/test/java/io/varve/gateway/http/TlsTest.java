@@ -2,7 +2,6 @@ package io.varve.gateway.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.gateway.Gateway;
 import io.varve.gateway.TestCallers;
 import io.varve.gateway.TestGateway;
 import io.varve.gateway.TlsFiles;
@@ -46,7 +45,7 @@ class TlsTest {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(null, trust.getTrustManagers(), null);
 
-    try (Gateway gateway =
+    try (TestGateway gateway =
         TestGateway.start(varve.target(), new TestCallers(), config -> config.withTls(files))) {
       assertThat(gateway.uri().getScheme()).isEqualTo("https");
       for (HttpClient.Version version : HttpClient.Version.values()) {

@@ -56,13 +56,13 @@ class IdentityServiceTest {
 
   private static Path keys;
 
-  private static TestGateway one;
-  private static TestGateway other;
+  private static IdentityFixture one;
+  private static IdentityFixture other;
 
   /** It only ever goes on, so tests may share it. */
   private static final SettableClock CLOCK = new SettableClock();
 
-  private final List<TestGateway> started = new ArrayList<>();
+  private final List<IdentityFixture> started = new ArrayList<>();
   private final Device device = new Device();
 
   @BeforeAll
@@ -71,8 +71,8 @@ class IdentityServiceTest {
     keys = directory.resolve("signing-keys.json");
     SigningKeys.create(keys);
     IdentityOptions options = IdentityOptions.keys(keys).withSelfRegistration(true);
-    one = new TestGateway(() -> varve.clientBuilder().build(), options, CLOCK);
-    other = new TestGateway(() -> varve.clientBuilder().build(), options, CLOCK);
+    one = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
+    other = new IdentityFixture(() -> varve.clientBuilder().build(), options, CLOCK);
   }
 
   @AfterAll
@@ -84,7 +84,7 @@ class IdentityServiceTest {
 
   @AfterEach
   void stopGateways() {
-    started.forEach(TestGateway::close);
+    started.forEach(IdentityFixture::close);
   }
 
   // ---- how it is meant to go ----
@@ -93,7 +93,7 @@ class IdentityServiceTest {
   void aNewKeyRegistersItselfAndItsTokenIsGoodEverywhere() {
     long before = head();
 
-    TestGateway.Answer answer = one.exchange(device, one.challenge(device));
+    IdentityFixture.Answer answer = one.exchange(device, one.challenge(device));
 
     assertThat(answer.ok().get("clientId").textValue()).isEqualTo(device.clientId());
     assertThat(answer.ok().get("expires").textValue())
@@ -133,7 +133,7 @@ class IdentityServiceTest {
             "{\"mode\":\"keys\",\"audience\":\"varve\",\"selfRegistration\":true,"
                 + "\"tokenLifetimeSeconds\":900}");
 
-    TestGateway.Answer mine =
+    IdentityFixture.Answer mine =
         one.get("/v1/identity", "authorization", "Bearer " + one.token(device));
     assertThat(mine.ok().get("clientId").textValue()).isEqualTo(device.clientId());
     assertThat(mine.ok().at("/grants/read/0").textValue())
@@ -149,7 +149,7 @@ class IdentityServiceTest {
   void theSameKeyMayRegisterEverywhereAtOnce() {
     List<CompletableFuture<String>> tokens = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
-      TestGateway gateway = i % 2 == 0 ? one : other;
+      IdentityFixture gateway = i % 2 == 0 ? one : other;
       String challenge = gateway.challenge(device);
       tokens.add(
           CompletableFuture.supplyAsync(
@@ -212,7 +212,7 @@ class IdentityServiceTest {
         () -> one.exchange(stranger, challenge), "401 CHALLENGE_REFUSED", "challenge");
 
     Path foreignKeys = directory.resolve(UUID.randomUUID() + ".json");
-    TestGateway foreign =
+    IdentityFixture foreign =
         gateway(
             IdentityOptions.keys(foreignKeys)
                 .withCreateSigningKeys(true)
@@ -227,13 +227,13 @@ class IdentityServiceTest {
   @Test
   void aChallengeOfAnotherLogIsRefused() {
     try (EmbeddedVarve restored = EmbeddedVarve.start()) {
-      TestGateway elsewhere =
+      IdentityFixture elsewhere =
           gateway(
               () -> restored.clientBuilder().build(),
               IdentityOptions.keys(keys).withSelfRegistration(true));
       String challenge = one.challenge(device);
 
-      TestGateway.Answer answer = elsewhere.exchange(device, challenge);
+      IdentityFixture.Answer answer = elsewhere.exchange(device, challenge);
 
       assertThat(answer.problem()).isEqualTo("401 CHALLENGE_REFUSED");
       assertThat(answer.detail()).contains("another log");
@@ -425,7 +425,7 @@ class IdentityServiceTest {
     ECKey stranger = new Device().key();
     assertThat(one.who(signed(header, claims, stranger)).problem())
         .isEqualTo("401 UNAUTHENTICATED");
-    TestGateway.Answer unknown =
+    IdentityFixture.Answer unknown =
         one.who(signed(new JWSHeader.Builder(header).keyID("nobody").build(), claims, stranger));
     assertThat(unknown.problem()).isEqualTo("401 UNAUTHENTICATED");
     assertThat(unknown.detail()).contains("a key that is not known here");
@@ -464,7 +464,7 @@ class IdentityServiceTest {
 
   @Test
   void anotherAudiencesTokenIsRefused() {
-    TestGateway staging =
+    IdentityFixture staging =
         gateway(IdentityOptions.keys(keys).withAudience("staging").withSelfRegistration(true));
     String challenge = staging.challenge(device);
     String token =
@@ -524,7 +524,7 @@ class IdentityServiceTest {
   @Test
   void theCookieLetsInOnlyWhatChangesNothing() {
     String challenge = one.challenge(device);
-    TestGateway.Answer answer = post(TOKEN, device.cookieRequest("varve", challenge));
+    IdentityFixture.Answer answer = post(TOKEN, device.cookieRequest("varve", challenge));
     String token = answer.ok().get("token").textValue();
     assertThat(answer.setCookie())
         .isEqualTo("varve_token=" + token + "; Max-Age=900; Path=/; HttpOnly; SameSite=Strict");
@@ -534,7 +534,8 @@ class IdentityServiceTest {
     assertThat(one.send(HttpMethod.HEAD, "/who", "", "cookie", "varve_token=" + token).status())
         .isEqualTo(200);
     for (HttpMethod method : List.of(HttpMethod.POST, HttpMethod.PUT, HttpMethod.DELETE)) {
-      TestGateway.Answer refused = one.send(method, "/who", "", "cookie", "varve_token=" + token);
+      IdentityFixture.Answer refused =
+          one.send(method, "/who", "", "cookie", "varve_token=" + token);
       assertThat(refused.problem()).isEqualTo("401 UNAUTHENTICATED");
       assertThat(refused.detail()).contains("GET and HEAD only");
     }
@@ -574,12 +575,12 @@ class IdentityServiceTest {
 
   @Test
   void theCookieIsMarkedSecureWhereTheOperatorTrustsTheProxy() {
-    TestGateway forwarded =
+    IdentityFixture forwarded =
         gateway(
             IdentityOptions.keys(keys)
                 .withSelfRegistration(true)
                 .withSecureCookie(SecureCookie.OVER_TLS_OR_FORWARDED));
-    TestGateway always =
+    IdentityFixture always =
         gateway(
             IdentityOptions.keys(keys)
                 .withSelfRegistration(true)
@@ -599,7 +600,7 @@ class IdentityServiceTest {
     String kept = one.token(device);
     assertThat(other.who(token).status()).isEqualTo(200);
 
-    TestGateway.Answer done =
+    IdentityFixture.Answer done =
         one.send(HttpMethod.DELETE, TOKEN, "", "authorization", "Bearer " + token);
 
     assertThat(done.status()).isEqualTo(204);
@@ -619,7 +620,7 @@ class IdentityServiceTest {
   @Test
   void revocationsOfTokensThatEndedLongAgoAreSweptAway() {
     try (EmbeddedVarve fresh = EmbeddedVarve.start()) {
-      TestGateway gateway =
+      IdentityFixture gateway =
           gateway(
               () -> fresh.clientBuilder().build(),
               IdentityOptions.keys(keys).withSelfRegistration(true));
@@ -679,7 +680,7 @@ class IdentityServiceTest {
 
   @Test
   void whereKeysMayNotRegisterThemselvesTheOperatorDoes() {
-    TestGateway closed = gateway(IdentityOptions.keys(keys));
+    IdentityFixture closed = gateway(IdentityOptions.keys(keys));
     String challenge = closed.challenge(device);
     nothingIsAppendedBy(() -> closed.exchange(device, challenge), "403 CLIENT_UNKNOWN", "");
 
@@ -688,7 +689,7 @@ class IdentityServiceTest {
         ClientRecord.registered(device.clientKey(), CLOCK.instant())
             .withGrants(new Grants(List.of("*"), List.of("canvas/{client}/"))));
 
-    TestGateway.Answer answer = closed.exchange(device, challenge);
+    IdentityFixture.Answer answer = closed.exchange(device, challenge);
     assertThat(answer.ok().at("/grants/read/0").textValue()).isEqualTo("*");
     assertThat(answer.ok().at("/grants/append/0").textValue())
         .isEqualTo("canvas/" + device.clientId() + "/");
@@ -729,8 +730,8 @@ class IdentityServiceTest {
     EmbeddedVarve lost = EmbeddedVarve.start();
     try {
       IdentityOptions options = IdentityOptions.keys(keys).withSelfRegistration(true);
-      TestGateway knows = gateway(() -> lost.clientBuilder().build(), options);
-      TestGateway knowsNot =
+      IdentityFixture knows = gateway(() -> lost.clientBuilder().build(), options);
+      IdentityFixture knowsNot =
           gateway(() -> lost.clientBuilder().deadline(Duration.ofSeconds(2)).build(), options);
       String token = knows.token(device);
       assertThat(knows.who(token).status()).isEqualTo(200);
@@ -750,7 +751,7 @@ class IdentityServiceTest {
   @Test
   void revocationsActAlsoAfterTheNodeThatWasFollowedCameBack() {
     try (EmbeddedVarve restarted = EmbeddedVarve.start()) {
-      TestGateway gateway =
+      IdentityFixture gateway =
           gateway(
               () -> restarted.clientBuilder().build(),
               IdentityOptions.keys(keys).withSelfRegistration(true));
@@ -773,7 +774,7 @@ class IdentityServiceTest {
 
   @Test
   void anOpenGatewayAsksNobody() {
-    TestGateway open = gateway(IdentityOptions.open());
+    IdentityFixture open = gateway(IdentityOptions.open());
 
     assertThat(open.get("/v1/identity").ok().get("mode").textValue()).isEqualTo("open");
     assertThat(open.get("/who").response().contentUtf8()).isEqualTo("(anybody)");
@@ -784,26 +785,26 @@ class IdentityServiceTest {
 
   // ---- helpers ----
 
-  private TestGateway gateway(IdentityOptions options) {
+  private IdentityFixture gateway(IdentityOptions options) {
     return gateway(() -> varve.clientBuilder().build(), options);
   }
 
-  private TestGateway gateway(Supplier<VarveClient> clients, IdentityOptions options) {
-    TestGateway gateway = new TestGateway(clients, options, CLOCK);
+  private IdentityFixture gateway(Supplier<VarveClient> clients, IdentityOptions options) {
+    IdentityFixture gateway = new IdentityFixture(clients, options, CLOCK);
     started.add(gateway);
     return gateway;
   }
 
-  private void stop(TestGateway gateway) {
+  private void stop(IdentityFixture gateway) {
     started.remove(gateway);
     gateway.close();
   }
 
-  private TestGateway.Answer post(String path, String body) {
+  private IdentityFixture.Answer post(String path, String body) {
     return post(one, path, body);
   }
 
-  private static TestGateway.Answer post(TestGateway gateway, String path, String body) {
+  private static IdentityFixture.Answer post(IdentityFixture gateway, String path, String body) {
     return gateway.send(HttpMethod.POST, path, body);
   }
 
@@ -814,9 +815,9 @@ class IdentityServiceTest {
   }
 
   private static void nothingIsAppendedBy(
-      Supplier<TestGateway.Answer> request, String problem, String field) {
+      Supplier<IdentityFixture.Answer> request, String problem, String field) {
     long before = head();
-    TestGateway.Answer answer = request.get();
+    IdentityFixture.Answer answer = request.get();
     assertThat(answer.problem()).as(answer.toString()).isEqualTo(problem);
     assertThat(answer.field()).as(answer.toString()).isEqualTo(field);
     assertThat(answer.response().contentType().toString()).isEqualTo("application/problem+json");
@@ -848,7 +849,7 @@ class IdentityServiceTest {
         .orThrow();
   }
 
-  private static List<String> append(TestGateway gateway, String token) {
+  private static List<String> append(IdentityFixture gateway, String token) {
     List<String> prefixes = new ArrayList<>();
     gateway
         .get("/v1/identity", "authorization", "Bearer " + token)
@@ -858,7 +859,7 @@ class IdentityServiceTest {
     return prefixes;
   }
 
-  private String cookie(TestGateway gateway, String forwarded) {
+  private String cookie(IdentityFixture gateway, String forwarded) {
     Device next = new Device();
     String challenge = gateway.challenge(next);
     return gateway

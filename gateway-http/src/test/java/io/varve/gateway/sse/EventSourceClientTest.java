@@ -1,10 +1,11 @@
 package io.varve.gateway.sse;
 
-import static io.varve.gateway.sse.TestGateway.OPEN;
+import static io.varve.gateway.TestGateway.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.NewEvent;
+import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testing.NodePackages;
 import io.varve.testkit.EmbeddedVarve;
@@ -33,9 +34,11 @@ class EventSourceClientTest {
     NodePackages.install(PACKAGES, directory);
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         TestGateway one =
-            new TestGateway(() -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
+            TestGateway.withStreams(
+                () -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
         TestGateway other =
-            new TestGateway(() -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
+            TestGateway.withStreams(
+                () -> varve.clientBuilder().build(), OPEN, StreamOptions.defaults());
         Forwarder line = new Forwarder(one.port())) {
       List<String> expected = new ArrayList<>();
       append(varve, expected, 20);

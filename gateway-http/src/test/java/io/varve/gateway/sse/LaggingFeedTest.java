@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.client.NewEvent;
 import io.varve.client.SubscribeOptions;
 import io.varve.client.VarveClient;
+import io.varve.gateway.TestGateway;
 import io.varve.testkit.EmbeddedVarve;
 import io.varve.testkit.VarveTest;
 import java.lang.reflect.Proxy;
@@ -17,7 +18,7 @@ class LaggingFeedTest {
   @Test
   void aStreamHasNotCaughtUpBeforeItHasReachedTheHeadThatItWasTold(EmbeddedVarve varve) {
     try (TestGateway gateway =
-            new TestGateway(
+            TestGateway.withStreams(
                 () -> hearingNothingNew(varve), TestGateway.OPEN, StreamOptions.defaults());
         Http1Sse first = new Http1Sse(gateway.port(), "?source=s")) {
       first.next("caught-up");

@@ -1,6 +1,7 @@
 package io.varve.gateway.sse;
 
 import io.varve.client.VarveClient;
+import io.varve.gateway.TestGateway;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -20,7 +21,7 @@ final class LoadGateway {
 
   public static void main(String[] args) throws IOException {
     try (TestGateway gateway =
-        new TestGateway(
+        TestGateway.withStreams(
             () -> VarveClient.builder().target(args[0]).deadline(Duration.ofSeconds(60)).build(),
             TestGateway.OPEN,
             StreamOptions.defaults())) {
@@ -34,7 +35,7 @@ final class LoadGateway {
   }
 
   private static String figures(TestGateway gateway) {
-    var lag = gateway.metrics.timer("varve_gateway_stream_delivery").getSnapshot();
+    var lag = gateway.metrics().timer("varve_gateway_stream_delivery").getSnapshot();
     long cpu =
         ((com.sun.management.OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean())
             .getProcessCpuTime();

@@ -1,12 +1,13 @@
 package io.varve.gateway.sse;
 
-import static io.varve.gateway.sse.TestGateway.OPEN;
+import static io.varve.gateway.TestGateway.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.client.ClientFactory;
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
+import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testkit.EmbeddedVarve;
 import java.time.Duration;
@@ -53,7 +54,8 @@ class SlowClientsTest {
             // They are read one after the other, each when it is its turn.
             .withStallLimit(Duration.ofMinutes(30));
     try (ClientFactory factory = TestGateway.clientFactory();
-        TestGateway gateway = new TestGateway(() -> varve.clientBuilder().build(), OPEN, options)) {
+        TestGateway gateway =
+            TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
       List<SseClient> slow = new ArrayList<>();
       for (int i = 0; i < 6; i++) {
         slow.add(new Http1Sse(gateway.port(), "?source=a&after=head", 1024));
@@ -96,7 +98,8 @@ class SlowClientsTest {
   @Test
   void whoTookNothingIsToldWhenItHasCaughtUpAgain() {
     StreamOptions options = StreamOptions.defaults().withBufferBytes(1 << 20, 64 << 10);
-    try (TestGateway gateway = new TestGateway(() -> varve.clientBuilder().build(), OPEN, options);
+    try (TestGateway gateway =
+            TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options);
         Http1Sse client = new Http1Sse(gateway.port(), "?source=b&after=head", 1024);
         Http1Sse fast = new Http1Sse(gateway.port(), "?source=b&after=head")) {
       client.next("caught-up");
@@ -122,7 +125,7 @@ class SlowClientsTest {
   void whoTakesNothingForTooLongLosesItsConnectionAndResumes() {
     StreamOptions options = StreamOptions.defaults().withStallLimit(Duration.ofSeconds(5));
     try (TestGateway gateway =
-        new TestGateway(() -> varve.clientBuilder().build(), OPEN, options)) {
+        TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options)) {
       long from;
       try (Http1Sse client = new Http1Sse(gateway.port(), "?source=c&after=head", 1024)) {
         from = client.next("caught-up").position();

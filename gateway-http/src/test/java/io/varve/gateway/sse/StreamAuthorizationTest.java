@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.client.NewEvent;
+import io.varve.gateway.TestGateway;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.SettableClock;
 import io.varve.gateway.web.Authenticator;
@@ -86,15 +87,16 @@ class StreamAuthorizationTest {
 
   @BeforeEach
   void startGateway() {
+    StreamOptions options =
+        StreamOptions.defaults()
+            .withRecheck(Duration.ofMillis(100), Duration.ofSeconds(60))
+            .withMaxStreams(10, 3)
+            .withHeartbeat(Duration.ofMillis(200));
     gateway =
-        new TestGateway(
+        TestGateway.withStreams(
             () -> varve.clientBuilder().build(),
             tokens,
-            StreamOptions.defaults()
-                .withRecheck(Duration.ofMillis(100), Duration.ofSeconds(60))
-                .withMaxStreams(10, 3)
-                .withHeartbeat(Duration.ofMillis(200)),
-            clock);
+            (logs, metrics) -> new StreamService(logs, tokens, options, metrics, clock));
   }
 
   @AfterEach

@@ -7,6 +7,7 @@ import io.varve.client.AppendResult;
 import io.varve.client.AppendResult.Appended;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
+import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import io.varve.testkit.EmbeddedVarve;
 import java.io.BufferedReader;

@@ -1,6 +1,6 @@
 package io.varve.gateway.sse;
 
-import static io.varve.gateway.sse.TestGateway.OPEN;
+import static io.varve.gateway.TestGateway.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.client.ClientFactory;
@@ -12,6 +12,7 @@ import io.varve.client.Filter;
 import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
+import io.varve.gateway.TestGateway;
 import io.varve.testkit.EmbeddedVarve;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,9 +62,12 @@ class StreamResumeTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     try (EmbeddedVarve varve = EmbeddedVarve.start();
         ClientFactory factory = TestGateway.clientFactory();
-        TestGateway one = new TestGateway(() -> varve.clientBuilder().build(), OPEN, plenty);
-        TestGateway two = new TestGateway(() -> varve.clientBuilder().build(), OPEN, scarce);
-        TestGateway three = new TestGateway(() -> varve.clientBuilder().build(), OPEN, wholeLog)) {
+        TestGateway one =
+            TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, plenty);
+        TestGateway two =
+            TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, scarce);
+        TestGateway three =
+            TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, wholeLog)) {
       List<TestGateway> gateways = List.of(one, two, three);
       AtomicLong end = new AtomicLong(Long.MAX_VALUE);
       List<Selection> selections = selections(random);
@@ -146,7 +151,7 @@ class StreamResumeTest {
       if (random.nextInt(40) == 0) {
         appends.forEach(CompletableFuture::join);
         appends.clear();
-        TestGateway.pause(Duration.ofMillis(random.nextInt(30)));
+        pause(random.nextInt(30));
       }
     }
     appends.forEach(CompletableFuture::join);
@@ -184,7 +189,7 @@ class StreamResumeTest {
             return positions;
           }
           if (random.nextInt(100) == 0) {
-            TestGateway.pause(Duration.ofMillis(20));
+            pause(20);
           }
         }
       }
@@ -243,5 +248,14 @@ class StreamResumeTest {
     return values.isEmpty()
         ? ""
         : values.stream().collect(Collectors.joining("\",\"", "\"" + name + "\":[\"", "\"]"));
+  }
+
+  private static void pause(int millis) {
+    try {
+      TimeUnit.MILLISECONDS.sleep(millis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError(e);
+    }
   }
 }

@@ -1,6 +1,6 @@
 package io.varve.gateway.sse;
 
-import static io.varve.gateway.sse.TestGateway.OPEN;
+import static io.varve.gateway.TestGateway.OPEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.client.ClientFactory;
@@ -8,6 +8,7 @@ import io.varve.client.AppendResult.Appended;
 import io.varve.client.Bytes;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.gateway.TestGateway;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
@@ -57,7 +58,7 @@ class StreamServiceTest {
   }
 
   private static TestGateway gateway(StreamOptions options) {
-    return new TestGateway(() -> varve.clientBuilder().build(), OPEN, options);
+    return TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, options);
   }
 
   private static long append(String source, String type) {
@@ -297,7 +298,7 @@ class StreamServiceTest {
         Forwarder line = new Forwarder(port(before))) {
       before.client().append(NewEvent.builder("a", "Old").build());
       try (TestGateway replaced =
-          new TestGateway(
+          TestGateway.withStreams(
               () ->
                   VarveClient.builder()
                       .target("127.0.0.1:" + line.port())
@@ -333,7 +334,7 @@ class StreamServiceTest {
     try (EmbeddedVarve before = EmbeddedVarve.start();
         Forwarder line = new Forwarder(port(before));
         TestGateway gateway =
-            new TestGateway(
+            TestGateway.withStreams(
                 () ->
                     VarveClient.builder()
                         .target("127.0.0.1:" + line.port())
@@ -471,7 +472,8 @@ class StreamServiceTest {
   void theLossOfANodeEndsNoStream() {
     try (EmbeddedVarve node = EmbeddedVarve.start();
         TestGateway gateway =
-            new TestGateway(() -> node.clientBuilder().build(), OPEN, StreamOptions.defaults());
+            TestGateway.withStreams(
+                () -> node.clientBuilder().build(), OPEN, StreamOptions.defaults());
         Http1Sse client = new Http1Sse(gateway.port(), "?source=a")) {
       client.next("caught-up");
       node.client().append(NewEvent.builder("a", "T").build());
@@ -496,7 +498,7 @@ class StreamServiceTest {
         clients.add(new Http1Sse(gateway.port(), "?source=" + source));
         clients.get(i).next("caught-up");
       }
-      gateway.streams.shutdown().join();
+      gateway.streams().shutdown().join();
       List<Integer> retries = new ArrayList<>();
       for (Http1Sse client : clients) {
         List<Said> said = client.rest();
@@ -525,7 +527,7 @@ class StreamServiceTest {
       for (int i = 0; i < 20; i++) {
         append(NewEvent.builder(source, "T").data(large).build());
       }
-      gateway.streams.shutdown().join();
+      gateway.streams().shutdown().join();
       assertThat(gateway.gauge("varve_gateway_streams_open")).isZero();
     }
   }
@@ -568,7 +570,7 @@ class StreamServiceTest {
               throw new ProblemException(unknown);
             })) {
       try (TestGateway gateway =
-              new TestGateway(
+              TestGateway.withStreams(
                   () -> varve.clientBuilder().build(), authenticator, StreamOptions.defaults());
           Http1Sse eventSource =
               new Http1Sse(gateway.port(), "?source=a", "Cookie: varve_token=t");
@@ -588,7 +590,8 @@ class StreamServiceTest {
             CompletableFuture.failedFuture(
                 new ProblemException(Problem.of(ProblemCode.UNAUTHENTICATED, "who are you?")));
     try (TestGateway gateway =
-            new TestGateway(() -> varve.clientBuilder().build(), nobody, StreamOptions.defaults());
+            TestGateway.withStreams(
+                () -> varve.clientBuilder().build(), nobody, StreamOptions.defaults());
         Http1Sse first = new Http1Sse(gateway.port(), "?source=a");
         Http1Sse later = new Http1Sse(gateway.port(), "?source=a", "Last-Event-ID: 7");
         Http1Sse polyfill = new Http1Sse(gateway.port(), "?source=a&lastEventId=7", BEARER);

@@ -1,66 +1,36 @@
 package io.varve.gateway.identity;
 
-import com.codahale.metrics.MetricRegistry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.client.WebClient;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
-import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
-import com.linecorp.armeria.server.Server;
-import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.VarveClient;
-import io.varve.gateway.cluster.Cluster;
-import io.varve.gateway.web.Problems;
-import io.varve.gateway.web.Router;
+import io.varve.gateway.TestGateway;
 import io.varve.testing.Eventually;
 import java.time.Clock;
-import java.util.Set;
 import java.util.function.Supplier;
 
-/**
- * An HTTP server with the routes of identity, and one more, {@code /who}, that answers with the id
- * of the client that asks.
- */
-final class TestGateway implements AutoCloseable {
-  private final Cluster cluster;
-  private final IdentityService identity;
-  private final Server server;
+/** A {@link TestGateway} with the identity routes, and an HTTP client for them. */
+final class IdentityFixture implements AutoCloseable {
+  private final TestGateway gateway;
   private final WebClient http;
 
-  TestGateway(Supplier<VarveClient> clients, IdentityOptions options, Clock clock) {
-    cluster = new Cluster(clients);
-    identity = new IdentityService(cluster, options, clock);
-    ServerBuilder routes =
-        Server.builder()
-            .http(0)
-            .requestTimeout(Eventually.PATIENCE)
-            .service(
-                "/who",
-                (context, request) ->
-                    HttpResponse.of(
-                        identity
-                            .authenticate(request.headers())
-                            .thenApply(
-                                caller -> HttpResponse.of(caller.clientId().orElse("(anybody)")))
-                            .exceptionally(failure -> Problems.of(failure).toResponse())));
-    identity.addTo(routes, new Router(identity, 1 << 20, new MetricRegistry()));
-    Router.prepare(routes, request -> cluster.knownIdentity(), Set.of());
-    server = routes.build();
-    server.start().join();
+  IdentityFixture(Supplier<VarveClient> clients, IdentityOptions options, Clock clock) {
+    gateway = TestGateway.withIdentity(clients, options, clock);
     http =
-        WebClient.builder("http://127.0.0.1:" + server.activeLocalPort())
+        WebClient.builder("http://127.0.0.1:" + gateway.port())
             .responseTimeout(Eventually.PATIENCE)
             .writeTimeout(Eventually.PATIENCE)
             .build();
   }
 
   IdentityService identity() {
-    return identity;
+    return gateway.identity();
   }
 
   Answer send(HttpMethod method, String path, String body, String... headers) {
@@ -109,9 +79,7 @@ final class TestGateway implements AutoCloseable {
 
   @Override
   public void close() {
-    server.stop().join();
-    identity.close();
-    cluster.close();
+    gateway.close();
   }
 
   /** A response. */
