@@ -3,7 +3,7 @@ import { Groups } from './groups/groups.js';
 import { Intents } from './intents.js';
 import { Log } from './log.js';
 import { Logs } from './logs.js';
-import type { ClientOptions } from './options.js';
+import type { ClientOptions } from './client-options.js';
 import { Cluster } from './transport/cluster.js';
 import { LogState } from './transport/log-state.js';
 
@@ -25,7 +25,7 @@ export class VarveClient extends Log {
     this.handles.set(this.name, this);
     this.logs = new Logs(this.cluster);
     this.groups = new Groups(this);
-    this.intents = new Intents(this);
+    this.intents = new Intents(this, this.groups);
   }
 
   /** The handle of a log, which shares this client's connections. Calls no node: a missing log shows when it is used. */

@@ -9,6 +9,7 @@ export type * from './groups/types.js';
 export { type Intent, type IntentDecider, type IntentOptions, type Intents, Refusal } from './intents.js';
 export type { Log, SourceState } from './log.js';
 export type { LogDescription, Logs } from './logs.js';
-export type { CallOptions, ClientOptions, FreshnessOptions, TlsOptions } from './options.js';
+export type { ClientOptions, TlsOptions } from './client-options.js';
+export type { CallOptions, FreshnessOptions } from './options.js';
 export type { ReadOptions } from './read/read.js';
 export type { SubscribeOptions } from './read/subscribe.js';

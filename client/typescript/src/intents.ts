@@ -1,8 +1,9 @@
 import { invalid } from './checks.js';
-import type { VarveClient } from './client.js';
+import type { ClientContext } from './client-context.js';
 import type { Decision } from './decide.js';
 import { hasCode } from './errors.js';
 import { type NewEvent, OwnType, type RecordedEvent } from './events.js';
+import type { Groups } from './groups/groups.js';
 import type { ConsumeOptions, GroupName } from './groups/types.js';
 import type { Log } from './log.js';
 
@@ -62,7 +63,10 @@ interface IntentMetadata {
 /** Decides what offline devices want. */
 export class Intents {
   /** @internal */
-  constructor(private readonly client: VarveClient) {}
+  constructor(
+    private readonly client: ClientContext,
+    private readonly groups: Groups,
+  ) {}
 
   /**
    * Decides intents by their types as a consumer of a group, which it makes if need be; see `Groups.consume`. The decided
@@ -76,7 +80,7 @@ export class Intents {
   ): Promise<void> {
     const byType = new Map(Object.entries(deciders));
     if (byType.size === 0) throw invalid('deciders', 'must have a function for at least one type');
-    const { groups } = this.client;
+    const { groups } = this;
     await groups.describe(group).catch((error: unknown) => {
       if (!hasCode(error, 'GROUP_NOT_FOUND')) throw error;
       return groups.create(group, { filter: { sourcePrefixes: [INTENTS] } });

@@ -2,7 +2,7 @@
 import { atMostOne, invalid, list, position, text, uuid } from '../checks.js';
 import { ConflictError } from '../errors.js';
 import { type NewEvent, toNewEvent } from '../events.js';
-import { toFilter } from '../filters.js';
+import { toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/append.js';
 import { type Condition as WireCondition, Existence } from '../generated/varve/v1/event.js';
 import { toMillis } from '../wire.js';

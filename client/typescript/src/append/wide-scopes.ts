@@ -1,16 +1,20 @@
 import { ConflictError } from '../errors.js';
 import { OwnType, type RecordedEvent } from '../events.js';
-import type { Log } from '../log.js';
 import type { CallOptions } from '../options.js';
 import type { ReadOptions } from '../read/read.js';
 import type { Condition, FailedCondition } from './types.js';
+
+interface LogReader {
+  head(options: CallOptions): Promise<bigint>;
+  read(options: ReadOptions): AsyncIterable<RecordedEvent>;
+}
 
 /**
  * Looks through concurrency scopes that take the log too long to check. Returns conditions that check exactly the same
  * from the head on. Throws a `ConflictError` if an event matches.
  */
 export async function narrowScopes(
-  log: Log,
+  log: LogReader,
   conditions: readonly Condition[],
   options: CallOptions,
 ): Promise<Condition[]> {
@@ -32,7 +36,7 @@ export async function narrowScopes(
 }
 
 /** Passes over what has expired, as a scope does. */
-async function firstMatch(log: Log, options: ReadOptions): Promise<RecordedEvent | undefined> {
+async function firstMatch(log: LogReader, options: ReadOptions): Promise<RecordedEvent | undefined> {
   for await (const event of log.read({ ...options, tellMissing: true })) {
     if (event.type !== OwnType.MISSING) return event;
   }

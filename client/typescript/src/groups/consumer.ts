@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { format } from 'node:util';
 import { integer, invalid, text } from '../checks.js';
-import type { VarveClient } from '../client.js';
+import type { ClientContext } from '../client-context.js';
 import { VarveError } from '../errors.js';
 import { toRecordedEvent } from '../events.js';
 import { type ConsumeResponse, type GroupName, type Join, Verdict } from '../generated/varve/v1/group_service.js';
@@ -33,7 +33,7 @@ export class Consumer {
   private readonly bell = new Bell();
 
   constructor(
-    private readonly client: VarveClient,
+    private readonly client: ClientContext,
     private readonly group: GroupName,
     private readonly handler: Handler,
     private readonly options: ConsumeOptions,

@@ -1,4 +1,4 @@
-import type { VarveClient } from '../client.js';
+import type { ClientContext } from '../client-context.js';
 import { hasCode, VarveError } from '../errors.js';
 import type { RecordedEvent } from '../events.js';
 import type { Reaction } from '../generated/varve/v1/append.js';
@@ -16,7 +16,7 @@ export class EventContext implements HandlerContext {
   private over = false;
 
   constructor(
-    private readonly client: VarveClient,
+    private readonly client: ClientContext,
     private readonly open: OpenDelivery,
     private readonly event: RecordedEvent,
     readonly attempt: number,

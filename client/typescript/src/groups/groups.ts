@@ -1,5 +1,5 @@
 import { integer, MAX_UINT32, position, text } from '../checks.js';
-import type { VarveClient } from '../client.js';
+import type { ClientContext } from '../client-context.js';
 import { GroupServiceService as Service } from '../generated/varve/v1/group_service.js';
 import type { CallOptions } from '../options.js';
 import { toDate } from '../wire.js';
@@ -18,7 +18,7 @@ import type {
 /** The consumer groups of a cluster. A call about a group that does not exist is `GROUP_NOT_FOUND`. */
 export class Groups {
   /** @internal */
-  constructor(private readonly client: VarveClient) {}
+  constructor(private readonly client: ClientContext) {}
 
   /** Makes a group. Nothing changes if it exists with the same filter and settings. */
   async create(group: GroupName, options: CreateGroupOptions = {}): Promise<Group> {

@@ -1,7 +1,7 @@
 // Converts groups to and from the wire.
 import { DAY_MS, integer, invalid, position, text } from '../checks.js';
 import { VarveError } from '../errors.js';
-import { fromFilter, toFilter } from '../filters.js';
+import { fromFilter, toFilter } from '../filter-messages.js';
 import type * as pb from '../generated/varve/v1/group_service.js';
 import { NO_BYTES, toDuration, toMillis, toTimestamp } from '../wire.js';
 import type { Group, GroupName, GroupSettings, GroupStart } from './types.js';

@@ -1,6 +1,7 @@
 import { atMostOne, integer, optionalPosition } from '../checks.js';
 import { OwnType, type RecordedEvent, toRecordedEvent } from '../events.js';
-import { type Selection, toSelection } from '../filters.js';
+import { toSelection } from '../filter-messages.js';
+import type { Selection } from '../filters.js';
 import { LogServiceService, ReadRequest, type ReadResponse } from '../generated/varve/v1/log_service.js';
 import type { FreshnessOptions } from '../options.js';
 import { type Cluster, FIRST_ATTEMPT_MS } from '../transport/cluster.js';

@@ -1,7 +1,8 @@
 import { atMostOne, optionalPosition } from '../checks.js';
 import { VarveError } from '../errors.js';
 import { type RecordedEvent, toRecordedEvent } from '../events.js';
-import { type Selection, toSelection } from '../filters.js';
+import { toSelection } from '../filter-messages.js';
+import type { Selection } from '../filters.js';
 import { GetHeadRequest, LogServiceService, SubscribeRequest } from '../generated/varve/v1/log_service.js';
 import type { Cluster } from '../transport/cluster.js';
 import { isRetriable, unavailable } from '../transport/failure.js';

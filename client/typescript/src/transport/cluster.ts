@@ -1,7 +1,8 @@
 import { type ClientDuplexStream, Metadata, type StatusObject } from '@grpc/grpc-js';
 import { DAY_MS, integer, invalid } from '../checks.js';
 import { VarveError } from '../errors.js';
-import type { CallOptions, ClientOptions } from '../options.js';
+import type { ClientOptions } from '../client-options.js';
+import type { CallOptions } from '../options.js';
 import { Backoff, onAbort, type Signals, sleep, throwIfAborted } from '../waiting.js';
 import { type Connection, Connections } from './connections.js';
 import { fromStatus, isRetriable } from './failure.js';

@@ -1,6 +1,6 @@
 import { type ChannelCredentials, Client, connectivityState, credentials } from '@grpc/grpc-js';
 import { invalid } from '../checks.js';
-import type { TlsOptions } from '../options.js';
+import type { TlsOptions } from '../client-options.js';
 
 const CHANNEL_OPTIONS = {
   // Only this client knows which calls may be sent again.

@@ -1,0 +1,10 @@
+import type { Log } from './log.js';
+import type { Cluster } from './transport/cluster.js';
+
+/** The part of `VarveClient` that groups and intents depend on. */
+export interface ClientContext {
+  /** The name of the client's own log. */
+  readonly name: string;
+  readonly cluster: Cluster;
+  log(name: string): Log;
+}

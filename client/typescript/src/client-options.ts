@@ -1,0 +1,38 @@
+import type { VarveError } from './errors.js';
+
+/** How a client reaches its cluster. */
+export interface ClientOptions {
+  /** Some nodes as `HOST:PORT`, in an array or with commas between. The client learns of the others. */
+  targets: string | readonly string[];
+  /** The log that the client's own methods are about. Default: `default`. */
+  log?: string;
+  /** The identity, a UUID, that this log must have. Default: the first that a node tells. */
+  logIdentity?: string;
+  /** Switches TLS on; `{}` trusts the authorities that Node.js trusts. */
+  tls?: TlsOptions;
+  /** An access token: printable ASCII without blanks. */
+  token?: string;
+  /** How long a call may take with all its attempts, 1 ms to a day. Default: 10,000. */
+  timeoutMs?: number;
+  /** How many appends to one log may be sent and unanswered, 1 to 65,536. Default: 1,024. */
+  appendWindow?: number;
+  /** How many more may wait, 0 to 1,048,576; further ones are `OVERLOADED`. Default: 16,384. */
+  appendQueue?: number;
+  /** Whether to call the addresses that nodes name. Switch it off behind a load balancer. Default: true. */
+  learnAddresses?: boolean;
+  /**
+   * Hears of trouble that fails no call: a subscription or consumer that finds no node, a handler that is too slow.
+   * Must not throw. Default: `process.emitWarning`.
+   */
+  onWarning?: (warning: VarveError) => void;
+}
+
+/** The contents of PEM files. */
+export interface TlsOptions {
+  /** The authorities to trust. */
+  ca?: string | Buffer;
+  /** The client's own certificate chain; needs `key`. */
+  cert?: string | Buffer;
+  /** Its private key. */
+  key?: string | Buffer;
+}
