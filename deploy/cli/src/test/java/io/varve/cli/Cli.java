@@ -24,6 +24,13 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Runs the command line in this process and keeps what it printed. */
 public final class Cli {
+  static final Map<String, String> STEADY_ELECTIONS =
+      Map.of(
+          "VARVE_TUNING_ELECTION_TIMEOUT_MIN",
+          TestCluster.STEADY.electionTimeoutMin().toMillis() + "ms",
+          "VARVE_TUNING_ELECTION_TIMEOUT_MAX",
+          TestCluster.STEADY.electionTimeoutMax().toMillis() + "ms");
+
   private static final JsonMapper JSON = new JsonMapper();
   private static final List<String> ALL_REACHABLE = List.of("true", "true", "true");
 
@@ -57,12 +64,7 @@ public final class Cli {
 
   /** Gives the nodes that it runs the election timeouts of {@link TestCluster#STEADY}. */
   public Cli steady() {
-    return with(
-            "VARVE_TUNING_ELECTION_TIMEOUT_MIN",
-            TestCluster.STEADY.electionTimeoutMin().toMillis() + "ms")
-        .with(
-            "VARVE_TUNING_ELECTION_TIMEOUT_MAX",
-            TestCluster.STEADY.electionTimeoutMax().toMillis() + "ms");
+    return with(STEADY_ELECTIONS);
   }
 
   /** What stands on standard input. */

@@ -2,132 +2,111 @@ package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.cli.demo.DemoPorts;
-import io.varve.statemachine.snapshot.FileTrees;
+import io.varve.node.NodeConfig;
+import io.varve.node.memory.ProcessMemory;
 import io.varve.testing.Eventually;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Three nodes that {@code varve node} runs in this process, each with a configuration file: for
- * tests of that command, of its files and of what an operator does with them.
+ * A {@link TestCluster} of three nodes, indexed 0 to 2, that are configured as an operator would:
+ * by files and environment variables.
  */
 public final class CliNodes implements AutoCloseable {
+  private final Map<String, String> environment = new HashMap<>(Cli.STEADY_ELECTIONS);
+  private final TestCluster cluster;
 
-  private final Path directory;
-  private final Map<String, String> environment = new HashMap<>();
-  private final DemoPorts ports = ReservedPorts.forDemo();
-  private final Map<Integer, Cli.Running> running = new TreeMap<>();
-
-  /** Three nodes that do not run yet, with their files and data below a directory. */
+  /** Creates the stopped nodes n1 to n3, with their files and data under {@code directory}. */
   public CliNodes(Path directory) {
-    this.directory = directory;
+    this(directory, "n");
   }
 
-  /** With more variables for each node that starts. */
+  public CliNodes(Path directory, String idPrefix) {
+    cluster =
+        TestCluster.fromConfigFiles(
+            directory,
+            List.of(idPrefix + 1, idPrefix + 2, idPrefix + 3),
+            file ->
+                NodeConfig.load(
+                    file,
+                    NodeConfig.overrides().environment(environment),
+                    ProcessMemory.ofNode(environment)));
+  }
+
+  /** Adds environment variables, which apply from each node's next start. */
   public CliNodes with(Map<String, String> variables) {
     environment.putAll(variables);
     return this;
   }
 
-  public DemoPorts ports() {
-    return ports;
-  }
-
-  /** A command line whose default target they are. */
+  /** Returns a command line that targets these nodes by default. */
   public Cli cli() {
-    return new Cli().with("VARVE_TARGET", ports.clientAddresses());
+    return new Cli().with("VARVE_TARGET", addresses());
   }
 
-  /** Where clients reach them. */
   public String addresses() {
-    return ports.clientAddresses();
+    return cluster.target();
   }
 
-  /** Where clients reach one of them, 0 to 2. */
   public String address(int node) {
-    return ports.clientAddress(node);
+    return cluster.address(id(node));
   }
 
-  /** The data directory of one of them. */
+  public String peerAddress(int node) {
+    return cluster.config(id(node)).self().peerAddress();
+  }
+
+  public String adminAddress(int node) {
+    return cluster.adminAddress(id(node));
+  }
+
   public Path data(int node) {
-    return directory.resolve("data-" + (node + 1));
+    return cluster.config(id(node)).dataDirectory();
   }
 
-  /** The configuration file of one of them, n1 to n3. */
-  public Path config(int node) throws IOException {
-    StringBuilder yaml = new StringBuilder();
-    yaml.append("nodeId: n").append(node + 1).append('\n');
-    yaml.append("dataDirectory: ").append(data(node)).append('\n');
-    yaml.append("adminListen: ").append(ports.adminAddress(node)).append('\n');
-    yaml.append("members:\n");
-    for (int member = 0; member < 3; member++) {
-      yaml.append("  - id: n").append(member + 1).append('\n');
-      yaml.append("    clientAddress: ").append(ports.clientAddress(member)).append('\n');
-      yaml.append("    peerAddress: ").append(ports.peerAddress(member)).append('\n');
-    }
-    return Files.writeString(directory.resolve("n" + (node + 1) + ".yaml"), yaml);
+  public Path config(int node) {
+    return cluster.configFile(id(node));
   }
 
-  /** Starts one of them. */
-  public void start(int node) throws IOException {
-    ReservedPorts.awaitFree(ports, node);
-    running.put(
-        node,
-        new Cli().steady().with(environment).start("node", "--config", config(node).toString()));
+  public void start(int node) {
+    cluster.start(id(node));
   }
 
-  /** Stops one of them that runs. */
-  public void stop(int node) {
-    Cli.Running stopped = running.remove(node);
-    stopped.stop();
-    assertThat(stopped.result()).succeedsWithin(60, TimeUnit.SECONDS);
+  /** Starts the stopped nodes in parallel, and waits until all are ready. */
+  public void startAll() {
+    cluster.ids().parallelStream().forEach(cluster::start);
+    cluster.awaitReady();
   }
 
-  /** Starts those that do not run, and waits until all are of use. */
-  public void startAll() throws IOException {
-    for (int node = 0; node < 3; node++) {
-      if (!running.containsKey(node)) {
-        start(node);
-      }
-    }
-    for (Cli.Running node : running.values()) {
-      Eventually.holds(() -> node.out().startsWith("ready ") || node.result().isDone());
-      assertThat(node.result()).as(node::err).isNotDone();
-    }
-  }
-
-  /** Waits until one of them answers local reads. */
+  /** Waits until a node answers local reads. */
   public void awaitReads(int node) {
-    Cli.Running started = running.get(node);
-    Eventually.holds(
-        () ->
-            started.result().isDone()
-                || cli().run("head", "--local", "--target", address(node)).exit() == 0);
-    assertThat(started.result()).as(started::err).isNotDone();
+    Eventually.holds(() -> cli().run("head", "--local", "--target", address(node)).exit() == 0);
   }
 
-  /** Stops all. */
+  public void stop(int node) {
+    cluster.stop(id(node));
+  }
+
+  /** Stops all nodes, and fails if any has halted. */
   public void stop() {
-    running.values().forEach(Cli.Running::stop);
-    running
-        .values()
-        .forEach(node -> assertThat(node.result()).succeedsWithin(60, TimeUnit.SECONDS));
-    running.clear();
+    cluster.stop();
+    assertThat(cluster.halts()).as("nodes that halted").isEmpty();
   }
 
-  /** Takes the disk of a stopped one away. */
+  /** Deletes a stopped node's data directory. */
   public void loseDisk(int node) {
-    FileTrees.delete(data(node));
+    cluster.wipe(id(node));
   }
 
   @Override
   public void close() {
     stop();
+  }
+
+  private String id(int node) {
+    return cluster.ids().get(node);
   }
 }

@@ -2,8 +2,8 @@ package io.varve.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.cli.CliNodes;
 import io.varve.cli.Varve;
-import io.varve.cli.demo.DemoPorts;
 import io.varve.client.ClusterDescription;
 import io.varve.client.VarveClient;
 import io.varve.testing.Eventually;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FromOutsideTest {
   @TempDir Path directory;
 
-  private static Map<String, String> byName(DemoPorts ports) {
+  private static Map<String, String> byName(CliNodes nodes) {
     String members =
         IntStream.range(0, 3)
             .mapToObj(
@@ -35,8 +35,8 @@ class FromOutsideTest {
                     "{id: n%d, clientAddress: '%s', peerAddress: '%s'}"
                         .formatted(
                             node + 1,
-                            ports.clientAddress(node).replace("127.0.0.1", "localhost"),
-                            ports.peerAddress(node)))
+                            nodes.address(node).replace("127.0.0.1", "localhost"),
+                            nodes.peerAddress(node)))
             .collect(Collectors.joining(",", "[", "]"));
     return Map.of("VARVE_MEMBERS", members, "VARVE_CLIENT_DOMAIN", "shop.svc");
   }

@@ -9,9 +9,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.varve.cli.Cli;
+import io.varve.cli.CliNodes;
 import io.varve.cli.certs.Authority;
 import io.varve.cli.command.GatewayHttp;
-import io.varve.cli.demo.DemoPorts;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
@@ -80,7 +80,7 @@ class SecuredClusterTest {
   static void start() throws Exception {
     cluster =
         new SecuredNodes(
-            directory, ports -> Map.of("VARVE_SECURITY_BACKUP_HASHES", AccessToken.hashOf(BACKUP)));
+            directory, any -> Map.of("VARVE_SECURITY_BACKUP_HASHES", AccessToken.hashOf(BACKUP)));
     administrator = cluster.client(cluster.administrator).build();
     Authority.open(cluster.secrets.resolve("authority.p12"))
         .issue(cluster.secrets.resolve("expired"), "old", NODE, Duration.ofDays(3), 1);
@@ -122,7 +122,7 @@ class SecuredClusterTest {
     assertRefused(
         cluster.client(cluster.administrator).tls(tls), UnauthenticatedException.class, words);
     assertThat(cluster.log()).containsPattern("Refused a call from 127.0.0.1: .*" + words);
-    assertThat(get(tls, "https://" + cluster.nodes.ports().adminAddress(0) + "/metrics").body())
+    assertThat(get(tls, "https://" + cluster.nodes.adminAddress(0) + "/metrics").body())
         .contains(words)
         .doesNotContain("# TYPE");
   }
@@ -168,7 +168,7 @@ class SecuredClusterTest {
   @Test
   void onlyNodesSpeakToThePeerServiceAndToRaft() {
     String api = cluster.nodes.address(0);
-    String raft = cluster.nodes.ports().peerAddress(0);
+    String raft = cluster.nodes.peerAddress(0);
     assertThatThrownBy(() -> probe(administrator, api))
         .hasMessageContainingAll("PERMISSION_DENIED", "'CN=varve-client' is not a node's");
     assertThatThrownBy(() -> probe(administrator, raft)).hasMessageNotContaining("UNIMPLEMENTED");
@@ -406,7 +406,7 @@ class SecuredClusterTest {
 
   @Test
   void probesNeedNoTlsAndMetricsDo() throws Exception {
-    String admin = "http://" + cluster.nodes.ports().adminAddress(0);
+    String admin = "http://" + cluster.nodes.adminAddress(0);
     assertThat(get(cluster.trusting(), admin + "/live").statusCode()).isEqualTo(200);
     assertThat(get(cluster.trusting(), admin + "/metrics").statusCode()).isEqualTo(403);
   }
@@ -414,7 +414,7 @@ class SecuredClusterTest {
   @Test
   void aGatewayIsServedAndEveryPortTakesNewFilesWithoutARestart() throws Exception {
     String address = Ports.reserveAddress();
-    DemoPorts ports = cluster.nodes.ports();
+    CliNodes nodes = cluster.nodes;
     Path yaml =
         Files.writeString(
             directory.resolve("gateway.yaml"),
@@ -429,7 +429,7 @@ class SecuredClusterTest {
                 .formatted(
                     address,
                     cluster.nodes.addresses(),
-                    ports.adminAddress(0),
+                    nodes.adminAddress(0),
                     cluster.secrets.resolve("gateway")));
     Cli.Running gateway =
         new Cli()
@@ -456,7 +456,7 @@ class SecuredClusterTest {
 
       Map<String, Certificate> before = new HashMap<>();
       for (String port :
-          List.of(address, ports.clientAddress(0), ports.peerAddress(0), ports.adminAddress(0))) {
+          List.of(address, nodes.address(0), nodes.peerAddress(0), nodes.adminAddress(0))) {
         before.put(port, shownAt(port));
       }
       cluster.makeCertificates();
@@ -473,7 +473,7 @@ class SecuredClusterTest {
 
   private static void awaitStatusOfStranger(int status) {
     for (int node = 0; node < 3; node++) {
-      String metrics = "https://" + cluster.nodes.ports().adminAddress(node) + "/metrics";
+      String metrics = "https://" + cluster.nodes.adminAddress(node) + "/metrics";
       Eventually.holds(() -> get(cluster.showing("foreign"), metrics).statusCode() == status);
     }
   }
@@ -491,9 +491,7 @@ class SecuredClusterTest {
   }
 
   private static String metrics() throws Exception {
-    return get(
-            cluster.showing("client"),
-            "https://" + cluster.nodes.ports().adminAddress(0) + "/metrics")
+    return get(cluster.showing("client"), "https://" + cluster.nodes.adminAddress(0) + "/metrics")
         .body();
   }
 

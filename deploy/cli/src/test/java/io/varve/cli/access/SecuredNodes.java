@@ -7,7 +7,6 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
-import io.varve.cli.demo.DemoPorts;
 import io.varve.client.TlsOptions;
 import io.varve.client.VarveClient;
 import java.io.IOException;
@@ -31,11 +30,11 @@ public final class SecuredNodes implements AutoCloseable {
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
   public SecuredNodes(Path directory) throws IOException {
-    this(directory, ports -> Map.of());
+    this(directory, any -> Map.of());
   }
 
   /** With more variables for each node. */
-  SecuredNodes(Path directory, Function<DemoPorts, Map<String, String>> more) throws IOException {
+  SecuredNodes(Path directory, Function<CliNodes, Map<String, String>> more) throws IOException {
     logged.list = new CopyOnWriteArrayList<>();
     logged.start();
     root.addAppender(logged);
@@ -55,7 +54,7 @@ public final class SecuredNodes implements AutoCloseable {
                     secrets + "/node/tls.key",
                     "VARVE_TLS_TRUSTED_CERTIFICATES",
                     secrets + "/node/ca.crt"));
-    nodes.with(more.apply(nodes.ports())).startAll();
+    nodes.with(more.apply(nodes)).startAll();
   }
 
   void makeCertificates() {

@@ -83,7 +83,7 @@ class TenantsTest {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new SecuredNodes(directory, ports -> Map.of("VARVE_OVERLOAD_LOG_BYTES", "1MiB"));
+    cluster = new SecuredNodes(directory, any -> Map.of("VARVE_OVERLOAD_LOG_BYTES", "1MiB"));
     administrator = cluster.client(cluster.administrator).build();
     cluster.administer("log create " + MINE + " " + THEIRS);
     administrator.log(THEIRS).append(event("secret"));

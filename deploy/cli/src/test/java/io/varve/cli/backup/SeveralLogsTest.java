@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.cli.Cli;
 import io.varve.gateway.identity.ClientKeyPair;
-import io.varve.node.config.HostAndPort;
-import io.varve.statemachine.snapshot.FileTrees;
-import io.varve.testing.Eventually;
-import io.varve.testing.Ports;
-import java.io.IOException;
-import java.nio.file.Files;
+import io.varve.node.NodeConfig;
+import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
-import java.util.stream.Stream;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,39 +19,43 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class SeveralLogsTest {
   @TempDir Path root;
-  private final String address = Ports.reserveAddress();
-  private final String peerAddress = Ports.reserveAddress();
-  private final Cli cli = new Cli().with("VARVE_TARGET", address);
+  private TestCluster cluster;
+  private Cli cli;
+
+  @BeforeEach
+  void createNode() {
+    cluster = TestCluster.fromConfigFiles(root, List.of("n1"), NodeConfig::load);
+    cli = new Cli().with("VARVE_TARGET", cluster.target());
+  }
+
+  @AfterEach
+  void assertNoHalt() {
+    assertThat(cluster.halts()).isEmpty();
+  }
 
   private String target() {
     return root.resolve("target").toString();
   }
 
-  private String config() throws IOException {
-    String yaml =
-        "{nodeId: n1, dataDirectory: '%s', adminListen: none, members: [{id: n1, clientAddress: '%s', peerAddress: '%s'}]}"
-            .formatted(root.resolve("data"), address, peerAddress);
-    return "--config=" + Files.writeString(root.resolve("node.yaml"), yaml);
+  private String config() {
+    return "--config=" + cluster.configFile("n1");
   }
 
   /** Runs a single node and these commands, backs it up, and takes its disk away. */
-  private Cli.Result backUpAfter(String... commands) throws IOException {
-    Stream.of(address, peerAddress).forEach(one -> Ports.awaitFree(HostAndPort.parse(one).port()));
-    Cli.Running node = new Cli().start("node", config());
+  private Cli.Result backUpAfter(String... commands) {
     try {
-      Eventually.holds(() -> "the node: " + node.err(), () -> node.out().startsWith("ready "));
+      cluster.start().awaitReady();
       for (String command : commands) {
         cli.run((command + " --json").split(" ")).done();
       }
       return cli.run("backup", target(), "--json");
     } finally {
-      node.stop();
-      node.result().join();
-      FileTrees.delete(root.resolve("data"));
+      cluster.stop();
+      cluster.wipe("n1");
     }
   }
 
-  private Cli.Result restore(JsonNode backup) throws IOException {
+  private Cli.Result restore(JsonNode backup) {
     return cli.run("restore", target(), config(), "--json", "--backup=" + name(backup));
   }
 
@@ -92,7 +94,7 @@ class SeveralLogsTest {
     JsonNode newest = cli.run("restore", target(), config(), "--json").done();
     assertThat(name(newest)).isEqualTo(name(second.done()));
     assertThat(newest.get("revokedAgain").asInt()).isZero();
-    FileTrees.delete(root.resolve("data"));
+    cluster.wipe("n1");
 
     assertThat(restore(first).done().get("revokedAgain").asInt()).isOne();
     backUpAfter().done();

@@ -6,8 +6,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.varve.cli.Cli;
 import io.varve.cli.CliNodes;
-import io.varve.cli.ReservedPorts;
-import io.varve.cli.demo.DemoPorts;
 import io.varve.statemachine.FormatLevel;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
@@ -19,14 +17,13 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,12 +41,16 @@ class ReleasedDataTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   @TempDir Path directory;
-  private final List<Cli.Running> nodes = new ArrayList<>();
+  private CliNodes nodes;
+
+  @BeforeEach
+  void createNodes() {
+    nodes = new CliNodes(directory.resolve("data"), "node-");
+  }
 
   @AfterEach
   void stop() {
-    nodes.forEach(Cli.Running::stop);
-    nodes.forEach(node -> node.result().join());
+    nodes.close();
   }
 
   @ParameterizedTest
@@ -57,12 +58,8 @@ class ReleasedDataTest {
   void everythingThatWasStoredIsThere(Path set) throws Exception {
     unpack(set.resolve("data.tar.xz"));
     String exported = unpacked(set.resolve("export.jsonl.xz"));
-    DemoPorts ports = ReservedPorts.forDemo();
-    for (int node = 0; node < 3; node++) {
-      nodes.add(start(ports, node));
-    }
-    nodes.forEach(ReleasedDataTest::awaitReady);
-    Cli cli = new Cli().with("VARVE_TARGET", ports.clientAddresses());
+    nodes.startAll();
+    Cli cli = nodes.cli();
 
     JsonNode head = read(set.resolve("head.json"));
     assertThat(cli.run("head", "--json").onlyJson()).isEqualTo(head);
@@ -70,7 +67,7 @@ class ReleasedDataTest {
     assertThat(cli.run("latest", "order-1", "--json").out())
         .isEqualTo(Files.readString(set.resolve("latest-order-1.jsonl")));
     assertSameChain(cli, set);
-    Optional<ReleasedTenant> tenant = ReleasedTenant.of(set, ports.clientAddresses());
+    Optional<ReleasedTenant> tenant = ReleasedTenant.of(set, nodes.addresses());
     if (tenant.isPresent()) {
       assertSameChain(tenant.get().cli(), tenant.get().expected());
       tenant.get().assertIntact();
@@ -99,12 +96,12 @@ class ReleasedDataTest {
 
     JsonNode described = cli.run("cluster", "describe", "--json").onlyJson();
     if (described.get("formatLevel").asInt() < described.get("newestFormatLevel").asInt()) {
-      finishUpgrade(cli, ports, described.get("formatLevel").asInt());
+      finishUpgrade(cli, described.get("formatLevel").asInt());
     }
     if (tenant.isPresent()) {
       tenant.get().assertInForce();
       unpack(set.resolve("buffer.tar.xz"));
-      ReleasedBuffer.assertResumes(directory.resolve("buffer"), ports.clientAddresses());
+      ReleasedBuffer.assertResumes(directory.resolve("buffer"), nodes.addresses());
     }
   }
 
@@ -149,10 +146,9 @@ class ReleasedDataTest {
     }
   }
 
-  private void finishUpgrade(Cli cli, DemoPorts ports, int level) throws IOException {
+  private void finishUpgrade(Cli cli, int level) throws IOException {
     String page = Files.readString(PAGE);
-    nodes.get(2).stop();
-    nodes.get(2).result().join();
+    nodes.stop(2);
     String line = "format level %d; level " + FormatLevel.NEWEST + " waits for node-3";
     assertThat(page).contains("    " + line.formatted(FormatLevel.NEWEST - 1) + "\n");
     String waits = line.formatted(level);
@@ -166,8 +162,7 @@ class ReleasedDataTest {
     assertThat(refused.exit()).isEqualTo(1);
     assertThat(refused.err()).contains("node-3 does not answer");
 
-    nodes.set(2, start(ports, 2));
-    awaitReady(nodes.get(2));
+    nodes.startAll();
     String newest = "format level " + FormatLevel.NEWEST;
     assertThat(cli.run(activate).out()).isEqualTo(newest + " is active\n");
     // Any node may answer, and a follower applies the activation after the leader.
@@ -176,30 +171,8 @@ class ReleasedDataTest {
         () -> cli.run("cluster", "describe").lines().contains(newest));
   }
 
-  private Cli.Running start(DemoPorts ports, int node) throws IOException {
-    ReservedPorts.awaitFree(ports, node);
-    return new Cli().steady().start("node", "--config", configuration(ports, node).toString());
-  }
-
-  private static void awaitReady(Cli.Running node) {
-    Eventually.holds(() -> "a node to be ready: " + node.err(), () -> node.out().contains("ready"));
-  }
-
   private static JsonNode read(Path file) throws IOException {
     return JSON.readTree(Files.readString(file));
-  }
-
-  private Path configuration(DemoPorts ports, int node) throws IOException {
-    StringBuilder yaml = new StringBuilder("adminListen: none\nmembers:\n");
-    for (int member = 0; member < 3; member++) {
-      yaml.append(
-          "  - {id: node-%d, clientAddress: \"%s\", peerAddress: \"%s\"}%n"
-              .formatted(member + 1, ports.clientAddress(member), ports.peerAddress(member)));
-    }
-    String id = "node-" + (node + 1);
-    yaml.append("nodeId: ").append(id).append('\n');
-    yaml.append("dataDirectory: ").append(directory.resolve("data").resolve(id)).append('\n');
-    return Files.writeString(directory.resolve(id + ".yaml"), yaml);
   }
 
   private void unpack(Path archive) throws IOException {

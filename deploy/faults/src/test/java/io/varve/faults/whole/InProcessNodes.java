@@ -2,10 +2,7 @@ package io.varve.faults.whole;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.config.ClusterConfig;
 import io.varve.testing.nodes.TestCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -30,19 +27,8 @@ final class InProcessNodes implements Deployment, AutoCloseable {
   }
 
   @Override
-  public Path configFile() throws IOException {
-    ClusterConfig config = cluster.config(cluster.ids().get(0));
-    List<String> members =
-        config.members().stream()
-            .map(
-                member ->
-                    "{id: %s, clientAddress: '%s', peerAddress: '%s'}"
-                        .formatted(member.id(), member.clientAddress(), member.peerAddress()))
-            .toList();
-    return Files.writeString(
-        cluster.directory().resolve("node.yaml"),
-        "{nodeId: %s, dataDirectory: '%s', members: %s}"
-            .formatted(config.nodeId(), config.dataDirectory(), members));
+  public Path configFile() {
+    return cluster.configFile(cluster.ids().get(0));
   }
 
   @Override

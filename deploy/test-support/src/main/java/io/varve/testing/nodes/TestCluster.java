@@ -28,6 +28,7 @@ import io.varve.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -68,9 +70,7 @@ public final class TestCluster implements AutoCloseable {
 
   private final Path directory;
 
-  /** How whole nodes are configured; empty = the nodes have no API. */
-  private final Optional<UnaryOperator<NodeConfig>> whole;
-
+  private final Launcher launcher;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   private final List<String> halts = new CopyOnWriteArrayList<>();
 
@@ -86,14 +86,18 @@ public final class TestCluster implements AutoCloseable {
 
   private record Running(ClusterNode node, Optional<VarveNode> whole, Runnable stop) {}
 
+  private interface Launcher {
+    Running start(TestCluster cluster, String id, Halt halt);
+  }
+
   private TestCluster(
       Path directory,
       List<String> ids,
       RaftTuning tuning,
       FoundingSettings founding,
-      Optional<UnaryOperator<NodeConfig>> whole) {
+      Launcher launcher) {
     this.directory = directory;
-    this.whole = whole;
+    this.launcher = launcher;
     List<MemberConfig> members = ids.stream().map(TestCluster::newMember).toList();
     for (String id : ids) {
       slots.put(
@@ -113,7 +117,21 @@ public final class TestCluster implements AutoCloseable {
         numbered("node-", nodes),
         STEADY,
         FoundingSettings.defaults(),
-        Optional.of(change));
+        (cluster, id, halt) -> startWhole(change.apply(cluster.nodeConfig(id)), halt));
+  }
+
+  /**
+   * Creates stopped, complete nodes that read their {@link #configFile} with {@code loader} at each
+   * start. No test tuning is applied.
+   */
+  public static TestCluster fromConfigFiles(
+      Path directory, List<String> ids, Function<Path, NodeConfig> loader) {
+    return new TestCluster(
+        directory,
+        ids,
+        RaftTuning.defaults(),
+        FoundingSettings.defaults(),
+        (cluster, id, halt) -> startWhole(loader.apply(cluster.configFile(id)), halt));
   }
 
   /**
@@ -127,7 +145,12 @@ public final class TestCluster implements AutoCloseable {
   /** The same, with other settings for the log that they found. */
   public static TestCluster raftOnly(
       Path directory, int nodes, RaftTuning tuning, FoundingSettings founding) {
-    return new TestCluster(directory, numbered("n", nodes), tuning, founding, Optional.empty());
+    return new TestCluster(
+        directory,
+        numbered("n", nodes),
+        tuning,
+        founding,
+        (cluster, id, halt) -> startRaftOnly(cluster.config(id), halt));
   }
 
   private static List<String> numbered(String prefix, int count) {
@@ -177,6 +200,27 @@ public final class TestCluster implements AutoCloseable {
   /** A node's configuration. */
   public ClusterConfig config(String id) {
     return slots.get(id).config;
+  }
+
+  /**
+   * Writes a founding member's id, data directory, admin address and member list to a YAML file for
+   * {@code --config}.
+   */
+  public Path configFile(String id) {
+    StringBuilder yaml =
+        new StringBuilder(
+            "nodeId: %s\ndataDirectory: '%s'\nadminListen: %s\nmembers:\n"
+                .formatted(id, config(id).dataDirectory(), adminAddress(id)));
+    for (MemberConfig member : config(id).members()) {
+      yaml.append(
+          "  - {id: %s, clientAddress: '%s', peerAddress: '%s'}\n"
+              .formatted(member.id(), member.clientAddress(), member.peerAddress()));
+    }
+    try {
+      return Files.writeString(directory.resolve(id + ".yaml"), yaml);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Changes a stopped node's configuration. */
@@ -234,11 +278,7 @@ public final class TestCluster implements AutoCloseable {
           slot.config.peerListen().orElse(HostAndPort.parse(slot.config.self().peerAddress()));
       List.of(clients.port(), peers.port(), slot.adminPort).forEach(Ports::awaitFree);
       Halt halt = (why, cause) -> halts.add(id + ": " + why + ": " + cause);
-      slot.running =
-          Optional.of(
-              whole.isPresent()
-                  ? startWhole(whole.get().apply(nodeConfig(id)), halt)
-                  : startRaftOnly(slot.config, clients, halt));
+      slot.running = Optional.of(launcher.start(this, id, halt));
     }
     return node(id);
   }
@@ -259,7 +299,8 @@ public final class TestCluster implements AutoCloseable {
     return new Running(node.cluster(), Optional.of(node), node::close);
   }
 
-  private static Running startRaftOnly(ClusterConfig config, HostAndPort clients, Halt halt) {
+  private static Running startRaftOnly(ClusterConfig config, Halt halt) {
+    HostAndPort clients = HostAndPort.parse(config.self().clientAddress());
     ClusterNode node = ClusterNode.start(config, halt);
     Server server =
         NettyServerBuilder.forAddress(new InetSocketAddress(clients.host(), clients.port()))
