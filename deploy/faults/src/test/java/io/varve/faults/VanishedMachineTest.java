@@ -8,6 +8,7 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.testing.Eventually;
+import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.Machines;
 import io.varve.testing.processes.NodeProcess;
 import io.varve.testing.processes.ProcessCluster;
@@ -16,16 +17,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -38,76 +35,25 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ResourceLock(Machines.LOCK)
 class VanishedMachineTest {
   private static final Duration LIMIT = Effort.PATIENCE;
-  private static final int CLIENT_PORT = 4520;
-  private static final int PEER_PORT = 4521;
 
+  @RegisterExtension final Clusters clusters = new Clusters();
   @TempDir Path directory;
+  private ProcessCluster nodes;
   private Machines machines;
-  private final List<NodeProcess> nodes = new ArrayList<>();
-
-  @RegisterExtension
-  final AfterTestExecutionCallback tellWhenFailed =
-      context -> {
-        if (context.getExecutionException().isPresent()) {
-          nodes.forEach(node -> System.err.println(node.logTail(60)));
-        }
-      };
 
   @BeforeEach
-  void start() throws IOException {
-    machines = new Machines(3, directory.resolve("hosts"));
-    for (int machine = 1; machine <= 3; machine++) {
-      Path home = Files.createDirectories(directory.resolve("node-" + machine));
-      Path config = Files.writeString(home.resolve("node.yaml"), config(machine, home));
-      nodes.add(
-          new NodeProcess(
-              Machines.host(machine),
-              home,
-              machines.on(
-                  machine, ProcessCluster.varve(jvmArgs(), "node", "--config", config.toString())),
-              CLIENT_PORT,
-              PEER_PORT,
-              0,
-              Map.of()));
-    }
-    nodes.forEach(NodeProcess::start);
-  }
-
-  /** Processes that know the machines by their names. */
-  private List<String> jvmArgs() {
-    List<String> jvmArgs = new ArrayList<>(ProcessCluster.Options.plain().jvmArgs());
-    jvmArgs.add("-Djdk.net.hosts.file=" + machines.hostsFile());
-    return jvmArgs;
-  }
-
-  private static String config(int self, Path home) {
-    StringBuilder yaml = new StringBuilder();
-    yaml.append("nodeId: ").append(Machines.host(self)).append('\n');
-    yaml.append("dataDirectory: ").append(home.resolve("data")).append('\n');
-    yaml.append("listen: 0.0.0.0:").append(CLIENT_PORT).append('\n');
-    yaml.append("peerListen: 0.0.0.0:").append(PEER_PORT).append('\n');
-    yaml.append("members:\n");
-    for (int machine = 1; machine <= 3; machine++) {
-      String host = Machines.host(machine);
-      yaml.append("  - id: ").append(host).append('\n');
-      yaml.append("    clientAddress: ").append(host).append(":" + CLIENT_PORT + "\n");
-      yaml.append("    peerAddress: ").append(host).append(":" + PEER_PORT + "\n");
-    }
-    yaml.append("tuning: {blockCacheBytes: 8MiB, writeBufferBytes: 16MiB}\n");
-    return yaml.toString();
-  }
-
-  @AfterEach
-  void stop() {
-    nodes.forEach(NodeProcess::destroy);
-    machines.close();
+  void start() {
+    nodes = clusters.create(ProcessCluster.Options.plain().onNamedMachines()).start();
+    machines = nodes.machines();
   }
 
   /** A client that is told of these machines only, and goes to no address it learns. */
   private VarveClient client(Integer... targets) {
     return VarveClient.builder()
         .targets(
-            List.of(targets).stream().map(m -> machines.address(m) + ":" + CLIENT_PORT).toList())
+            List.of(targets).stream()
+                .map(m -> machines.address(m) + ":" + nodes.node(m).clientPort())
+                .toList())
         .learnAddresses(false)
         .deadline(LIMIT)
         .build();
@@ -140,7 +86,7 @@ class VanishedMachineTest {
       say("the leader's reader goes on", vanished);
       assertThat(viaFollower.head().position()).isEqualTo(head);
 
-      NodeProcess process = nodes.get(leader - 1);
+      NodeProcess process = nodes.node(leader);
       process.kill();
       machines.moveTo(leader, 10 + leader);
       machines.appear(leader);
@@ -165,10 +111,10 @@ class VanishedMachineTest {
 
   /** A reader that is told of one node, and learns of the others from it. */
   private Process tail(int machine, Path output) {
-    String target = Machines.host(machine) + ":" + CLIENT_PORT;
+    String target = Machines.host(machine) + ":" + nodes.node(machine).clientPort();
     try {
       return new ProcessBuilder(
-              ProcessCluster.varve(jvmArgs(), "tail", "--json", "--target", target))
+              ProcessCluster.varve(nodes.jvmArgs(), "tail", "--json", "--target", target))
           .redirectOutput(output.toFile())
           .redirectError(directory.resolve("tail.log").toFile())
           .start();

@@ -52,7 +52,7 @@ public final class NodeYaml {
   }
 
   /** The text of one member's file. */
-  String text(String nodeId, Path dataDirectory) {
+  String text(String nodeId, Path dataDirectory, boolean listenOnAllAddresses) {
     StringBuilder text = new StringBuilder();
     text.append("nodeId: ").append(nodeId).append('\n');
     text.append("dataDirectory: ").append(dataDirectory).append('\n');
@@ -60,10 +60,14 @@ public final class NodeYaml {
         .filter(member -> member.id().equals(nodeId))
         .forEach(
             self -> {
-              text.append("adminListen: %s:%d%n".formatted(self.host(), self.adminPort()));
-              // The first release does not know the key.
-              if (self.peerListenPort() != self.peerPort()) {
-                text.append("peerListen: %s:%d%n".formatted(self.host(), self.peerListenPort()));
+              String host = listenOnAllAddresses ? "0.0.0.0" : self.host();
+              text.append("adminListen: %s:%d%n".formatted(host, self.adminPort()));
+              if (listenOnAllAddresses) {
+                text.append("listen: %s:%d%n".formatted(host, self.clientPort()));
+              }
+              // Only if needed: the first release does not know this key.
+              if (listenOnAllAddresses || self.peerListenPort() != self.peerPort()) {
+                text.append("peerListen: %s:%d%n".formatted(host, self.peerListenPort()));
               }
             });
     text.append("members:\n");

@@ -35,7 +35,8 @@ public final class ProcessCluster implements AutoCloseable {
   private enum Extra {
     SMALL_DISKS,
     PEER_PROXIES,
-    MACHINES
+    MACHINES,
+    HOST_NAMES
   }
 
   /**
@@ -101,6 +102,14 @@ public final class ProcessCluster implements AutoCloseable {
       return with(Extra.MACHINES);
     }
 
+    /**
+     * Like {@link #onMachines}, but nodes know each other by host name, so a machine can change its
+     * address. After that, reach it through {@link #connect}.
+     */
+    public Options onNamedMachines() {
+      return onMachines().with(Extra.HOST_NAMES);
+    }
+
     private Options with(Extra extra) {
       Set<Extra> more = EnumSet.of(extra);
       more.addAll(extras);
@@ -148,11 +157,11 @@ public final class ProcessCluster implements AutoCloseable {
         beforePeers.add(new CuttingProxy(0, listen));
         peer = beforePeers.get(i - 1).port();
       }
-      yaml.add(
-          new NodeYaml.Member("n" + i, host(i), peer, listen, Ports.reserve(), Ports.reserve()));
+      String host = usesHostNames() ? Machines.host(i) : host(i);
+      yaml.add(new NodeYaml.Member("n" + i, host, peer, listen, Ports.reserve(), Ports.reserve()));
     }
     for (NodeYaml.Member member : yaml.members()) {
-      NodeProcess node = prepare(member, data -> yaml.text(member.id(), data));
+      NodeProcess node = prepare(member, data -> yaml.text(member.id(), data, usesHostNames()));
       if (!beforePeers.isEmpty()) {
         peerProxies.put(node, beforePeers.get(number(node) - 1));
       }
@@ -170,7 +179,7 @@ public final class ProcessCluster implements AutoCloseable {
         new NodeProcess(
             member.id(),
             home,
-            command(nodes.size() + 1, home.resolve("node.yaml"), options),
+            command(nodes.size() + 1, home.resolve("node.yaml")),
             member.clientPort(),
             member.peerPort(),
             member.adminPort(),
@@ -217,8 +226,21 @@ public final class ProcessCluster implements AutoCloseable {
     return machines.map(all -> all.address(number)).orElse("127.0.0.1");
   }
 
-  private List<String> command(int number, Path config, Options options) {
-    List<String> command = varve(options.jvmArgs(), "node", "--config", config.toString());
+  private boolean usesHostNames() {
+    return options.extras().contains(Extra.HOST_NAMES);
+  }
+
+  /** Returns the nodes' JVM flags, including any needed to resolve their host names. */
+  public List<String> jvmArgs() {
+    List<String> jvmArgs = new ArrayList<>(options.jvmArgs());
+    if (usesHostNames()) {
+      jvmArgs.add("-Djdk.net.hosts.file=" + machines().hostsFile());
+    }
+    return jvmArgs;
+  }
+
+  private List<String> command(int number, Path config) {
+    List<String> command = varve(jvmArgs(), "node", "--config", config.toString());
     return machines.map(all -> all.on(number, command)).orElse(command);
   }
 
