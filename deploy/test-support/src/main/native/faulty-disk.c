@@ -1,19 +1,19 @@
 /*
- * A disk that forgets, fails and delays, for one process: loaded with LD_PRELOAD, it stands between a node (the JVM and
- * RocksDB) and the C library and follows every file below one directory.
+ * Injects data loss, I/O errors and delays into one process. Loaded with LD_PRELOAD, it sits between a node (the JVM and
+ * RocksDB) and the C library and tracks every file under one directory.
  *
- *   FAULTY_DISK_DATA   the directory to follow
- *   FAULTY_DISK_STATE  a directory outside of it, on the same file system, for what is kept
- *   FAULTY_DISK_ORDER  if set, names and truncations reach the disk in their order, see below
+ *   FAULTY_DISK_DATA   the directory to track
+ *   FAULTY_DISK_STATE  a directory outside of it, on the same file system, for the undo state
+ *   FAULTY_DISK_ORDER  if set, directory changes and truncations persist in order; see below
  *
  * It keeps what is needed to undo whatever was not synced; power-cut.c undoes it when the process is dead. What counts as synced:
  *   - a file's bytes and its size after fsync or fdatasync of the file;
- *   - a new file's name after a sync of the file or of its directory, as ext4 and XFS have it;
+ *   - a new file's name after a sync of the file or of its directory, as on ext4 and XFS;
  *   - every other change of a directory (rename, link, removal, new directory) after a sync of a directory that it changed;
- *   - whatever something synced rests on, such as the directories above a new file.
- * This is as little as POSIX allows, and about what btrfs and f2fs do. ext4 and XFS write all changes of names, and truncations, in
- * their order, so that each sync brings along all earlier ones: so it is with FAULTY_DISK_ORDER.
- * Bytes whose sync failed are lost, whatever a later sync says, unless they are written again: so it is with Linux's page cache.
+ *   - every change that a synced change depends on, such as a new file's parent directories.
+ * This is the minimum that POSIX allows, and about what btrfs and f2fs do. ext4 and XFS write all directory changes, and truncations, in
+ * order, so each sync persists all earlier ones. FAULTY_DISK_ORDER simulates that.
+ * As in Linux's page cache, bytes whose sync failed are lost unless rewritten, even if a later sync succeeds.
  *
  * Rules in a mapped file make operations fail or wait; faulty-disk.h has their layout.
  */
@@ -38,11 +38,11 @@ enum { MAX_DESCRIPTORS = 1 << 20, BUCKETS = 1 << 16 };
 
 static char data[MAX_PATH];
 static char state[MAX_PATH];
-static struct unsynced *unsynced; /* NULL = nothing is followed */
+static struct unsynced *unsynced; /* NULL = nothing is tracked */
 static struct rule *rules;
 static unsigned char descriptors[MAX_DESCRIPTORS];
 
-/* Locks are taken in this order: of a file, of the names, of the tables. */
+/* Lock order: file, names, tables. */
 static pthread_mutex_t file_locks[256];
 static pthread_mutex_t names_lock = PTHREAD_MUTEX_INITIALIZER;
 static pthread_mutex_t tables_lock = PTHREAD_MUTEX_INITIALIZER;
@@ -52,7 +52,7 @@ static uint32_t bucket_first[BUCKETS], bucket_next[MAX_PAGES];
 static uint32_t file_first[MAX_FILES], file_next[MAX_PAGES];
 static uint32_t free_pages[MAX_PAGES], free_count;
 
-/* The system calls themselves: what follows replaces the C library's functions. */
+/* Raw system calls, needed because this library overrides the C library's functions. */
 static int real_openat(int directory, const char *path, int flags, mode_t mode) {
   return syscall(SYS_openat, directory, path, flags, mode);
 }
@@ -181,7 +181,7 @@ static uint32_t new_page(uint32_t file, uint64_t number) {
   return id;
 }
 
-/* Forgets a page; its bucket's chain is short. The file's chain is the caller's. */
+/* Removes a page from its (short) bucket chain. The caller updates the file's chain. */
 static void free_page(uint32_t id) {
   struct page *page = &unsynced->pages[id];
   uint32_t *link = &bucket_first[bucket(page->file, page->number)];
@@ -193,7 +193,7 @@ static void free_page(uint32_t id) {
   free_pages[free_count++] = id;
 }
 
-/* Keeps what the disk has of a range that is about to change. Beyond the synced size the disk has nothing. */
+/* Saves the durable contents of a range before it changes. Nothing past the synced size is durable. */
 static void keep(int fd, const struct stat *is, uint64_t from, uint64_t to) {
   pthread_mutex_lock(&tables_lock);
   uint32_t number = file_of(is);
@@ -262,7 +262,7 @@ static void lost(const struct stat *is) {
   pthread_mutex_unlock(&tables_lock);
 }
 
-/* A new file may have the number of one that is gone. */
+/* A new file may reuse a deleted file's inode number. */
 static void forget(uint64_t inode) {
   struct stat is = {.st_ino = inode, .st_size = 0};
   synced(&is);
@@ -282,7 +282,7 @@ static void normalize(char *path) {
   *to = 0;
 }
 
-/* Whether a path lies in the followed directory; the whole path is written to a buffer of MAX_PATH. */
+/* Whether a path is in the tracked directory; the absolute path is written to a buffer of MAX_PATH. */
 static int followed_path(int directory, const char *path, char *whole) {
   whole[0] = 0;
   if (!unsynced || !path) {
@@ -323,7 +323,7 @@ static uint64_t parent_of(const char *path) {
   return inode_of(parent);
 }
 
-/* Notes a change before it is made. If the process dies in between, undoing it changes nothing. */
+/* Records a change before it is made. If the process dies in between, undoing it changes nothing. */
 static struct name *note(enum name_change change, const char *path, const char *to) {
   struct name *name = unsynced->names;
   while (name < unsynced->names + unsynced->names_used && name->change != NONE) {
@@ -363,7 +363,7 @@ static void drop(struct name *name) {
   real_unlink(AT_FDCWD, kept, 0);
 }
 
-/* Ends a change that was noted: it happened, or it did not. */
+/* Completes a recorded change, whether it succeeded or failed. */
 static int noted(struct name *name, int result) {
   int error = errno;
   if (result != 0) {
@@ -374,7 +374,7 @@ static int noted(struct name *name, int result) {
   return result;
 }
 
-/* A change is on the disk, and with it every earlier one that it needs. */
+/* Marks a change as durable, with every earlier change that it depends on. */
 static void name_synced(struct name *name) {
   for (uint32_t i = 0; i < unsynced->names_used; i++) {
     struct name *earlier = &unsynced->names[i];
@@ -385,7 +385,7 @@ static void name_synced(struct name *name) {
   drop(name);
 }
 
-/* A directory, or a new file, was synced; what changed from this order on may have come too late for it. */
+/* Handles the sync of a directory or new file. Changes from this sequence number on may have missed the sync. */
 static void names_synced(uint64_t inode, int directory, uint64_t before) {
   pthread_mutex_lock(&names_lock);
   if (unsynced->committed < before) {
@@ -409,7 +409,7 @@ static uint64_t new_order(void) {
   return order;
 }
 
-/* ---- what the process calls ---- */
+/* ---- intercepted functions ---- */
 
 static int is_followed(int fd) { return unsynced && fd >= 0 && fd < MAX_DESCRIPTORS && (descriptors[fd] & FOLLOWED); }
 
@@ -703,7 +703,7 @@ int remove(const char *path) {
   return unlinkat(AT_FDCWD, path, lstat(path, &is) == 0 && S_ISDIR(is.st_mode) ? AT_REMOVEDIR : 0);
 }
 
-/* ---- what would go past this ---- */
+/* ---- calls that would bypass tracking ---- */
 
 void *mmap(void *address, size_t length, int protection, int flags, int fd, off_t offset) {
   if ((flags & MAP_SHARED) && (protection & PROT_WRITE) && is_followed(fd)) {
@@ -712,7 +712,7 @@ void *mmap(void *address, size_t length, int protection, int flags, int fd, off_
   return (void *)syscall(SYS_mmap, address, length, protection, flags, fd, offset);
 }
 
-/* Without these, the JVM and others copy by themselves. */
+/* Without these, the JVM and others fall back to read and write. */
 ssize_t sendfile(int to, int from, off_t *offset, size_t length) {
   return is_followed(to) ? fail(EINVAL) : syscall(SYS_sendfile, to, from, offset, length);
 }
@@ -727,7 +727,7 @@ int posix_fallocate64(int fd, off_t offset, off_t length) __attribute__((alias("
 void *mmap64(void *address, size_t length, int protection, int flags, int fd, off_t offset) __attribute__((alias("mmap")));
 ssize_t sendfile64(int to, int from, off_t *offset, size_t length) __attribute__((alias("sendfile")));
 
-/* ---- the beginning ---- */
+/* ---- initialization ---- */
 
 static void *map(const char *name, size_t size) {
   char path[MAX_PATH * 2];
@@ -766,11 +766,11 @@ __attribute__((constructor)) static void begin(void) {
   rules = map(RULES_FILE, sizeof(struct rule) * MAX_RULES);
   struct unsynced *mapped = map(UNSYNCED_FILE, sizeof *mapped);
   unsynced = mapped;
-  /* Of a pipeline's processes, another may have begun, and noted names, meanwhile. */
+  /* Another process of the same pipeline may have started and recorded directory changes meanwhile. */
   uint64_t none = 0;
   __atomic_compare_exchange_n(&unsynced->next_order, &none, 1, 0, __ATOMIC_RELAXED, __ATOMIC_RELAXED);
   unsynced->in_order = getenv("FAULTY_DISK_ORDER") != NULL;
-  /* What an earlier process left unsynced still is, unless the power was cut since. */
+  /* An earlier process's unsynced changes stay unsynced, unless the power was cut since. */
   for (uint32_t id = 0; id < unsynced->pages_used; id++) {
     if (unsynced->pages[id].state == FREE) {
       free_pages[free_count++] = id;

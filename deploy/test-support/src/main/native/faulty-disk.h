@@ -1,6 +1,6 @@
 /*
- * What faulty-disk.c keeps about one data directory while a process writes to it, and power-cut.c reads when the
- * process is dead. It lies in files that are mapped shared: what a process wrote there outlives its SIGKILL.
+ * The undo state that faulty-disk.c keeps for one data directory while a process writes to it, and power-cut.c reads when the
+ * process is dead. It is stored in shared memory-mapped files, so it survives SIGKILL.
  */
 #ifndef FAULTY_DISK_H
 #define FAULTY_DISK_H
@@ -33,7 +33,7 @@ enum page_state {
   LOST   /* a sync failed: the kernel calls the page clean, and the disk does not have it */
 };
 
-/* A page that differs from the disk; its image, as the disk has it, has the same number. */
+/* A page that differs from the disk; its durable image has the same index. */
 struct page {
   uint32_t state;
   uint32_t file;
@@ -56,8 +56,8 @@ struct name {
 
 struct unsynced {
   uint64_t next_order;
-  uint64_t in_order;  /* whether changes of names and truncations reach the disk in their order */
-  uint64_t committed; /* if so: all before this order have */
+  uint64_t in_order;  /* whether directory changes and truncations persist in order */
+  uint64_t committed; /* if so: all changes before this sequence number are durable */
   uint32_t files_used; /* how many entries of each table were ever used */
   uint32_t pages_used;
   uint32_t names_used;
@@ -72,11 +72,11 @@ enum operation { WRITE = 1, SYNC = 2, CREATE = 4 };
 
 /* An error or a delay that is switched on from outside, in the layout that FaultyDisk.java writes. */
 struct rule {
-  int32_t operations;   /* which; 0 = off, and written last */
+  int32_t operations;   /* bit mask; 0 = off, and written last */
   int32_t error;        /* errno; 0 = none, only the delay */
   int32_t delay_millis; /* before the operation goes on or fails */
-  int32_t left;         /* how many more it applies to; negative = all */
-  int64_t applied;      /* to how many it did */
+  int32_t left;         /* operations still to affect; negative = no limit */
+  int64_t applied;      /* operations affected so far */
   char path[104];       /* a part of the file's path */
 };
 
@@ -91,7 +91,7 @@ static inline int same_name(const struct name *a, const struct name *b) {
          (b->to[0] && (strcmp(a->path, b->to) == 0 || (a->to[0] && strcmp(a->to, b->to) == 0)));
 }
 
-/* Whether the later change cannot be on a disk that lacks the earlier one. */
+/* Whether the later change depends on the earlier one. */
 static inline int needs(const struct name *later, const struct name *earlier) {
   const char *made = earlier->change == RENAMED ? earlier->to : earlier->path;
   return same_name(earlier, later) || below(later->path, made) || (later->to[0] && below(later->to, made)) ||

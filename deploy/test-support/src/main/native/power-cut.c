@@ -4,9 +4,9 @@
  *
  *   power-cut DATA STATE SEED|all
  *
- * Of a file's unsynced sectors none, all, those before some point, or any may have reached the disk, and of the changes of
- * directories none, all or any, as long as none is there without the earlier ones that it needs. With "all", nothing unsynced has.
- * Prints what it did, as numbers.
+ * None, all, a prefix or a random subset of a file's unsynced sectors survive. None, all or a random subset of the directory
+ * changes survive, but never without the earlier changes that they depend on. With "all", nothing unsynced survives.
+ * Prints counts of the changes.
  */
 #define _GNU_SOURCE
 #include "faulty-disk.h"
@@ -24,8 +24,8 @@ enum fate { NOTHING, EVERYTHING, UP_TO_A_POINT, ANY, FATES };
 static struct unsynced *unsynced;
 static const char *data, *state;
 static uint64_t seed;
-static int all; /* undo all there is */
-static uint64_t reached; /* if names and truncations reach the disk in their order: all before this one have */
+static int all; /* undo every unsynced change */
+static uint64_t reached; /* with ordered metadata: all changes before this sequence number survive */
 static long sectors_undone, sectors_lost, sizes_undone, names_undone, names_left;
 
 struct found {
@@ -48,7 +48,7 @@ static uint64_t choose(uint64_t from, uint64_t to) {
   return from + (z ^ z >> 31) % (to - from + 1);
 }
 
-/* What becomes of the changes of one file, or of the directories. */
+/* Which changes of one file, or of the directories, survive. */
 static enum fate choose_fate(void) { return all ? NOTHING : choose(0, FATES - 1); }
 
 static int note_file(const char *path, const struct stat *is, int type, struct FTW *where) {
@@ -69,7 +69,7 @@ static const char *path_of(uint64_t inode) {
   return NULL;
 }
 
-/* Puts back what the disk has; counts it if that makes a difference. */
+/* Restores the durable contents, and counts them if they differ. */
 static void put_back(int fd, const unsigned char *old, uint64_t at, size_t length, long *count) {
   unsigned char now[PAGE] = {0};
   if (pread(fd, now, length, at) < 0) {
@@ -87,7 +87,7 @@ static void undo_file(uint32_t number) {
   struct file *file = &unsynced->files[number];
   const char *path = file->inode ? path_of(file->inode) : NULL;
   if (!path) {
-    return; /* it is gone for good */
+    return; /* the file no longer exists */
   }
   int fd = open(path, O_RDWR);
   struct stat is;
@@ -110,7 +110,7 @@ static void undo_file(uint32_t number) {
 #define REACHED(at) (fate == EVERYTHING || (fate == UP_TO_A_POINT && (at) < point) || (fate == ANY && choose(0, 1)))
 
   unsigned char zeros[PAGE] = {0};
-  /* Beyond what the disk has there is nothing to put back but zeros; pages that were kept follow. */
+  /* Past the durable size, restore zeros. The saved pages are restored afterwards. */
   for (uint64_t at = (file->synced_size + PAGE - 1) / PAGE * PAGE; at < size; at += SECTOR) {
     if (!REACHED(at)) {
       put_back(fd, zeros, at, size - at < SECTOR ? size - at : SECTOR, &sectors_undone);
@@ -146,7 +146,7 @@ static void undo_file(uint32_t number) {
   close(fd);
 }
 
-/* Where a name is now, after the later renames of directories above it that stay. */
+/* Resolves a path through the later, surviving renames of its parent directories. */
 static void follow_renames(char *path, struct name **names, uint32_t from, uint32_t count, const char *undone) {
   for (uint32_t i = from; i < count; i++) {
     if (names[i]->change == RENAMED && !undone[i] && below(path, names[i]->path)) {
@@ -256,7 +256,7 @@ int main(int count, char **arguments) {
   snprintf(path, sizeof path, "%s/%s", state, UNSYNCED_FILE);
   snprintf(removed, sizeof removed, "%s/%s", state, REMOVED_DIRECTORY);
   int fd = open(path, O_RDWR);
-  /* After a power cut, and before the next start, there is nothing: the file is made as long as it must be. */
+  /* There is no state between a power cut and the next start, so extend the file to its full size. */
   if (fd < 0 || ftruncate(fd, sizeof *unsynced) != 0) {
     die("cannot open", path);
   }
@@ -271,7 +271,7 @@ int main(int count, char **arguments) {
     undo_file(i);
   }
   undo_names();
-  /* What is there now is what the disk has. */
+  /* The current contents are now the durable state. */
   if (nftw(removed, remove_file, 32, FTW_PHYS) != 0 || ftruncate(fd, 0) != 0) {
     die("cannot clear", state);
   }

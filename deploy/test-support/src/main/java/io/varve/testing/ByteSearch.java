@@ -20,14 +20,14 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /**
- * Looks for markers in all files below a directory, and in the decompressed rows of RocksDB's
- * tables.
+ * Searches for markers in all files under a directory, including the decompressed rows of RocksDB's
+ * SST files.
  */
 public final class ByteSearch {
 
   private ByteSearch() {}
 
-  /** A text that nothing else has, and that no compression shortens. */
+  /** Returns a unique, incompressible string. */
   public static String marker(RandomGenerator random) {
     byte[] bytes = new byte[18];
     random.nextBytes(bytes);
@@ -35,8 +35,8 @@ public final class ByteSearch {
   }
 
   /**
-   * The files that have the end of a marker; keys in a table lack what they share with the one
-   * before.
+   * Returns the files that contain a marker's suffix. Only the suffix is matched because SST keys
+   * are prefix-compressed.
    */
   public static List<String> filesWith(Path directory, String... markers) throws IOException {
     List<String> ends =
@@ -54,7 +54,7 @@ public final class ByteSearch {
                 found.add(directory.relativize(file).toString());
               }
             } catch (NoSuchFileException deleted) {
-              // By a node that runs.
+              // A running node deleted the file.
             }
             return FileVisitResult.CONTINUE;
           }

@@ -3,14 +3,13 @@ package io.varve.testing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The clone in which the tests run. */
+/** The Git checkout in which the tests run. */
 public final class Checkout {
-  /** Its top directory. */
   public static final Path ROOT = findRoot();
 
   private Checkout() {}
 
-  /** A file or directory, by its path from the top. */
+  /** Resolves a path against the repository root. */
   public static Path file(String path) {
     return ROOT.resolve(path);
   }

@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Marks tests whose nodes elect leaders within about a second. They run one at a time: several such
- * clusters on a busy machine make each other miss heartbeats.
+ * Marks tests with election timeouts of about a second. These tests run one at a time, because
+ * concurrent clusters on a busy machine miss heartbeats.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

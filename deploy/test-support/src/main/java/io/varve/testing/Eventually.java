@@ -9,15 +9,15 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** Waits for conditions, with the limits that suit a slow, busy machine. */
+/** Polls for conditions, with timeouts that suit a slow, busy machine. */
 public final class Eventually {
 
-  /** Only a failing test ever waits it out. */
+  /** The default timeout, which only a failing test reaches. */
   public static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private Eventually() {}
 
-  /** Waits until a condition holds whose place in the test says what it is about. */
+  /** Waits for a condition that needs no description. */
   public static void holds(Callable<Boolean> condition) {
     holds("the condition", condition);
   }
@@ -31,20 +31,20 @@ public final class Eventually {
     holds(what, PATIENCE, condition);
   }
 
-  /** The same, with a description that is made only when it fails. */
+  /** Waits for a condition, building its description only on failure. */
   public static void holds(Supplier<String> what, Callable<Boolean> condition) {
     holds("the condition", PATIENCE, condition, what);
   }
 
-  /** The same, within a limit of its own. */
+  /** Waits up to {@code limit} for a condition. */
   public static void holds(String what, Duration limit, Callable<Boolean> condition) {
     holds(what, limit, condition, () -> "");
   }
 
   /**
-   * The same.
+   * Waits up to {@code limit} for a condition.
    *
-   * @param seen tells, when the limit has passed, what was there instead
+   * @param seen describes the actual state on timeout
    */
   public static void holds(
       String what, Duration limit, Callable<Boolean> condition, Supplier<String> seen) {
@@ -67,7 +67,7 @@ public final class Eventually {
     }
   }
 
-  /** Waits until a value is as it should be, and returns it. */
+  /** Waits until a value matches the predicate, and returns it. */
   public static <T> T value(Supplier<T> value, Predicate<T> asItShouldBe) {
     AtomicReference<T> last = new AtomicReference<>();
     holds(
@@ -87,9 +87,9 @@ public final class Eventually {
   }
 
   /**
-   * The same.
+   * Waits until there is a value, and returns it.
    *
-   * @param seen tells, when the limit has passed, what was there instead
+   * @param seen describes the actual state on timeout
    */
   public static <T> T value(
       String what, Duration limit, Supplier<Optional<T>> probe, Supplier<String> seen) {
@@ -106,7 +106,7 @@ public final class Eventually {
   }
 
   /**
-   * Looks again and again for the whole period.
+   * Polls a condition for the whole period.
    *
    * @throws AssertionError as soon as the condition does not hold
    */
@@ -125,8 +125,8 @@ public final class Eventually {
   }
 
   /**
-   * A cheap look is repeated every 5 ms, so that it sees short states. A costly one is repeated
-   * ever more seldom, up to every 200 ms: it asks processes that need the machine themselves.
+   * Returns the poll interval. Cheap checks run every 5 ms, to catch transient states. Expensive
+   * checks back off to 200 ms, to leave CPU for the processes that they query.
    */
   private static Duration pause(int looks, long lookNanos) {
     double most = Math.min(200, 5 * Math.pow(1.1, looks));

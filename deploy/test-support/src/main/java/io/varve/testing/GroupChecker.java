@@ -11,45 +11,44 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Finds where a consumer group has broken a promise. It needs no clock: the numbers of deliveries
- * order them. Thread-safe.
+ * Checks a consumer group's delivery guarantees. Deliveries are ordered by number, so no clock is
+ * needed. Thread-safe.
  */
 public final class GroupChecker {
-  /** An event; its source's name has the log's in it where there are several. */
+  /** Identifies an event. With several logs, {@code source} includes the log's name. */
   public record Item(String source, long version) {}
 
-  /** By number. */
+  /** Keyed by delivery number. */
   private final SortedMap<Long, List<Item>> delivered = new TreeMap<>();
 
   private final Map<Long, Set<Item>> handled = new HashMap<>();
   private final Set<Long> confirmed = new HashSet<>();
 
-  /** A consumer has been given an event in a delivery. */
+  /** Records that a consumer received an event in a delivery. */
   public synchronized void delivered(long number, Item item) {
     delivered.computeIfAbsent(number, any -> new ArrayList<>()).add(item);
   }
 
-  /** It has handled the event, and acknowledges it if it gets so far. */
+  /** Records that a consumer handled an event; it may still fail before acknowledging it. */
   public synchronized void handled(long number, Item item) {
     handled.computeIfAbsent(number, any -> new HashSet<>()).add(item);
   }
 
-  /** A node has confirmed the answer that acknowledges what was handled of a delivery. */
+  /** Records that a node confirmed the acknowledgement of a delivery's handled events. */
   public synchronized void confirmed(long number) {
     confirmed.add(number);
   }
 
-  /** How many times an event was delivered that had been delivered before. */
   public synchronized long redeliveries() {
     List<Item> all = delivered.values().stream().flatMap(List::stream).toList();
     return (long) all.size() - Set.copyOf(all).size();
   }
 
   /**
-   * What is wrong, once the group is idle. Each finding begins with its kind: {@code skipped},
-   * {@code overtook}, {@code came back}, {@code twice} or {@code no reaction}.
+   * Returns the violations; call it once the group is idle. Each begins with its kind: {@code
+   * skipped}, {@code overtook}, {@code came back}, {@code twice} or {@code no reaction}.
    *
-   * @param matching the group's events, in the order of their log
+   * @param matching the group's events, in log order
    * @param reactions the events to which reactions have landed
    */
   public synchronized List<String> findings(List<Item> matching, List<Item> reactions) {

@@ -9,16 +9,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads the pages of the manual. */
+/** Extracts code blocks from the manual's pages. */
 public final class Markdown {
   private Markdown() {}
 
-  /** A page's code in one language, block by block. */
+  /** Returns a page's code blocks in the given language. */
   public static List<String> blocks(Path document, String language) throws IOException {
     return blocks(Files.readString(document), language);
   }
 
-  /** The same of one section, named by its heading of the second level. */
+  /** Returns the code blocks in the given language under one level-2 heading. */
   public static List<String> blocks(Path document, String heading, String language)
       throws IOException {
     return Stream.of(Files.readString(document).split("\n## "))

@@ -18,7 +18,7 @@ public final class NodePackages {
 
   private NodePackages() {}
 
-  /** Copies a directory's files into another one, and installs there what its lock file names. */
+  /** Copies a directory's top-level files, and runs {@code npm ci} in the copy. */
   public static void install(Path from, Path into) throws IOException, InterruptedException {
     try (Stream<Path> files = Files.list(from)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -52,7 +52,7 @@ public final class NodePackages {
     words.addAll(List.of("--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
     String[] command = words.toArray(String[]::new);
     ProgramRun npm = ProgramRun.of(in, LIMIT, command);
-    // Packages come over the network.
+    // Retry, because downloads can fail.
     for (int attempt = 1; attempt < TRIES && npm.exit() != 0; attempt++) {
       npm = ProgramRun.of(in, LIMIT, command);
     }

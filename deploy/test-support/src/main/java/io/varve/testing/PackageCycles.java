@@ -8,14 +8,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 
-/**
- * Forbids cycles between packages. Each module checks its own, so that a cycle fails the build
- * there and not at its end.
- */
+/** Forbids package cycles. Each module checks its own packages, so that the build fails early. */
 public final class PackageCycles {
   /**
-   * Two cycles are part of the client's public API, which cannot move: its builder makes the
-   * implementation, and events and commands are annotated in each other's packages.
+   * Allows only the two cycles fixed by the client's public API: its builder creates the
+   * implementation, and events and commands use annotations from each other's packages.
    */
   public static final ArchRule NONE =
       slices()
@@ -31,12 +28,12 @@ public final class PackageCycles {
 
   private PackageCycles() {}
 
-  /** Fails if a cycle goes through these packages or those within them, tests left out. */
+  /** Fails on a cycle among these packages and their subpackages, ignoring tests. */
   public static void assertNone(String... packages) {
     NONE.check(production(packages));
   }
 
-  /** The classes of these packages, without tests, also those that come as a jar. */
+  /** Imports these packages' classes, excluding tests and test jars. */
   public static JavaClasses production(String... packages) {
     return new ClassFileImporter()
         .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

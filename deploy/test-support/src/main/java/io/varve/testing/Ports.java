@@ -10,12 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ports for servers whose address must be known before they start, or must outlast a restart. All
- * other servers bind port 0. Thread-safe.
+ * Reserves ports for servers whose address must be known before they start, or must survive a
+ * restart. All other servers bind port 0. Thread-safe.
  *
- * <p>A port is reserved by a socket that is bound to it, never listens, and stays open as long as
- * this process lives. The system gives such a port to nobody who asks for any port, a connection to
- * it is refused, and a server that sets {@code SO_REUSEADDR}, as servers do, can listen there.
+ * <p>A reservation is a bound socket that never listens and stays open until this process exits.
+ * The kernel does not assign its port as an ephemeral port and refuses connections to it, but a
+ * server that sets {@code SO_REUSEADDR}, as is usual, can listen on it.
  */
 public final class Ports {
   private static final int ROW_ATTEMPTS = 100;
@@ -67,18 +67,18 @@ public final class Ports {
       } catch (BindException taken) {
         return false;
       }
-      // Only now: set before binding, it would let this socket share another reservation's port.
+      // Set after binding; otherwise this socket could share another reservation's port.
       socket.setReuseAddress(true);
     }
     return true;
   }
 
   /**
-   * Waits until a server can listen at a port of the loopback address again, and returns that
-   * address. A closed server's socket lives on for a moment if its selector has not run yet, or if
-   * another thread is just starting a program, which inherits it.
+   * Waits until a loopback port can be bound again, and returns its address. A closed server's
+   * socket lingers if its selector has not run yet, or if a child process that another thread is
+   * starting has inherited it.
    *
-   * @param port 0 = any
+   * @param port 0 for any port
    */
   public static InetSocketAddress awaitFree(int port) {
     InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

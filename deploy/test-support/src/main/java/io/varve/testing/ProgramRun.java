@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a program has said and how it ended.
+ * The result of running a program.
  *
- * @param exit its exit code; {@link #NOT_FOUND} if there is no such program, −1 if it did not end
- * @param output what it wrote, errors included
+ * @param exit the exit code; {@link #NOT_FOUND} if the program cannot be started, −1 on timeout
+ * @param output standard output and standard error, merged
  */
 public record ProgramRun(int exit, String output) {
 
-  /** As shells have it. */
+  /** The shell's exit code for "command not found". */
   public static final int NOT_FOUND = 127;
 
-  /** Runs a program in a directory, and ends it with all that it started after that time. */
+  /** Runs a program in a directory. Kills it and its descendants after {@code limit}. */
   public static ProgramRun of(Path in, Duration limit, String... command)
       throws IOException, InterruptedException {
     Path output = Files.createTempFile("output", ".txt");

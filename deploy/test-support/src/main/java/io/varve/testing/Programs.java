@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Programs of the system. A test fails if one that it needs is missing, and names it. */
+/** Finds and runs external programs. A missing program fails the test, with its name. */
 public final class Programs {
-  /** For the longest of them, which build an image or a release. */
+  /** Long enough to build an image or a release. */
   private static final Duration LIMIT = Duration.ofMinutes(10);
 
   private Programs() {}
@@ -31,7 +31,7 @@ public final class Programs {
         .orElseThrow(() -> new AssertionError("this test needs the program '" + name + "'"));
   }
 
-  /** Runs one that must succeed, and returns what it printed, errors included. */
+  /** Runs a command that must succeed, and returns its standard output and standard error. */
   public static String run(List<String> command) {
     try {
       ProgramRun run = ProgramRun.of(Path.of("."), LIMIT, command.toArray(String[]::new));

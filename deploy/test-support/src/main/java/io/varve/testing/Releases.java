@@ -9,7 +9,7 @@ import java.util.List;
 public final class Releases {
   private Releases() {}
 
-  /** The directories of their data, each named by the release's commit. */
+  /** Returns the data set directories, each named after its release's commit. */
   public static List<Path> dataSets() {
     return FileTrees.children(Checkout.file("deploy/released")).stream()
         .filter(Files::isDirectory)
@@ -17,7 +17,6 @@ public final class Releases {
         .toList();
   }
 
-  /** Their commits. */
   public static List<String> commits() {
     return dataSets().stream().map(set -> set.getFileName().toString()).toList();
   }

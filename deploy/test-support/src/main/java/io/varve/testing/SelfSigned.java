@@ -19,9 +19,9 @@ public record SelfSigned(Path certificate, Path key) {
   private static final String PASSWORD = "changeit";
 
   /**
-   * Makes both files in a directory.
+   * Creates both files in a directory.
    *
-   * @param hosts what the certificate is valid for, such as {@code IP:127.0.0.1,DNS:localhost}
+   * @param hosts the subject alternative names, such as {@code IP:127.0.0.1,DNS:localhost}
    */
   public static SelfSigned make(Path directory, String name, String hosts)
       throws IOException, InterruptedException, GeneralSecurityException {

@@ -6,9 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Order;
 
-/**
- * Marks a test class that takes long. Started late, it would keep its module waiting at the end.
- */
+/** Schedules a slow test class first, so that it does not delay the end of its module's run. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @Order(0)

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The npm package of {@code client/typescript}, in a copy, so that tests can run side by side. */
+/** Copies the npm package in {@code client/typescript}, so that tests can run in parallel. */
 public final class TypeScriptPackage {
   private static final String HOME = "client/typescript";
   private static final List<String> SOURCES =
@@ -20,7 +20,7 @@ public final class TypeScriptPackage {
   private TypeScriptPackage() {}
 
   /**
-   * Copies the package and what it is made from into an empty directory, and installs its tools.
+   * Copies the package and its build inputs into an empty directory, and installs its dependencies.
    *
    * @return the package's directory
    */
@@ -40,9 +40,9 @@ public final class TypeScriptPackage {
   }
 
   /**
-   * The same, and compiles it.
+   * Copies and compiles the package.
    *
-   * @return the package's directory, in which {@code test/NAME.ts} has become {@code
+   * @return the package's directory, where {@code test/NAME.ts} compiles to {@code
    *     target/test/NAME.js}
    */
   public static Path build(Path into) throws IOException, InterruptedException {

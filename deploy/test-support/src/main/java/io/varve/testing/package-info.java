@@ -1,4 +1,4 @@
-/** What tests of all modules use: waiting, ports, other programs, the pages of the manual. */
+/** Test utilities for all modules: polling, ports, external programs and the manual's pages. */
 @NullMarked
 package io.varve.testing;
 

@@ -50,19 +50,19 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Real nodes in the test's process, over loopback TCP, each with its own directory and with ports
- * that outlast its restarts. They are either {@linkplain #whole whole} or {@linkplain #raftOnly
- * without an API}. A node that halts does not end the process: see {@link #halts}.
+ * Runs real nodes in the test's process, over loopback TCP. Each node keeps its directory and ports
+ * across restarts. Nodes are either {@linkplain #whole complete} or {@linkplain #raftOnly without
+ * the client API}. A node that halts does not exit the process: see {@link #halts}.
  */
 public final class TestCluster implements AutoCloseable {
 
-  /** Small log files, and a leader that keeps its role on a busy machine. */
+  /** Small log segments, and election timeouts long enough for a busy machine. */
   public static final RaftTuning STEADY =
       RaftTuning.defaults()
           .withElectionTimeout(Duration.ofSeconds(3), Duration.ofSeconds(4))
           .withLogSegments(1 << 20, 64 << 10);
 
-  /** The same with elections within a second, for tests that are marked {@link Elections}. */
+  /** Like {@link #STEADY}, with elections within a second. For tests marked {@link Elections}. */
   public static final RaftTuning QUICK =
       STEADY.withElectionTimeout(Duration.ofMillis(600), Duration.ofMillis(1_000));
 
@@ -105,12 +105,12 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Whole nodes, {@code node-1} and so on, with {@link #STEADY} timeouts. None runs yet. */
+  /** Creates stopped, complete nodes ({@code node-1} and so on) with {@link #STEADY} tuning. */
   public static TestCluster whole(Path directory, int nodes) {
     return whole(directory, nodes, UnaryOperator.identity());
   }
 
-  /** The same, with a change to the configuration of each. */
+  /** Creates stopped, complete nodes, and applies {@code change} at each node's start. */
   public static TestCluster whole(Path directory, int nodes, UnaryOperator<NodeConfig> change) {
     return new TestCluster(
         directory,
@@ -135,14 +135,14 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * Nodes that serve their peers and nobody else, {@code n1} and so on, for tests of what lies
-   * below the API. None runs yet.
+   * Creates stopped nodes ({@code n1} and so on) that serve only their peers, for tests of the
+   * layers below the API.
    */
   public static TestCluster raftOnly(Path directory, int nodes, RaftTuning tuning) {
     return raftOnly(directory, nodes, tuning, FoundingSettings.defaults());
   }
 
-  /** The same, with other settings for the log that they found. */
+  /** Creates stopped Raft-only nodes with the given founding settings. */
   public static TestCluster raftOnly(
       Path directory, int nodes, RaftTuning tuning, FoundingSettings founding) {
     return new TestCluster(
@@ -157,47 +157,45 @@ public final class TestCluster implements AutoCloseable {
     return IntStream.rangeClosed(1, count).mapToObj(number -> prefix + number).toList();
   }
 
-  /** A member with that id, at addresses nobody uses. */
+  /** Creates a member with newly reserved addresses. */
   public static MemberConfig newMember(String id) {
     return new MemberConfig(id, Ports.reserveAddress(), Ports.reserveAddress());
   }
 
-  /** The directory that holds one for each node, named by its id. */
+  /** Returns the parent of the data directories, which are named by node id. */
   public Path directory() {
     return directory;
   }
 
-  /** Where clients reach a node. */
+  /** Returns a node's client address. */
   public String address(String id) {
     return config(id).self().clientAddress();
   }
 
-  /** Where clients reach the nodes, running or not. */
+  /** Returns the client addresses of all nodes, running or not. */
   public List<String> targets() {
     return ids().stream().map(this::address).toList();
   }
 
-  /** The same, as {@code --target} takes them. */
+  /** Returns all client addresses in the format of {@code --target}. */
   public String target() {
     return String.join(",", targets());
   }
 
-  /** The admin port of a whole node, as {@code HOST:PORT}. */
+  /** Returns a complete node's admin address as {@code HOST:PORT}. */
   public String adminAddress(String id) {
     return "127.0.0.1:" + slots.get(id).adminPort;
   }
 
-  /** The admin ports of all. */
   public List<String> adminAddresses() {
     return ids().stream().map(this::adminAddress).toList();
   }
 
-  /** Every configured id, running or not. */
+  /** Returns the ids of all nodes, running or not. */
   public List<String> ids() {
     return List.copyOf(slots.keySet());
   }
 
-  /** A node's configuration. */
   public ClusterConfig config(String id) {
     return slots.get(id).config;
   }
@@ -228,7 +226,7 @@ public final class TestCluster implements AutoCloseable {
     slots.get(id).config = change.apply(slots.get(id).config);
   }
 
-  /** Adds a member that every stopped node will know at its next start. */
+  /** Adds a member to every node's configuration, effective at that node's next start. */
   public void addMember(String id) {
     MemberConfig member = newMember(id);
     List<MemberConfig> members = new ArrayList<>(slots.values().iterator().next().config.members());
@@ -247,7 +245,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** Describes a node that is none of the founders and joins by the address of one of them. */
+  /** Adds a stopped node that will join the cluster through the member {@code contact}. */
   public void addJoining(String id, String contact) {
     ClusterConfig known = config(contact);
     slots.put(
@@ -269,7 +267,7 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** Starts a node, unless it runs. */
+  /** Starts a node unless it is already running. */
   public ClusterNode start(String id) {
     Slot slot = slots.get(id);
     if (slot.running.isEmpty()) {
@@ -322,7 +320,7 @@ public final class TestCluster implements AutoCloseable {
         });
   }
 
-  /** Stops a node if it runs; its directory stays. */
+  /** Stops a node if it is running, and keeps its data. */
   public void stop(String id) {
     Slot slot = slots.get(id);
     slot.running.ifPresent(running -> running.stop().run());
@@ -335,7 +333,7 @@ public final class TestCluster implements AutoCloseable {
     FileTrees.delete(config(id).dataDirectory());
   }
 
-  /** A running node. */
+  /** Returns a node, which must be running. */
   public ClusterNode node(String id) {
     return slots
         .get(id)
@@ -344,7 +342,7 @@ public final class TestCluster implements AutoCloseable {
         .orElseThrow(() -> new IllegalStateException(id + " is not running"));
   }
 
-  /** A whole node that runs. */
+  /** Returns a complete node, which must be running. */
   public VarveNode wholeNode(String id) {
     return slots.get(id).running.flatMap(Running::whole).orElseThrow();
   }
@@ -354,7 +352,7 @@ public final class TestCluster implements AutoCloseable {
     return ids().stream().filter(id -> slots.get(id).running.isPresent()).toList();
   }
 
-  /** Waits until one node leads, and answers its id. */
+  /** Waits for a leader, and returns its id. */
   public String awaitLeader() {
     Eventually.holds(
         () -> "a leader among " + running() + "; halts: " + halts,
@@ -375,7 +373,7 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** The ids of the running nodes but one. */
+  /** Returns the ids of the other running nodes. */
   public List<String> othersThan(String id) {
     return running().stream().filter(other -> !other.equals(id)).toList();
   }
@@ -387,17 +385,17 @@ public final class TestCluster implements AutoCloseable {
         () -> node(id).reader().head() >= head);
   }
 
-  /** What nodes were halted for; empty in a test in which all went well. */
+  /** Returns the reason for each halt so far. */
   public List<String> halts() {
     return halts;
   }
 
-  /** Appends one event through whoever leads, again and again until it is known to have landed. */
+  /** Appends one event through the current leader, retrying until it is known to have landed. */
   public Outcome.Appended append(String source, int bytes) {
     return land(named().addEvents(event(source, bytes)).build());
   }
 
-  /** Hands one event to a leader, once, and waits for nothing. */
+  /** Submits one event to a leader, without waiting or retrying. */
   public CompletableFuture<List<Outcome>> submit(String leader, String source) {
     return node(leader).replicate(command(named().addEvents(event(source, 1)).build()));
   }
@@ -423,13 +421,13 @@ public final class TestCluster implements AutoCloseable {
           throw new AssertionError("not appended: " + outcome);
         }
       } catch (ExecutionException | TimeoutException | InterruptedException e) {
-        // Its fate is not known, or there is no leader: the append id makes trying again safe.
+        // The outcome is unknown, or there is no leader. The append id makes a retry safe.
       }
     }
     return landed.get();
   }
 
-  /** Appends events of a size through the leader until so many bytes were appended. */
+  /** Appends {@code bytes} in events of {@code eventBytes}, and returns the last position. */
   public long appendBytes(long bytes, int eventBytes) {
     long head = 0;
     Queue<InFlight> inFlight = new ArrayDeque<>();
@@ -462,7 +460,7 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** The highest head any running node shows. */
+  /** Returns the highest head among the running nodes. */
   public long maxHead() {
     return running().stream().mapToLong(id -> node(id).reader().head()).max().orElse(0);
   }
@@ -476,7 +474,7 @@ public final class TestCluster implements AutoCloseable {
         .build();
   }
 
-  /** A command of some appends, as the pipeline would make it. */
+  /** Batches appends into a command, as the pipeline does. */
   public static Command command(Append... appends) {
     return Command.newBuilder()
         .setFormat(1)
@@ -488,7 +486,6 @@ public final class TestCluster implements AutoCloseable {
         .build();
   }
 
-  /** Random bytes. */
   public static ByteString randomBytes(int count) {
     byte[] bytes = new byte[count];
     ThreadLocalRandom.current().nextBytes(bytes);
@@ -500,7 +497,7 @@ public final class TestCluster implements AutoCloseable {
     stop();
   }
 
-  /** Stops all nodes, at once because each takes about a second. */
+  /** Stops all nodes, in parallel because each takes about a second. */
   public void stop() {
     CompletableFuture.allOf(
             ids().stream()

@@ -10,24 +10,21 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a node tells on its admin port. */
+/** An HTTP client for a node's admin port. */
 public final class AdminPort {
   private AdminPort() {}
 
-  /** Whether the node says that it is ready: it knows a leader and has caught up. */
+  /** Returns whether the node reports ready: it knows a leader and has caught up. */
   public static boolean ready(NodeProcess node, Duration limit) {
     return get(node, "/ready", limit).filter(Answer::ok).isPresent();
   }
 
-  /** Why the node says that it is not ready; empty when it is, or does not answer. */
+  /** Returns why the node is not ready; empty if it is ready or does not respond. */
   public static Optional<String> notReady(NodeProcess node, Duration limit) {
     return get(node, "/ready", limit).filter(answer -> !answer.ok()).map(Answer::text);
   }
 
-  /**
-   * Its metrics, each sample by its name with labels; empty when it does not answer within the
-   * limit.
-   */
+  /** Returns the node's samples by metric name with labels; empty if it does not respond. */
   public static Optional<Map<String, Double>> metrics(NodeProcess node, Duration limit) {
     return get(node, "/metrics", limit).filter(Answer::ok).map(answer -> samples(answer.text()));
   }
@@ -43,7 +40,7 @@ public final class AdminPort {
               try {
                 samples.put(line.substring(0, end), Double.parseDouble(line.substring(end + 1)));
               } catch (NumberFormatException e) {
-                // +Inf, as Prometheus writes it: of no use here.
+                // Skip Prometheus's +Inf, which no test needs.
               }
             });
     return samples;

@@ -5,16 +5,16 @@ import io.varve.proto.v1.Conflict;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 
-/** What one sending of an append came to, as the sender sees it. */
+/** The outcome of one append attempt, as the client sees it. */
 public sealed interface Attempt {
 
-  /** It was answered: it landed, now or earlier. */
+  /** The append landed, in this attempt or an earlier one. */
   record Landed(Appended appended) implements Attempt {}
 
-  /** It was answered: a condition did not hold. */
+  /** A condition did not hold. */
   record Conflicted(Conflict conflict) implements Attempt {}
 
-  /** It was answered: this sending appended nothing and never will. */
+  /** The node rejected this attempt, which will never append anything. */
   record NotAppended(Error error) implements Attempt {
     public NotAppended(ErrorCode code, String message) {
       this(Error.newBuilder().setCode(code).setMessage(message).build());
@@ -27,6 +27,6 @@ public sealed interface Attempt {
     }
   }
 
-  /** It was not answered, or the answer was that nobody knows. */
+  /** There was no response, or the node reported an unknown outcome. */
   record Unknown(String why) implements Attempt {}
 }

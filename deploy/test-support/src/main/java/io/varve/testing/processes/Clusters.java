@@ -9,9 +9,9 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Hands a test its clusters and ends them after it. When the test failed, it prints what the nodes
- * say of themselves and the tails of their logs, and keeps their directories under {@code
- * target/faults}; otherwise they are deleted, unless {@code varve.faults.keep} is set.
+ * A JUnit extension that creates clusters and closes them after each test. On failure it prints
+ * each node's status and log tail, and keeps the directories under {@code target/faults}. Otherwise
+ * it deletes them, unless {@code varve.faults.keep} is set.
  */
 public final class Clusters implements BeforeEachCallback, AfterEachCallback {
   private static final int TAIL_LINES = 60;

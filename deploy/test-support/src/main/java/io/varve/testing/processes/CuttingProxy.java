@@ -15,9 +15,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A loopback TCP proxy before a node's client port that can lose replies: it goes on forwarding
- * requests, throws away what the node answers, and then cuts the connections. It knows bytes only,
- * so what the client sees is what a broken network shows it.
+ * A loopback TCP proxy that injects faults in front of a node's port. For example, it can forward
+ * requests, discard the replies and then reset the connections. It works on raw bytes, so clients
+ * see what they would on a broken network.
  *
  * <p>Thread-safe.
  */
@@ -48,9 +48,9 @@ public final class CuttingProxy implements AutoCloseable {
   private volatile boolean closed;
 
   /**
-   * Listens at once.
+   * Starts listening.
    *
-   * @param port the loopback port to listen at; 0 = any
+   * @param port the loopback port to listen on; 0 for any
    * @param targetPort the loopback port to forward to
    */
   public CuttingProxy(int port, int targetPort) {
@@ -79,47 +79,47 @@ public final class CuttingProxy implements AutoCloseable {
     return cutConnections.get();
   }
 
-  /** Bytes of requests handed to the node so far. */
+  /** Request bytes forwarded to the node so far. */
   public long requestBytes() {
     return requestBytes.get();
   }
 
-  /** Bytes of replies handed to the client so far. */
+  /** Reply bytes forwarded to clients so far. */
   public long replyBytes() {
     return replyBytes.get();
   }
 
-  /** Bytes of replies that the node sent and the client never saw. */
+  /** Reply bytes discarded so far. */
   public long swallowedBytes() {
     return swallowedBytes.get();
   }
 
-  /** From now on replies are thrown away; requests still reach the node. Ends with a cut. */
+  /** Starts discarding replies but forwards requests. Affected connections end with a reset. */
   public void swallowReplies() {
     enter(Mode.SWALLOW_REPLIES);
   }
 
-  /** From now on nothing moves in either direction, and nothing is closed. */
+  /** Stops forwarding in both directions, without closing connections. */
   public void stall() {
     enter(Mode.STALL);
   }
 
-  /** From now on new connections are closed as soon as they are accepted. */
+  /** Starts resetting new connections as soon as they are accepted. */
   public void refuse() {
     enter(Mode.REFUSE);
   }
 
-  /** Cuts every connection with a reset. New ones are accepted, in whatever mode is on. */
+  /** Resets every open connection. New connections follow the current mode. */
   public void cut() {
     links.forEach(Link::cut);
   }
 
-  /** Lets that many more request bytes reach the node and cuts every connection instead of more. */
+  /** Forwards {@code bytes} more request bytes, and resets every connection at the next one. */
   public void cutAfterRequestBytes(long bytes) {
     orderCut(bytes);
   }
 
-  /** Forwards again. Connections that have lost replies cannot go on: they are cut first. */
+  /** Resumes forwarding, after resetting the connections that have lost replies. */
   public void forward() {
     links.stream().filter(link -> link.lostReplies).forEach(Link::cut);
     orderCut(NO_CUT_ORDERED);
@@ -153,7 +153,7 @@ public final class CuttingProxy implements AutoCloseable {
     }
   }
 
-  /** Waits while the proxy stalls; answers the mode that then holds. */
+  /** Blocks while the proxy is stalled, then returns the current mode. */
   private Mode gate(Link link) throws InterruptedException {
     if (mode == Mode.STALL) {
       lock.lock();
@@ -168,7 +168,7 @@ public final class CuttingProxy implements AutoCloseable {
     return mode;
   }
 
-  /** How many of these request bytes may still pass before the cut that was ordered. */
+  /** Returns how many of {@code count} request bytes may pass before the scheduled reset. */
   private int grant(int count) {
     lock.lock();
     try {
@@ -194,7 +194,7 @@ public final class CuttingProxy implements AutoCloseable {
         }
         open(client);
       } catch (IOException e) {
-        // Closed, or one connection failed: the loop's condition tells which.
+        // Either one connection failed, or the proxy was closed and the loop ends.
       }
     }
   }
@@ -205,7 +205,7 @@ public final class CuttingProxy implements AutoCloseable {
       server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), targetPort), 1_000);
     } catch (IOException e) {
       closeQuietly(server);
-      reset(client); // What a client of a dead node sees.
+      reset(client); // Behave like a dead node.
       return;
     }
     client.setTcpNoDelay(true);
@@ -228,9 +228,9 @@ public final class CuttingProxy implements AutoCloseable {
 
   private static void reset(Socket socket) {
     try {
-      socket.setSoLinger(true, 0); // A reset, not an orderly end.
+      socket.setSoLinger(true, 0); // Send RST instead of FIN.
     } catch (IOException e) {
-      // It is closed already.
+      // The socket is already closed.
     }
     closeQuietly(socket);
   }
@@ -243,7 +243,7 @@ public final class CuttingProxy implements AutoCloseable {
     }
   }
 
-  /** One client's connection and the one to the node that belongs to it. */
+  /** A client connection and its upstream connection to the node. */
   private final class Link {
     private final Socket client;
     private final Socket server;
@@ -271,7 +271,7 @@ public final class CuttingProxy implements AutoCloseable {
           }
         }
       } catch (IOException e) {
-        // One side is gone: so is the other, below.
+        // One side disconnected; the finally block closes the other.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } finally {
@@ -295,7 +295,7 @@ public final class CuttingProxy implements AutoCloseable {
           }
         }
       } catch (IOException e) {
-        // One side is gone: so is the other, below.
+        // One side disconnected; the finally block closes the other.
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } finally {

@@ -21,18 +21,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk below one process's data directory: it can be cut from power, fail and be slow. A small
- * library does it, which the process is started with ({@code src/main/native/faulty-disk.c} says
- * what counts as synced); it is compiled here when first needed. Not thread-safe.
+ * Injects power cuts, I/O errors and delays into one process's data directory. The process preloads
+ * a small library, which is compiled on first use; {@code src/main/native/faulty-disk.c} defines
+ * what counts as synced. Not thread-safe.
  */
 public final class FaultyDisk {
-  /** What can fail, by the numbers of {@code faulty-disk.h}. */
+  /** The operations that can fail, with their bits in {@code faulty-disk.h}. */
   public enum Operation {
-    /** Writing bytes, and taking room for them. */
+    /** Writes and space allocation. */
     WRITE(1),
-    /** {@code fsync} and {@code fdatasync}. What was to be synced is lost when it fails. */
+    /** {@code fsync} and {@code fdatasync}. A failure loses the unsynced data. */
     SYNC(2),
-    /** New names: created files and directories, links, renames. */
+    /** New directory entries: created files and directories, links and renames. */
     CREATE(4);
 
     private final int bit;
@@ -42,15 +42,15 @@ public final class FaultyDisk {
     }
   }
 
-  /** What a power cut may take of names (new, renamed, removed) and truncations. */
+  /** Which metadata changes (create, rename, remove, truncate) a power cut may lose. */
   public enum Metadata {
-    /** Whatever was not synced itself, as POSIX allows and btrfs does. */
+    /** Any change that was not itself synced, as POSIX allows and btrfs does. */
     ANY_ORDER,
-    /** Only the newest, as every sync brings along all that was before: ext4 and XFS. */
+    /** Only the latest changes, because a sync persists all earlier ones, as on ext4 and XFS. */
     IN_ORDER
   }
 
-  /** Error numbers of Linux. */
+  /** Linux errno values. */
   public static final int EIO = 5;
 
   public static final int ENOSPC = 28;
@@ -69,10 +69,10 @@ public final class FaultyDisk {
   private record Tools(Path library, Path powerCut) {}
 
   /**
-   * Prepares a disk, which needs gcc.
+   * Prepares a disk. Requires gcc.
    *
-   * @param data the directory whose files are followed; absolute
-   * @param state a directory of its own, outside of the former and on the same file system
+   * @param data the absolute path of the directory to track
+   * @param state a dedicated directory outside {@code data}, on the same file system
    */
   FaultyDisk(Path data, Path state, Metadata metadata) {
     this.data = data;
@@ -86,7 +86,7 @@ public final class FaultyDisk {
     }
   }
 
-  /** What the process must be started with. */
+  /** Returns the environment variables that the process must start with. */
   public Map<String, String> environment() {
     Map<String, String> environment = new HashMap<>();
     environment.put("LD_PRELOAD", tools.library().toString());
@@ -98,7 +98,7 @@ public final class FaultyDisk {
     return environment;
   }
 
-  /** An error, or a delay, that is switched on. */
+  /** An injected error or delay. */
   public final class Fault {
     private final int at;
 
@@ -106,29 +106,29 @@ public final class FaultyDisk {
       this.at = at;
     }
 
-    /** How often it has struck so far. */
+    /** Returns how many operations this fault has affected. */
     public long count() {
       return rulesFile(file -> read(file, at + APPLIED_AT, Long.BYTES).getLong());
     }
 
-    /** Switches it off. */
+    /** Disables this fault. */
     public void end() {
       rulesFile(file -> write(file, at, ints(0)));
     }
   }
 
   /**
-   * Lets operations fail from now on, in a running process too.
+   * Makes operations fail from now on, even in a running process.
    *
-   * @param error what they fail with
-   * @param path a part of the paths of the files that are concerned; empty = all
-   * @param times how often; negative = until it is ended
+   * @param error the errno to fail with
+   * @param path a substring of the affected paths; empty for all files
+   * @param times the number of failures; negative for no limit
    */
   public Fault fail(int error, String path, int times, Operation... operations) {
     return add(error, 0, path, times, operations);
   }
 
-  /** Lets operations take that much longer from now on, until it is ended. */
+  /** Delays operations by {@code millis} until the fault is ended. */
   public Fault delay(int millis, String path, Operation... operations) {
     return add(0, millis, path, -1, operations);
   }
@@ -145,19 +145,19 @@ public final class FaultyDisk {
           write(file, at, ByteBuffer.allocate(RULE_BYTES));
           write(file, at + PATH_AT, ByteBuffer.wrap(path.getBytes(StandardCharsets.UTF_8)));
           write(file, at, rule);
-          return write(file, at, ints(bits)); // Last, as it switches the rest on.
+          return write(file, at, ints(bits)); // Written last, because it enables the rule.
         });
     return new Fault(at);
   }
 
   /**
-   * What a power cut undid.
+   * The changes that a power cut rolled back.
    *
-   * @param sectorsUndone sectors of 512 bytes that had not reached the disk
-   * @param sectorsLost sectors that a failed sync had lost
-   * @param sizesUndone files that have another length than the process left them with
-   * @param namesUndone new, renamed and removed files and directories that are as they were
-   * @param namesLeft such changes that were not synced either, and had reached the disk
+   * @param sectorsUndone 512-byte sectors that had not reached the disk
+   * @param sectorsLost sectors lost by a failed sync
+   * @param sizesUndone files whose length was rolled back
+   * @param namesUndone creations, renames and removals that were rolled back
+   * @param namesLeft unsynced creations, renames and removals that survived
    */
   public record Undone(
       long sectorsUndone, long sectorsLost, long sizesUndone, long namesUndone, long namesLeft) {
@@ -177,12 +177,12 @@ public final class FaultyDisk {
     }
   }
 
-  /** Takes from a killed process's files a random part of what was not synced. */
+  /** Rolls back a random subset of a killed process's unsynced changes. */
   public Undone cutPower(long seed) {
     return cutPower(Long.toUnsignedString(seed));
   }
 
-  /** Takes from a killed process's files all that was not synced. */
+  /** Rolls back all of a killed process's unsynced changes. */
   public Undone cutPowerAtItsWorst() {
     return cutPower("all");
   }
@@ -223,7 +223,7 @@ public final class FaultyDisk {
 
   private static ByteBuffer read(FileChannel file, int at, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.nativeOrder());
-    file.read(bytes, at); // Beyond the end there are zeros.
+    file.read(bytes, at); // Bytes past the end of the file stay zero.
     return bytes.clear();
   }
 
@@ -251,7 +251,7 @@ public final class FaultyDisk {
         throws IOException {
       List<String> command = new ArrayList<>(List.of("gcc", "-O2", "-Wall", "-Wextra", "-Werror"));
       command.addAll(List.of(options));
-      // Tests in another process may be using what they have compiled: it is replaced, not changed.
+      // Replace the file atomically, because another test process may be using it.
       Path compiled = TARGET.resolve(result + "." + ProcessHandle.current().pid());
       command.addAll(List.of("-o", compiled.toString(), SOURCES.resolve(source).toString()));
       Programs.run(command);

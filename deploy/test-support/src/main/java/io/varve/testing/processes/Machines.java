@@ -19,26 +19,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Machines of their own on a network of their own, as far as processes can tell: network namespaces
- * behind a switch, which this process reaches too. One can vanish as if its power were cut: packets
- * to it go nowhere, and no connection is closed. It can return under another address; {@link
- * #hostsFile} then says so. Each direction between two machines can be cut by itself. Needs root
- * and Linux. Not thread-safe.
+ * Simulates machines with network namespaces on a bridge, which this process can reach too. A
+ * machine can vanish as in a power cut: its packets are dropped and no connection is closed. It can
+ * return with another address, which {@link #hostsFile} then lists. Each direction between two
+ * machines can be cut separately. Requires root and Linux. Not thread-safe.
  */
 public final class Machines implements AutoCloseable {
 
-  /** For tests that use machines: their names and addresses are the same throughout a process. */
+  /** The JUnit resource lock for machines: all instances in a process share names and addresses. */
   public static final String LOCK = "machines";
 
-  /** Of a range that is set aside for tests of networks (RFC 2544). */
+  /** Part of the range reserved for network tests (RFC 2544). */
   private static final String NETWORK = "198.18.";
 
   private static final int THIS_PROCESS = 254;
 
-  /** A hardware address that no machine has. */
+  /** A MAC address that no machine has. */
   private static final String NOBODY = "02:00:00:00:00:01";
 
-  /** Where no machine listens: a datagram to this port is counted and does nothing else. */
+  /** A port with no listener; the kernel only counts datagrams sent to it. */
   private static final int UNUSED_PORT = 9;
 
   private static final Duration ARRIVAL_LIMIT = Duration.ofMillis(200);
@@ -53,9 +52,9 @@ public final class Machines implements AutoCloseable {
   private final Map<Integer, Integer> addresses = new TreeMap<>();
 
   /**
-   * Connects so many machines, numbered from 1.
+   * Creates {@code count} connected machines, numbered from 1.
    *
-   * @param hostsFile where their names, {@code machine-1} and so on, are written
+   * @param hostsFile the file to write their host names to ({@code machine-1} and so on)
    */
   public Machines(int count, Path hostsFile) {
     this.hostsFile = hostsFile;
@@ -80,7 +79,7 @@ public final class Machines implements AutoCloseable {
     }
   }
 
-  /** Puts one end of a cable into the switch, the other end, named after this, elsewhere. */
+  /** Creates a veth pair, with one end on the bridge and the other in {@code where}. */
   private void plug(String port, List<String> where) {
     List<String> add = new ArrayList<>(List.of("link", "add", port, "netns", network));
     add.addAll(List.of("type", "veth", "peer", "name", name));
@@ -93,42 +92,39 @@ public final class Machines implements AutoCloseable {
     return name + "-" + machine;
   }
 
-  /** The file in which the machines' names stand, for {@code -Djdk.net.hosts.file}. */
+  /** Returns the hosts file for {@code -Djdk.net.hosts.file}. */
   public Path hostsFile() {
     return hostsFile;
   }
 
-  /** The machine's name, which stays when its address changes. */
+  /** Returns a machine's host name, which survives address changes. */
   public static String host(int machine) {
     return "machine-" + machine;
   }
 
-  /** Where the machine is now. */
+  /** Returns a machine's current IP address. */
   public String address(int machine) {
     return subnet + addresses.get(machine);
   }
 
-  /** A command that runs there. */
+  /** Wraps a command so that it runs on a machine. */
   public List<String> on(int machine, List<String> command) {
     List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", namespace(machine)));
     all.addAll(command);
     return all;
   }
 
-  /** From now on nothing reaches the machine, and nothing it says is heard. */
+  /** Starts dropping all packets to and from a machine. */
   public void vanish(int machine) {
     ip("-n", network, "link", "set", "m" + machine, "down");
   }
 
-  /** The machine is there again. */
+  /** Reconnects a vanished machine. */
   public void appear(int machine) {
     ip("-n", network, "link", "set", "m" + machine, "up");
   }
 
-  /**
-   * Gives the machine an address that no other had; its name leads there from now on. Mends what
-   * was cut.
-   */
+  /** Moves a machine and its host name to a previously unused address, and heals all cuts. */
   public void moveTo(int machine, int number) {
     Integer before = addresses.put(machine, number);
     if (before != null) {
@@ -141,17 +137,17 @@ public final class Machines implements AutoCloseable {
   }
 
   /**
-   * From now on nothing that one machine sends to the other arrives, and the sender is not told.
-   * The way back is as it was, and this process reaches both.
+   * Silently drops all packets from one machine to another. The reverse direction is unaffected,
+   * and this process still reaches both.
    */
   public void cut(int from, int to) {
     neighbour(List.of("-n", namespace(from)), address(to), NOBODY);
   }
 
-  /** Opens every way between machines that was cut. */
+  /** Heals all cuts between machines. */
   public void mend() {
-    // Without permanent entries a vanished neighbour on the same wire is soon "unreachable". Behind
-    // a router, as machines mostly are, nobody says so.
+    // Without permanent ARP entries, a vanished neighbour is soon reported "unreachable". Real
+    // machines are usually behind a router, and get no such error.
     for (int to : addresses.keySet()) {
       String hardware = hardwareAddress(to);
       for (int from : addresses.keySet()) {
@@ -163,8 +159,8 @@ public final class Machines implements AutoCloseable {
   }
 
   /**
-   * Whether a packet that one machine sends now arrives at the other; takes no answer. The
-   * receiving kernel counts datagrams for ports where nobody listens, and nothing else sends any.
+   * Returns whether a packet from one machine reaches another, without needing a reply. It reads
+   * the receiver's count of datagrams to closed ports, which nothing else sends.
    */
   public boolean reaches(int from, int to) {
     long before = unclaimedDatagrams(to);
@@ -182,7 +178,7 @@ public final class Machines implements AutoCloseable {
 
   private long unclaimedDatagrams(int machine) {
     String counters = Programs.run(on(machine, List.of("cat", "/proc/net/snmp")));
-    // A line of names, InDatagrams and NoPorts the first, and a line of numbers.
+    // A header line starting with InDatagrams and NoPorts, then a line of values.
     Matcher udp = UDP_COUNTERS.matcher(counters);
     if (!udp.find()) {
       throw new AssertionError("no counters of datagrams in " + counters);
@@ -217,11 +213,11 @@ public final class Machines implements AutoCloseable {
     }
   }
 
-  /** Takes the network apart. What runs on the machines must have ended. */
+  /** Deletes the network. All processes on the machines must have exited. */
   @Override
   public void close() {
     addresses.keySet().forEach(machine -> say("netns", "del", namespace(machine)));
-    // The cable's end in this process's network goes with the switch.
+    // Deleting the bridge's namespace also removes this process's veth end.
     Said unused = say("netns", "del", network);
   }
 

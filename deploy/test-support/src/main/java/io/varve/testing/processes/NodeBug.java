@@ -22,13 +22,13 @@ import net.bytebuddy.implementation.FixedValue;
 import net.bytebuddy.pool.TypePool;
 
 /**
- * A bug that a node can be started with, to show that a test would convict it. The class that has
- * it is altered before the node loads it.
+ * A bug to seed into a node, to show that a test detects it. The affected classes are rewritten
+ * before the node loads them.
  */
 public enum NodeBug {
   /**
-   * A follower confirms an entry that is sent again while the first copy is still being written.
-   * Ratis's composing of appends and the order that Varve keeps each prevent it: both are off.
+   * A follower acknowledges a resent entry while it is still writing the first copy. Disables both
+   * safeguards: Ratis's composing of appends, and Varve's own append ordering.
    */
   CONFIRMS_WHAT_IS_SENT_AGAIN {
     @Override
@@ -46,8 +46,8 @@ public enum NodeBug {
   },
 
   /**
-   * After a failed sync the log file is synced once more and taken for durable, and nobody knows
-   * how far it had been.
+   * After a failed sync, the node syncs the log file again and treats it as durable. It also
+   * forgets the last synced index.
    */
   TRUSTS_A_SECOND_SYNC {
     @Override
@@ -70,7 +70,7 @@ public enum NodeBug {
     }
   },
 
-  /** A leader takes itself for confirmed, so that one that was replaced answers reads. */
+  /** A leader skips the quorum check, so a deposed leader serves reads. */
   LEADS_WITHOUT_ASKING {
     @Override
     void install() throws ReflectiveOperationException {
@@ -81,7 +81,7 @@ public enum NodeBug {
     }
   },
 
-  /** No bug: it knows no higher format level than the first release, and so does as that one. */
+  /** Not a bug: the node supports only format level 1, like the first release. */
   KNOWS_ONLY_THE_FIRST_FORMAT {
     @Override
     void install() throws ReflectiveOperationException {
@@ -93,8 +93,8 @@ public enum NodeBug {
   },
 
   /**
-   * Events keep the times that they bring along though that is not activated, and the command that
-   * has them says that every release knows it.
+   * Events keep their client-supplied times before that format level is activated, and their
+   * command claims format level 1.
    */
   TAKES_TIMES_WITHOUT_ACTIVATION {
     @Override
@@ -114,12 +114,12 @@ public enum NodeBug {
 
   abstract void install() throws ReflectiveOperationException;
 
-  /** What a node's JVM is started with to have the bug. */
+  /** Returns the JVM flag that enables this bug. */
   String jvmArg() {
     return "-D" + PROPERTY + "=" + name();
   }
 
-  /** Gives this process the bug that its arguments ask for; before anything of a node is loaded. */
+  /** Installs the bug named by the JVM flag, if any. Must run before node classes are loaded. */
   static void installWhatIsAskedFor() throws ReflectiveOperationException {
     String name = System.getProperty(PROPERTY);
     if (name != null) {
@@ -129,9 +129,9 @@ public enum NodeBug {
   }
 
   /**
-   * Loads a class with an alteration.
+   * Rewrites and loads a class.
    *
-   * @param neighbour another class of its package, through which Java gives access to it
+   * @param neighbour another class in the same package, used to get access to that package
    */
   private static void alter(
       String name, String neighbour, UnaryOperator<DynamicType.Builder<?>> alteration)
@@ -148,8 +148,8 @@ public enum NodeBug {
   }
 
   /**
-   * In place of {@link Files#move}: the copy goes, and what is there is cut to its length and
-   * synced once more.
+   * Replaces {@link Files#move}: deletes the copy, truncates the target to the copy's length, and
+   * syncs it again.
    */
   public static Path syncAgain(Path copy, Path target, CopyOption... options) throws IOException {
     if (!Files.exists(target)) {

@@ -47,8 +47,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One connection to one node, and nothing clever: no retry, no leader, no id of its own. What a
- * fault does to a call is seen as it is. Thread-safe.
+ * A raw connection to one node, without retries, leader routing or generated append ids, so that
+ * tests see the direct effect of a fault. Thread-safe.
  */
 public final class NodeConnection implements AppendTarget, AutoCloseable {
   private static final int MAX_MESSAGE_BYTES = 16 * 1024 * 1024;
@@ -56,7 +56,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
   private final int port;
   private final ManagedChannel channel;
 
-  /** To a node on this machine. */
+  /** Connects to a node on the loopback address. */
   public NodeConnection(int port) {
     this("127.0.0.1", port);
   }
@@ -66,7 +66,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     this.channel =
         NettyChannelBuilder.forAddress(host, port)
             .usePlaintext()
-            .disableRetry() // gRPC's own transparent retries would blur which sending was answered
+            .disableRetry() // Transparent retries would hide which attempt was answered.
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
   }
@@ -84,12 +84,12 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     }
   }
 
-  /** An append that is on its way. */
+  /** An append in flight. */
   public interface Sent {
-    /** Waits for what becomes of it. */
+    /** Waits for the outcome. */
     Attempt outcome();
 
-    /** Whether it is known what became of this sending. */
+    /** Returns whether this attempt has completed. */
     boolean done();
   }
 
@@ -137,7 +137,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     return call.sent;
   }
 
-  /** Gives each answer on a stream to the append it belongs to: the next one. */
+  /** Matches a stream's responses to its appends, in order. */
   private static final class AppendStreamCall implements StreamObserver<AppendStreamResponse> {
     private final List<Sent> sent = new ArrayList<>();
     private final Queue<CompletableFuture<Attempt>> waiting = new ConcurrentLinkedQueue<>();
@@ -193,22 +193,22 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     }
   }
 
-  /** The truth about an append, asked by its id. Throws what gRPC throws. */
+  /** Looks up an append's outcome by id. Propagates gRPC errors. */
   public GetAppendResponse getAppend(AppendId id, Duration limit) {
     return blocking(limit).getAppend(GetAppendRequest.newBuilder().setAppendId(id).build());
   }
 
-  /** A source's version, linearizable. Throws what gRPC throws. */
+  /** Reads a source's version linearizably. Propagates gRPC errors. */
   public GetSourceResponse source(String source, Duration limit) {
     return blocking(limit).getSource(GetSourceRequest.newBuilder().setSource(source).build());
   }
 
-  /** The head, linearizable. Throws what gRPC throws. */
+  /** Reads the head linearizably. Propagates gRPC errors. */
   public long head(Duration limit) {
     return blocking(limit).getHead(GetHeadRequest.getDefaultInstance()).getHead();
   }
 
-  /** The head, or empty when the node cannot tell it now. */
+  /** Returns the head, or empty if the call fails. */
   public Optional<Long> tryHead(Duration limit) {
     try {
       return Optional.of(head(limit));
@@ -217,12 +217,12 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     }
   }
 
-  /** The whole log, linearizable. Throws what gRPC throws. */
+  /** Reads the whole log linearizably. Propagates gRPC errors. */
   public List<RecordedEvent> log(Duration limit) {
     return read(ReadRequest.getDefaultInstance(), limit);
   }
 
-  /** What a read answers, all of it. Throws what gRPC throws. */
+  /** Collects all events of a read. Propagates gRPC errors. */
   public List<RecordedEvent> read(ReadRequest request, Duration limit) {
     List<RecordedEvent> events = new ArrayList<>();
     Iterator<ReadResponse> responses = blocking(limit).read(request);
@@ -232,13 +232,13 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     return events;
   }
 
-  /** Follows the log from its head on, for as long as the connection is open. */
+  /** Subscribes to the events after the current head, until the connection closes. */
   public Iterator<SubscribeResponse> subscribe() {
     return LogServiceGrpc.newBlockingStub(channel)
         .subscribe(SubscribeRequest.newBuilder().setAfterHead(true).build());
   }
 
-  /** How the node sees its cluster, or empty when it does not answer. */
+  /** Returns the node's view of the cluster, or empty if the call fails. */
   Optional<DescribeResponse> describe(Duration limit) {
     try {
       return Optional.of(
@@ -251,7 +251,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     }
   }
 
-  /** Whether the node's health service says that it serves. */
+  /** Returns whether the node's health service reports {@code SERVING}. */
   boolean serving(Duration limit) {
     try {
       return HealthGrpc.newBlockingStub(channel)
@@ -265,7 +265,7 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
     }
   }
 
-  /** Forgets the growing pause between attempts to connect: the node may be back already. */
+  /** Resets the reconnect backoff, because the node may already be back. */
   public void reconnectSoon() {
     channel.resetConnectBackoff();
   }
@@ -289,8 +289,8 @@ public final class NodeConnection implements AppendTarget, AutoCloseable {
   }
 
   /**
-   * Sorts failures: only what the node itself calls certain counts as certain. Every failure of the
-   * connection, and the caller's own deadline, leave the outcome unknown.
+   * Classifies a failure. It is definite only if the node says so; connection errors and the
+   * caller's deadline leave the outcome unknown.
    */
   private Attempt failure(Throwable failure) {
     reconnectSoon();

@@ -3,8 +3,8 @@ package io.varve.testing.processes;
 import java.io.IOException;
 
 /**
- * Starts a node exactly as {@code varve node} does, but tied to the test's life: when the test's
- * process is gone, however it went, the pipe to this one's standard input closes and it dies too.
+ * Runs a {@code varve} command that cannot outlive the test. However the test's process ends, this
+ * process's standard input closes, and it halts.
  */
 final class NodeMain {
   private static final int TEST_IS_GONE = 3;
@@ -17,10 +17,10 @@ final class NodeMain {
             () -> {
               try {
                 while (System.in.read() >= 0) {
-                  // Nobody writes here; only the end matters.
+                  // Nothing is written; wait for EOF.
                 }
               } catch (IOException e) {
-                // A broken pipe says the same as its end.
+                // Treat a broken pipe as EOF.
               }
               Runtime.getRuntime().halt(TEST_IS_GONE);
             },
@@ -31,9 +31,7 @@ final class NodeMain {
     varve(args);
   }
 
-  /**
-   * Runs a command, which ends the process. By name, as the command line's tests use this module.
-   */
+  /** Runs a command and exits. Uses reflection because the CLI's tests depend on this module. */
   static void varve(String... args) throws ReflectiveOperationException {
     Class.forName("io.varve.cli.Varve")
         .getMethod("main", String[].class)

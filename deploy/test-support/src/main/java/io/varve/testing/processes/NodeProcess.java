@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node as its own operating system process, and everything a fault test does to it. Not
- * thread-safe, except for {@link #alive}, {@link #pid} and the accessors.
+ * A node's operating system process, which a test can start, pause and kill. Not thread-safe,
+ * except for {@link #alive}, {@link #pid} and the accessors.
  */
 public final class NodeProcess {
-  /** What a JVM reports for a child that died of SIGKILL: 128 + 9. */
+  /** The exit code after SIGKILL: 128 + 9. */
   static final int KILLED = 137;
 
-  /** What a JVM ends with that was told to stop: it closed the node, or had none to close yet. */
+  /** Exit codes after SIGTERM: the node was closed, or had not started yet. */
   private static final List<Integer> STOPPED = List.of(0, 143);
 
   private static final Duration EXIT_LIMIT = Eventually.PATIENCE;
@@ -44,15 +44,11 @@ public final class NodeProcess {
   private int starts;
 
   /**
-   * Describes a node; nothing is started.
+   * Describes a node without starting it.
    *
-   * @param id its node id
-   * @param home where its data, its configuration and its logs are
-   * @param command what starts it
-   * @param clientPort where clients reach it
-   * @param peerPort where its peers reach it
-   * @param adminPort where it serves its metrics and whether it is ready
-   * @param environment what it finds in its environment beside what this process has there
+   * @param home the directory for its data, configuration and logs
+   * @param adminPort the port for metrics and readiness
+   * @param environment variables to add to those inherited from this process
    */
   public NodeProcess(
       String id,
@@ -88,7 +84,7 @@ public final class NodeProcess {
     return adminPort;
   }
 
-  /** Where the process was started: what its JVM writes by relative names is there. */
+  /** Returns the process's working directory. */
   public Path home() {
     return home;
   }
@@ -101,7 +97,7 @@ public final class NodeProcess {
     return home.resolve("node.log");
   }
 
-  /** How often it was started. */
+  /** Returns how many times the process was started. */
   public int starts() {
     return starts;
   }
@@ -115,7 +111,7 @@ public final class NodeProcess {
     return running().pid();
   }
 
-  /** Has the next start run another program; it is told what this one was made with. */
+  /** Sets the command for later starts, by applying {@code program} to the original command. */
   void install(UnaryOperator<List<String>> program) {
     installed = List.copyOf(program.apply(command));
   }
@@ -146,15 +142,12 @@ public final class NodeProcess {
     }
   }
 
-  /**
-   * Kills the process with SIGKILL, at whatever it is doing, and proves that this is what it died
-   * of.
-   */
+  /** Sends SIGKILL, and asserts that the process died of it. */
   public void kill() {
     killTogether(List.of(this));
   }
 
-  /** Kills several as {@link #kill} does, all before the first one is gone. */
+  /** Like {@link #kill}, but signals all nodes before waiting for any. */
   public static void killTogether(List<NodeProcess> nodes) {
     for (NodeProcess node : nodes) {
       Process victim = node.running();
@@ -177,20 +170,20 @@ public final class NodeProcess {
     return awaitExit(running());
   }
 
-  /** How a process ended that was asked to. */
+  /** The result of a SIGTERM. */
   public record Termination(int exitCode, Duration took) {}
 
-  /** Asks the process to stop with SIGTERM and waits until it has. */
+  /** Sends SIGTERM, and waits for the process to exit. */
   public Termination terminate() {
     Process running = running();
     long began = System.nanoTime();
-    // Not the process's own destroy(), which also closes the pipe that NodeMain watches.
+    // Process.destroy() would also close the pipe that NodeMain watches.
     running.toHandle().destroy();
     int exit = awaitExit(running);
     return new Termination(exit, Duration.ofNanos(System.nanoTime() - began));
   }
 
-  /** The same, and proves that it stopped in an orderly way and within the limit. */
+  /** Sends SIGTERM, and asserts a clean exit within {@code limit}. */
   public Termination stop(Duration limit) {
     Termination termination = terminate();
     if (!STOPPED.contains(termination.exitCode()) || termination.took().compareTo(limit) > 0) {
@@ -199,7 +192,7 @@ public final class NodeProcess {
     return termination;
   }
 
-  /** Stops the process with SIGSTOP and proves by /proc that it is stopped. */
+  /** Sends SIGSTOP, and waits until /proc shows the process as stopped. */
   public void pause() {
     signal("STOP");
     Eventually.holds(
@@ -209,7 +202,7 @@ public final class NodeProcess {
         () -> state().toString());
   }
 
-  /** Lets a paused process go on and proves by /proc that it does. */
+  /** Sends SIGCONT, and waits until /proc shows that the process has resumed. */
   public void resume() {
     signal("CONT");
     Eventually.holds(
@@ -219,7 +212,7 @@ public final class NodeProcess {
         () -> state().toString());
   }
 
-  /** The kernel's word for what the process does: R, S, D, T (stopped), Z; empty = no process. */
+  /** Returns the process state (R, S, D, Z, or T for stopped); empty if the process is gone. */
   public Optional<Character> state() {
     try {
       String stat = Files.readString(Path.of("/proc", String.valueOf(pid()), "stat"));
@@ -230,7 +223,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Deletes the data directory of a dead node, and proves that nothing is left. */
+  /** Deletes a stopped node's data directory, and asserts that it is gone. */
   public void wipe() {
     if (alive()) {
       throw new IllegalStateException(id + " is alive");
@@ -241,7 +234,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Ends the process in whatever state it is; for cleaning up. */
+  /** Kills the process if it is alive; for cleanup. */
   public void destroy() {
     Process current = process;
     if (current != null && current.isAlive()) {
@@ -250,7 +243,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Whether the log holds a text; the whole log, over all starts. */
+  /** Returns whether the node has logged {@code text} in any of its runs. */
   public boolean logHolds(String text) {
     try (Stream<String> lines = Files.lines(logFile(), StandardCharsets.UTF_8)) {
       return lines.anyMatch(line -> line.contains(text));
@@ -259,7 +252,7 @@ public final class NodeProcess {
     }
   }
 
-  /** Whether the log holds a text that was written since the process was last started. */
+  /** Returns whether the node has logged {@code text} since its last start. */
   public boolean logHoldsSinceStart(String text) {
     return logSinceStart().stream().anyMatch(line -> line.contains(text));
   }
@@ -278,7 +271,6 @@ public final class NodeProcess {
     return "=== start " + starts + " of " + id;
   }
 
-  /** The log's last lines. */
   public String logTail(int lines) {
     try {
       List<String> all = new ArrayList<>(Files.readAllLines(logFile(), StandardCharsets.UTF_8));
@@ -295,7 +287,7 @@ public final class NodeProcess {
   }
 
   private void signal(String name) {
-    // A shell's own kill: the binary need not be installed.
+    // Use the shell builtin, because the kill binary may not be installed.
     Programs.run(List.of("/bin/sh", "-c", "kill -" + name + " " + pid()));
   }
 

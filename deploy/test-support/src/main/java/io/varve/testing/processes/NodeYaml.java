@@ -4,29 +4,25 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The configuration file of {@code varve node --config}, as the fault tests need it. */
+/** Generates the fault tests' configuration files for {@code varve node --config}. */
 public final class NodeYaml {
-  /** So small that a run of seconds takes many snapshots, and purges the log behind them. */
+  /** Makes a run of a few seconds take many snapshots and purge the Raft log. */
   public static final String SMALL_SNAPSHOTS = "snapshotLogBytes: 1MiB\nlogSegmentBytes: 1MiB";
 
-  /** So short that a test can pause longer than Ratis remembers. */
+  /** Short enough for a test to pause until Ratis's retry cache expires. */
   public static final String RETRY_CACHE_OF_TWO_SECONDS = "retryCacheExpiry: 2s";
 
-  /** As long as can be: all of a test is within it. */
+  /** The maximum expiry, which outlasts a whole test. */
   public static final String RETRY_CACHE_OF_TEN_MINUTES = "retryCacheExpiry: 10m";
 
-  /** For tests that send once and expect an answer: a machine that stands still elects nobody. */
+  /** Keeps a stalled machine from causing elections, for tests that do not retry. */
   public static final String SLOW_ELECTIONS = "electionTimeoutMin: 4s\nelectionTimeoutMax: 6s";
 
   /**
-   * One member.
+   * One member's addresses.
    *
-   * @param id its node id
-   * @param host the address of its machine
-   * @param peerPort where its peers reach it
-   * @param peerListenPort where it listens for them
-   * @param clientPort where clients reach it
-   * @param adminPort where it serves its metrics
+   * @param peerPort the port that peers connect to, possibly a proxy's
+   * @param peerListenPort the port on which the node listens for peers
    */
   record Member(
       String id, String host, int peerPort, int peerListenPort, int clientPort, int adminPort) {}
@@ -35,7 +31,7 @@ public final class NodeYaml {
   private final List<Member> members = new ArrayList<>();
 
   /**
-   * A file for every member.
+   * Creates a generator with no members.
    *
    * @param tuning lines of the section {@code tuning}
    */
@@ -51,7 +47,7 @@ public final class NodeYaml {
     return List.copyOf(members);
   }
 
-  /** The text of one member's file. */
+  /** Returns a founding member's configuration. */
   String text(String nodeId, Path dataDirectory, boolean listenOnAllAddresses) {
     StringBuilder text = new StringBuilder();
     text.append("nodeId: ").append(nodeId).append('\n');
@@ -79,7 +75,7 @@ public final class NodeYaml {
     return withTuning(text);
   }
 
-  /** The text of the file of a node that joins others, whose client addresses are given. */
+  /** Returns the configuration of a node that joins through the client addresses {@code others}. */
   String joining(Member self, String others, Path dataDirectory) {
     StringBuilder text = new StringBuilder();
     text.append(

@@ -24,9 +24,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Three nodes as three processes, each with its own data directory and ports, and what a fault test
- * asks of them together. No process outlives it: {@link #close} ends all, a shutdown hook does if a
- * test forgets, and each node dies by itself when the test's process is gone.
+ * Runs three nodes as separate processes, each with its own data directory and ports. No process is
+ * leaked: {@link #close} kills them all, a shutdown hook does so if a test forgets, and each node
+ * exits when the test's process ends.
  */
 public final class ProcessCluster implements AutoCloseable {
   static final Duration READY_LIMIT = Eventually.PATIENCE;
@@ -40,13 +40,12 @@ public final class ProcessCluster implements AutoCloseable {
   }
 
   /**
-   * How the nodes are set up.
+   * The nodes' settings.
    *
    * @param tuning lines of the configuration file's section {@code tuning}
-   * @param jvmArgs heap, collector and compiler flags of the nodes, all of them
-   * @param disks of what kind the nodes' disks are that can fail and be cut from power; empty =
-   *     plain ones
-   * @param extras what else a test wants to do to them
+   * @param jvmArgs all heap, garbage collector and compiler flags
+   * @param disks the metadata ordering of faulty disks; empty for ordinary disks
+   * @param extras further fault injection facilities
    */
   public record Options(
       String tuning, List<String> jvmArgs, Optional<FaultyDisk.Metadata> disks, Set<Extra> extras) {
@@ -54,7 +53,7 @@ public final class ProcessCluster implements AutoCloseable {
       jvmArgs = List.copyOf(jvmArgs);
     }
 
-    /** Small and quickly started: three nodes share a small machine with the test. */
+    /** Uses little memory and starts quickly, since three nodes share the test's machine. */
     public static Options plain() {
       return new Options(
           "blockCacheBytes: 8MiB\nwriteBufferBytes: 16MiB\n",
@@ -63,7 +62,7 @@ public final class ProcessCluster implements AutoCloseable {
           Set.of());
     }
 
-    /** As an operator who sets nothing has it, but for these flags of the JVM. */
+    /** Uses the product's defaults, with these JVM flags. */
     public static Options untuned(String... jvmArgs) {
       return new Options("", List.of(jvmArgs), Optional.empty(), Set.of());
     }
@@ -72,31 +71,31 @@ public final class ProcessCluster implements AutoCloseable {
       return new Options(tuning + lines + "\n", jvmArgs, disks, extras);
     }
 
-    /** With a bug that a test must convict. */
+    /** Seeds a bug that the test must detect. */
     public Options with(NodeBug bug) {
       List<String> args = new ArrayList<>(jvmArgs);
       args.add(bug.jvmArg());
       return new Options(tuning, args, disks, extras);
     }
 
-    /** On disks that a test can let fail, see {@link FaultyDisk}. */
+    /** Gives each node a {@link FaultyDisk}. */
     public Options onFaultyDisks(FaultyDisk.Metadata metadata) {
       return new Options(tuning, jvmArgs, Optional.of(metadata), extras);
     }
 
-    /** On disks that a test can fill, see {@link SmallDisk}. */
+    /** Gives each node a {@link SmallDisk}. */
     public Options onSmallDisks() {
       return with(Extra.SMALL_DISKS);
     }
 
-    /** With connections between peers that a test can cut, see {@link #peerProxy}. */
+    /** Routes peer connections through proxies; see {@link #peerProxy}. */
     public Options withPeerProxies() {
       return with(Extra.PEER_PROXIES);
     }
 
     /**
-     * Each on a machine of its own, see {@link Machines}. Only {@link #connection} and {@link
-     * #connect} lead there, not the proxies, nor {@link AdminPort}.
+     * Runs each node on one of the {@link Machines}. {@link #connection} and {@link #connect} reach
+     * such nodes; the proxies and {@link AdminPort} do not.
      */
     public Options onMachines() {
       return with(Extra.MACHINES);
@@ -117,12 +116,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
   }
 
-  /**
-   * A leader that knows that it is one.
-   *
-   * @param node the leading node
-   * @param term its term
-   */
+  /** A node that reports itself as leader, and its term. */
   public record Leader(NodeProcess node, long term) {}
 
   private final Path directory;
@@ -195,7 +189,7 @@ public final class ProcessCluster implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     nodes.add(node);
-    // Straight to the node: what a test learns must not depend on the faults it makes.
+    // Bypass proxies, so that injected faults do not affect the test's observations.
     connections.put(node, connect(node));
     return node;
   }
@@ -208,14 +202,14 @@ public final class ProcessCluster implements AutoCloseable {
     return prepare(member, data -> new NodeYaml(options.tuning()).joining(member, others, data));
   }
 
-  /** Ends a node that is no member any more. */
+  /** Kills and forgets a node that is no longer a member. */
   public void drop(NodeProcess node) {
     node.destroy();
     nodes.remove(node);
     connections.remove(node).close();
   }
 
-  /** The nodes as {@code --target} names them. */
+  /** Returns all client addresses in the format of {@code --target}. */
   public String target() {
     return nodes.stream()
         .map(node -> host(number(node)) + ":" + node.clientPort())
@@ -244,7 +238,7 @@ public final class ProcessCluster implements AutoCloseable {
     return machines.map(all -> all.on(number, command)).orElse(command);
   }
 
-  /** What starts a command of {@code varve} as a process of its own that dies with this one. */
+  /** Builds the command line of a {@code varve} process that exits with this process. */
   public static List<String> varve(List<String> jvmArgs, String... arguments) {
     List<String> flags = new ArrayList<>(jvmArgs);
     flags.addAll(
@@ -261,7 +255,7 @@ public final class ProcessCluster implements AutoCloseable {
     return command;
   }
 
-  /** Starts all three and waits until they serve. */
+  /** Starts all nodes and waits until they are ready. */
   public ProcessCluster start() {
     nodes.forEach(NodeProcess::start);
     awaitReady();
@@ -277,7 +271,7 @@ public final class ProcessCluster implements AutoCloseable {
     return nodes.get(number - 1);
   }
 
-  /** A node's number, 1 to 3; that of its machine, too. */
+  /** Returns a node's number, from 1, which is also its machine's number. */
   public int number(NodeProcess node) {
     return nodes.indexOf(node) + 1;
   }
@@ -289,12 +283,12 @@ public final class ProcessCluster implements AutoCloseable {
     return others;
   }
 
-  /** A proxy before a node, for callers that are to suffer; made when first asked for. */
+  /** Returns the proxy in front of a node's client port, creating it on first use. */
   public CuttingProxy proxy(NodeProcess node) {
     return proxies.computeIfAbsent(node, key -> new CuttingProxy(0, key.clientPort()));
   }
 
-  /** What its peers reach a node through, where {@link Options#withPeerProxies} was asked for. */
+  /** Returns the proxy in front of a node's peer port. Requires {@link Options#withPeerProxies}. */
   public CuttingProxy peerProxy(NodeProcess node) {
     return given(peerProxies, node);
   }
@@ -307,24 +301,24 @@ public final class ProcessCluster implements AutoCloseable {
     return thing;
   }
 
-  /** The nodes' machines, where {@link Options#onMachines} was asked for. */
+  /** Returns the nodes' machines. Requires {@link Options#onMachines}. */
   public Machines machines() {
     return machines.orElseThrow();
   }
 
-  /** A node's disk, where {@link Options#onFaultyDisks} was asked for. */
+  /** Returns a node's faulty disk. Requires {@link Options#onFaultyDisks}. */
   public FaultyDisk disk(NodeProcess node) {
     return given(disks, node);
   }
 
-  /** A node's small disk, where {@link Options#onSmallDisks} was asked for. */
+  /** Returns a node's small disk. Requires {@link Options#onSmallDisks}. */
   public SmallDisk smallDisk(NodeProcess node) {
     return given(smallDisks, node);
   }
 
   /**
-   * Cuts the power of some nodes at once: kills them, and takes from their disks a random part of
-   * what was not synced. They can be started again.
+   * Simulates a simultaneous power cut: kills the nodes and rolls back a random subset of their
+   * unsynced changes. They can be restarted.
    */
   public FaultyDisk.Undone cutPower(List<NodeProcess> victims, SplittableRandom random) {
     NodeProcess.killTogether(victims);
@@ -333,27 +327,27 @@ public final class ProcessCluster implements AutoCloseable {
         .reduce(FaultyDisk.Undone.NOTHING, FaultyDisk.Undone::plus);
   }
 
-  /** A connection straight to a node, past any proxy. */
+  /** Returns the shared connection to a node, which bypasses proxies. */
   public NodeConnection connection(NodeProcess node) {
     return connections.get(node);
   }
 
-  /** A new connection straight to a node. */
+  /** Opens a new connection to a node, bypassing proxies. */
   public NodeConnection connect(NodeProcess node) {
     return new NodeConnection(host(number(node)), node.clientPort());
   }
 
-  /** Where clients are told to reach the nodes. */
+  /** Returns the advertised client ports. */
   public List<Integer> clientPorts() {
     return nodes.stream().map(NodeProcess::clientPort).toList();
   }
 
-  /** How a node sees the cluster; empty when it does not answer. */
+  /** Returns a node's view of the cluster; empty if it does not respond. */
   public Optional<DescribeResponse> describe(NodeProcess node) {
     return connection(node).describe(PROBE_LIMIT);
   }
 
-  /** How a node describes itself; empty when it does not answer. */
+  /** Returns a node's view of itself; empty if it does not respond. */
   public Optional<Member> self(NodeProcess node) {
     return describe(node).flatMap(view -> member(view, node.id()));
   }
@@ -362,7 +356,7 @@ public final class ProcessCluster implements AutoCloseable {
     return view.getMembersList().stream().filter(member -> member.getId().equals(id)).findFirst();
   }
 
-  /** The node that says of itself that it leads, the newest term's if there are two. */
+  /** Returns the node that reports itself as leader; of several, the one with the highest term. */
   public Optional<Leader> leader() {
     Optional<Leader> newest = Optional.empty();
     for (NodeProcess node : nodes) {
@@ -381,12 +375,11 @@ public final class ProcessCluster implements AutoCloseable {
     return newest;
   }
 
-  /** Waits for a leader. */
   public Leader awaitLeader(Duration limit) {
     return Eventually.value("a leader", limit, this::leader);
   }
 
-  /** Waits for a leader of a term newer than this one. */
+  /** Waits for a leader with a higher term than {@code old}. */
   public Leader awaitLeaderAfter(Leader old, Duration limit) {
     return Eventually.value(
         "a leader of a term after " + old.term(),
@@ -426,7 +419,7 @@ public final class ProcessCluster implements AutoCloseable {
         .isPresent();
   }
 
-  /** Waits until every node has applied the same, and answers that head. */
+  /** Waits until all nodes have the same applied index and head, and returns that head. */
   public long awaitEqualHeads() {
     return Eventually.value(
         "all nodes to have applied the same",
@@ -442,7 +435,7 @@ public final class ProcessCluster implements AutoCloseable {
         this::summary);
   }
 
-  /** One line a node: who it is and what it says of itself. */
+  /** Returns each node's process state, role, head and applied index, on one line. */
   public String summary() {
     return nodes.stream()
         .map(
@@ -461,7 +454,6 @@ public final class ProcessCluster implements AutoCloseable {
         .collect(Collectors.joining("; "));
   }
 
-  /** What the nodes logged last. */
   String logTails(int lines) {
     return nodes.stream().map(node -> node.logTail(lines)).collect(Collectors.joining("\n"));
   }
@@ -480,7 +472,7 @@ public final class ProcessCluster implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // The JVM is on its way down: the hook runs, and finds nothing to do.
+      // The JVM is shutting down; the hook will find nothing to do.
     }
   }
 

@@ -19,14 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts Java processes with the tests' class path, from an archive of the classes that they load.
- * Tests start hundreds, and loading classes is most of what a short one does.
+ * Starts JVMs with the tests' class path and a class data sharing (CDS) archive. Tests start
+ * hundreds of short-lived JVMs, whose time goes mostly into class loading.
  */
 public final class QuickJava {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  /** Surefire starts tests from a jar that only names the class path, and tells the path itself. */
+  /** Surefire runs tests from a manifest-only jar, and puts the real class path in a property. */
   private static final List<Path> ENTRIES =
       Stream.of(
               System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
@@ -42,7 +42,7 @@ public final class QuickJava {
           .map(entry -> jar(entry).toString())
           .collect(Collectors.joining(File.pathSeparator));
 
-  /** Each spares a start some work: whole collections, a flight recorder, faults of small pages. */
+  /** Flags that speed up start-up by avoiding full GCs, Flight Recorder and page faults. */
   private static final List<String> FLAGS =
       List.of(
           "-XX:MetaspaceSize=128m",
@@ -56,7 +56,7 @@ public final class QuickJava {
 
   private QuickJava() {}
 
-  /** A command that lacks only its main class and arguments. */
+  /** Returns a {@code java} command, to which the caller adds the main class and arguments. */
   public static synchronized List<String> command(List<String> flags) {
     if (archive == null) {
       archive = findOrMakeArchive();
@@ -72,12 +72,12 @@ public final class QuickJava {
     return command;
   }
 
-  /** An archive holds classes of jars only, so each directory is packed into one. */
+  /** CDS archives only classes from jars, so each directory is packed into a jar. */
   private static Path jar(Path entry) {
     return Files.isDirectory(entry) ? DIRECTORY.resolve(ENTRIES.indexOf(entry) + ".jar") : entry;
   }
 
-  /** Made by the first test process that asks, and again when a class has changed. */
+  /** Returns the archive that test processes share, building it if it is missing or stale. */
   private static Path findOrMakeArchive() {
     try (FileChannel lock =
         FileChannel.open(
@@ -123,7 +123,7 @@ public final class QuickJava {
     }
   }
 
-  /** Loads what nodes and a command need; the command ends the process. */
+  /** The CDS training run: starts nodes and runs a command, which exits the process. */
   static final class Rehearsal {
     private Rehearsal() {}
 

@@ -9,23 +9,23 @@ import java.util.Optional;
 import net.bytebuddy.ByteBuddy;
 
 /**
- * What a node runs: this version of Varve, a released one, or this one with a difference.
+ * The version that a node runs: this build, a release, or this build with a seeded bug.
  *
- * @param name for people
- * @param distribution where a released one is; empty = this version
- * @param difference what this version is to do otherwise
+ * @param name the display name
+ * @param distribution the release's directory; empty for this build
+ * @param difference the bug to seed into this build
  */
 public record Release(String name, Optional<Path> distribution, Optional<NodeBug> difference) {
 
-  /** This version. */
+  /** The current build. */
   public static final Release THIS = new Release("this", Optional.empty(), Optional.empty());
 
-  /** This version, otherwise. */
+  /** Returns the current build with a seeded bug. */
   public static Release with(NodeBug difference) {
     return new Release(difference.name(), Optional.empty(), Optional.of(difference));
   }
 
-  /** A released version, built from the repository's history if it has not been before. */
+  /** Returns a released version, building it from the Git history on first use. */
   public static Release of(String commit) {
     String directory =
         Programs.run(List.of(Checkout.file("deploy/released/build").toString(), commit))
@@ -35,7 +35,7 @@ public record Release(String name, Optional<Path> distribution, Optional<NodeBug
     return new Release(commit, Optional.of(Path.of(directory)), Optional.empty());
   }
 
-  /** Replaces the program of a node that does not run. */
+  /** Makes a stopped node run this version from its next start. */
   public void install(NodeProcess node) {
     node.install(this::command);
   }
@@ -46,7 +46,7 @@ public record Release(String name, Optional<Path> distribution, Optional<NodeBug
         there ->
             command.set(
                 command.indexOf("-cp") + 1,
-                // Beside the program only what ties it to the test's life.
+                // Add only NodeMain and its dependency to the release's class path.
                 String.join(
                     ":",
                     there.resolve("lib") + "/*",

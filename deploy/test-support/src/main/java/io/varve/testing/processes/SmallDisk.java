@@ -10,10 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A file system of its own for one node's data, in memory, that can be made so small that it is
- * full. Takes root.
- */
+/** A tmpfs for one node's data, which a test can shrink until it is full. Requires root. */
 public final class SmallDisk implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final int ROOMY_MIB = 2_000;
@@ -21,9 +18,9 @@ public final class SmallDisk implements AutoCloseable {
   private final Path directory;
 
   /**
-   * Mounts it, with plenty of room.
+   * Mounts the file system with ample free space.
    *
-   * @param directory where; made if it is not there
+   * @param directory the mount point; created if missing
    */
   SmallDisk(Path directory) {
     this.directory = directory;
@@ -36,7 +33,7 @@ public final class SmallDisk implements AutoCloseable {
     run("mount", "-t", "tmpfs", "-o", "size=" + ROOMY_MIB + "m", "varve", directory.toString());
   }
 
-  /** Leaves that much room and no more; 0 = next to none. */
+  /** Resizes the file system to leave this much free space; 0 leaves less than 1 MiB. */
   public void leave(long mebibytes) {
     try {
       FileStore files = Files.getFileStore(directory);
@@ -47,7 +44,7 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /** Gives it plenty of room again. */
+  /** Restores the original size. */
   public void enlarge() {
     resize(ROOMY_MIB);
   }
@@ -56,12 +53,11 @@ public final class SmallDisk implements AutoCloseable {
     run("mount", "-o", "remount,size=" + mebibytes + "m", directory.toString());
   }
 
-  /** How much room there is. */
   public long freeMebibytes() {
     return directory.toFile().getUsableSpace() / MIB;
   }
 
-  /** Unmounts it; what it held is gone. */
+  /** Unmounts the file system, discarding its contents. */
   @Override
   public void close() {
     run("umount", directory.toString());
