@@ -51,7 +51,7 @@ class PurgeTest extends WithClusterApi {
                                 () -> erasedAt.plus(elapsed),
                                 options.nanoTime(),
                                 options.saltSeeds())));
-    cluster.start().awaitReady();
+    cluster.withFastClock().start().awaitReady();
     eraseMarkedEvent();
   }
 

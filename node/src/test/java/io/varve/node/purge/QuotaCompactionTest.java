@@ -27,7 +27,7 @@ class QuotaCompactionTest extends WithClusterApi {
             directory,
             nodes,
             config -> config.withPipeline(options -> options.withLogQuota(quota)));
-    cluster.start().awaitReady();
+    cluster.withFastClock().start().awaitReady();
   }
 
   /** Creates logs whose first event exceeds the quota, and is in a table on every member. */

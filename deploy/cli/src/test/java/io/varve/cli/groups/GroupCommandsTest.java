@@ -60,7 +60,8 @@ class GroupCommandsTest {
 
   @Test
   void aProgramConsumesAndAnOperatorDealsWithWhatIsParked() {
-    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady()) {
+    try (TestCluster cluster =
+        TestCluster.whole(directory, 3).withFastClock().start().awaitReady()) {
       String leader = cluster.awaitLeader();
       Cli cli = new Cli().with("VARVE_TARGET", cluster.address(cluster.othersThan(leader).get(0)));
       assertThat(cli.run("group", "describe", "g", "--json").onlyJson().get("code").asText())
@@ -136,7 +137,8 @@ class GroupCommandsTest {
   @Test
   void aFollowerPassesStreamsOnAndHandsTheirDeliveriesBackWhenItStops()
       throws InterruptedException {
-    try (TestCluster cluster = TestCluster.whole(directory, 3).start().awaitReady();
+    try (TestCluster cluster =
+            TestCluster.whole(directory, 3).withFastClock().start().awaitReady();
         VarveClient direct =
             VarveClient.builder().target(cluster.target()).deadline(Eventually.PATIENCE).build()) {
       String follower = cluster.othersThan(cluster.awaitLeader()).get(0);

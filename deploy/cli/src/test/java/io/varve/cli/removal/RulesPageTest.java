@@ -76,6 +76,7 @@ class RulesPageTest {
                     config ->
                         config.withPipeline(
                             given -> given.withOutside(clock, given.nanoTime(), given.saltSeeds())))
+                .withFastClock()
                 .start()
                 .awaitReady();
         VarveClient client = VarveClient.builder().target(cluster.target()).build()) {

@@ -13,7 +13,8 @@ final class InProcessNodes implements Deployment, AutoCloseable {
 
   InProcessNodes(Path directory, int nodes) {
     cluster =
-        TestCluster.whole(directory, nodes, config -> config.withRaft(any -> TestCluster.QUICK));
+        TestCluster.whole(directory, nodes, config -> config.withRaft(any -> TestCluster.QUICK))
+            .withFastClock();
   }
 
   @Override

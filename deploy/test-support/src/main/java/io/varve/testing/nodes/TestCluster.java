@@ -14,6 +14,7 @@ import io.varve.node.config.HostAndPort;
 import io.varve.node.config.Joining;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
+import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
@@ -71,6 +72,7 @@ public final class TestCluster implements AutoCloseable {
   private final Path directory;
 
   private final Launcher launcher;
+  private Scheduler scheduler = Scheduler.SYSTEM;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
   private final List<String> halts = new CopyOnWriteArrayList<>();
 
@@ -117,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
         numbered("node-", nodes),
         STEADY,
         FoundingSettings.defaults(),
-        (cluster, id, halt) -> startWhole(change.apply(cluster.nodeConfig(id)), halt));
+        (cluster, id, halt) -> cluster.startWhole(change.apply(cluster.nodeConfig(id)), halt));
   }
 
   /**
@@ -131,7 +133,7 @@ public final class TestCluster implements AutoCloseable {
         ids,
         RaftTuning.defaults(),
         FoundingSettings.defaults(),
-        (cluster, id, halt) -> startWhole(loader.apply(cluster.configFile(id)), halt));
+        (cluster, id, halt) -> cluster.startWhole(loader.apply(cluster.configFile(id)), halt));
   }
 
   /**
@@ -281,6 +283,12 @@ public final class TestCluster implements AutoCloseable {
     return node(id);
   }
 
+  /** Runs the background jobs of the nodes that start from now on by a {@link FastClock}. */
+  public TestCluster withFastClock() {
+    scheduler = new Scheduler(new FastClock());
+    return this;
+  }
+
   private NodeConfig nodeConfig(String id) {
     ClusterConfig config = config(id);
     return config
@@ -292,8 +300,8 @@ public final class TestCluster implements AutoCloseable {
         .withAdmin(admin -> admin.withListen(HostAndPort.parse(adminAddress(id))));
   }
 
-  private static Running startWhole(NodeConfig config, Halt halt) {
-    VarveNode node = VarveNode.start(config, halt);
+  private Running startWhole(NodeConfig config, Halt halt) {
+    VarveNode node = VarveNode.start(config, halt, scheduler);
     return new Running(node.cluster(), Optional.of(node), node::close);
   }
 
