@@ -2,10 +2,10 @@ package io.varve.statemachine;
 
 import java.util.List;
 
-/** What a command came to. */
+/** The result of applying a command. */
 public sealed interface Applied {
 
-  /** Of a batch of appends: one outcome for each, in order. Empty for any other command. */
+  /** One outcome per append of a batch, in order. Empty for any other command. */
   default List<Outcome> outcomes() {
     return List.of();
   }
@@ -13,15 +13,15 @@ public sealed interface Applied {
   /** A batch of appends was decided. */
   record Appends(List<Outcome> outcomes) implements Applied {}
 
-  /** A founding or an activation took effect, or had before. */
+  /** A founding or activation took effect, now or earlier. */
   record Level(int active) implements Applied {}
 
-  /** Logs were made or dropped; none if all was so already. */
+  /** Logs were created or dropped. The list is empty if nothing changed. */
   record LogsChanged(List<String> names) implements Applied {}
 
-  /** Events were erased or removed, or marks; or none was to be. */
+  /** An erasure, expiry or removal of marks was applied, possibly without effect. */
   record LetGo() implements Applied {}
 
-  /** The store had the entry already. */
+  /** The entry had already been applied. */
   record Skipped() implements Applied {}
 }

@@ -19,12 +19,12 @@ public final class ByteReader {
   private final byte[] bytes;
   private int at;
 
-  /** Over an array that is not changed any more: byte strings read here share it. */
+  /** Wraps an array, which must not change afterwards: returned byte strings share it. */
   public ByteReader(byte[] bytes) {
     this.bytes = bytes;
   }
 
-  /** Where in the array the next read begins. */
+  /** The offset of the next read. */
   public int offset() {
     return at;
   }
@@ -34,7 +34,7 @@ public final class ByteReader {
     return bytes;
   }
 
-  /** Goes on at an offset, from 0 to the length of the array. */
+  /** Moves to an offset, from 0 to the length of the array. */
   public void seek(int offset) {
     at = offset;
   }
@@ -44,13 +44,13 @@ public final class ByteReader {
     return bytes.length - at;
   }
 
-  /** One byte, from 0 to 255. */
+  /** Reads an unsigned byte. */
   public int readByte() {
     require(1);
     return bytes[at++] & 0xFF;
   }
 
-  /** Eight bytes, most significant first. */
+  /** Reads eight bytes, big-endian. */
   public long readLong() {
     require(Long.BYTES);
     long value = (long) LONG.get(bytes, at);
@@ -58,7 +58,7 @@ public final class ByteReader {
     return value;
   }
 
-  /** What {@link ByteWriter#writeVarint} wrote. */
+  /** Reads an unsigned varint. */
   public long readVarint() {
     long value = 0;
     for (int shift = 0; shift < Long.SIZE; shift += 7) {
@@ -71,13 +71,13 @@ public final class ByteReader {
     throw new StoreException("a varint is longer than ten bytes");
   }
 
-  /** What {@link ByteWriter#writeSignedVarint} wrote. */
+  /** Reads a zigzag-encoded varint. */
   public long readSignedVarint() {
     long value = readVarint();
     return (value >>> 1) ^ -(value & 1);
   }
 
-  /** UTF-8 with its length in bytes before it. */
+  /** Reads a length-prefixed UTF-8 string. */
   public String readString() {
     int length = readLength();
     String value = length == 0 ? "" : new String(bytes, at, length, StandardCharsets.UTF_8);
@@ -85,18 +85,18 @@ public final class ByteReader {
     return value;
   }
 
-  /** Passes a string without decoding it. */
+  /** Skips a string without decoding it. */
   public void skipString() {
-    int length = readLength(); // Moves, so it must not stand within a compound assignment.
+    int length = readLength(); // Advances `at`, so it cannot be inlined into the next line.
     at += length;
   }
 
-  /** A byte string with its length before it. */
+  /** Reads a length-prefixed byte string. */
   public ByteString readBytes() {
     return readBytes(readLength());
   }
 
-  /** The next bytes, so many. */
+  /** Reads {@code length} bytes without copying them. */
   public ByteString readBytes(int length) {
     require(length);
     if (length == 0) {
@@ -107,20 +107,18 @@ public final class ByteReader {
     return value;
   }
 
-  /** Passes so many bytes. */
   public void skip(int length) {
     require(length);
     at += length;
   }
 
-  /** Reads so many bytes into a writer. */
   public void copyTo(ByteWriter target, int length) {
     require(length);
     target.write(bytes, at, length);
     at += length;
   }
 
-  /** A varint that is at most the number of bytes behind it. */
+  /** Reads a varint length, and checks that it does not exceed the remaining bytes. */
   public int readLength() {
     long length = readVarint();
     if (length < 0 || length > remaining()) {
@@ -135,7 +133,7 @@ public final class ByteReader {
     }
   }
 
-  /** Eight bytes of an array as a number, most significant first. */
+  /** Reads eight bytes of an array, big-endian. */
   public static long longAt(byte[] bytes, int offset) {
     return (long) LONG.get(bytes, offset);
   }

@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** A growing byte array with the few encodings the store's formats are made of. Not thread-safe. */
+/** A growable byte buffer with the primitive encodings of the storage format. Not thread-safe. */
 public final class ByteWriter {
 
   private static final VarHandle LONG =
@@ -16,45 +16,45 @@ public final class ByteWriter {
   private byte[] bytes;
   private int size;
 
-  /** Empty, with room for so many bytes before it grows. */
+  /** Creates an empty buffer with an initial capacity in bytes. */
   public ByteWriter(int capacity) {
     bytes = new byte[capacity];
   }
 
-  /** The array written to; replaced when it grows, so not to be kept across writes. */
+  /** The backing array. Any write may replace it. */
   public byte[] array() {
     return bytes;
   }
 
-  /** How many bytes are written. */
+  /** The number of bytes written. */
   public int size() {
     return size;
   }
 
-  /** Forgets what was written, and keeps the room. */
+  /** Empties the buffer and keeps its capacity. */
   public void clear() {
     size = 0;
   }
 
-  /** A copy of what is written. */
+  /** Copies the bytes written. */
   public byte[] toByteArray() {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** The lowest eight bits. */
+  /** Writes the lowest eight bits. */
   public void writeByte(int value) {
     ensure(1);
     bytes[size++] = (byte) value;
   }
 
-  /** Eight bytes, most significant first. */
+  /** Writes eight bytes, big-endian. */
   public void writeLong(long value) {
     ensure(Long.BYTES);
     LONG.set(bytes, size, value);
     size += Long.BYTES;
   }
 
-  /** Seven bits per byte, least significant group first; at most ten bytes. */
+  /** Writes seven bits per byte, least significant group first; at most ten bytes. */
   public void writeVarint(long value) {
     ensure(10);
     long rest = value;
@@ -65,31 +65,31 @@ public final class ByteWriter {
     bytes[size++] = (byte) rest;
   }
 
-  /** A signed number as a varint, small magnitudes short. */
+  /** Writes a zigzag-encoded varint. */
   public void writeSignedVarint(long value) {
     writeVarint((value << 1) ^ (value >> 63));
   }
 
-  /** The bytes, without their length. */
+  /** Writes bytes without a length prefix. */
   public void write(byte[] source) {
     write(source, 0, source.length);
   }
 
-  /** A part of an array, without its length. */
+  /** Writes part of an array without a length prefix. */
   public void write(byte[] source, int offset, int length) {
     ensure(length);
     System.arraycopy(source, offset, bytes, size, length);
     size += length;
   }
 
-  /** The bytes, without their length. */
+  /** Writes bytes without a length prefix. */
   public void write(ByteString source) {
     ensure(source.size());
     source.copyTo(bytes, size);
     size += source.size();
   }
 
-  /** The length in bytes as a varint, then UTF-8. */
+  /** Writes the length in bytes as a varint, then UTF-8. */
   public void writeString(String value) {
     if (value.isEmpty()) {
       writeByte(0);
@@ -100,20 +100,20 @@ public final class ByteWriter {
     write(utf8);
   }
 
-  /** The length as a varint, then the bytes. */
+  /** Writes the length as a varint, then the bytes. */
   public void writeBytes(ByteString value) {
     writeVarint(value.size());
     write(value);
   }
 
-  /** Overwrites four bytes that stand already, least significant first. */
+  /** Overwrites four bytes that were already written. */
   public void setIntLittleEndian(int at, int value) {
     for (int i = 0; i < Integer.BYTES; i++) {
       bytes[at + i] = (byte) (value >>> (i * 8));
     }
   }
 
-  /** Leaves out bytes, to be overwritten later; they are zero. */
+  /** Reserves zeroed bytes, to be overwritten later. */
   public void skip(int count) {
     ensure(count);
     Arrays.fill(bytes, size, size + count, (byte) 0);

@@ -5,20 +5,20 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
-/** A file of a node of which it is known what was written to it. */
+/** A file whose content can be verified against checksums taken when it was written. */
 public interface CheckedFile {
 
-  /** Where it lies, or lay: files are deleted while others still know of them. */
+  /** The file's path. The file may have been deleted since. */
   Path path();
 
   /**
-   * Reads the file through and compares it with what was written.
+   * Reads the whole file and verifies it.
    *
-   * @param onRead told of each stretch that was read, in bytes, before the next is; blocks for as
-   *     long as it likes, and ends the check by throwing
-   * @throws CorruptStoreException if it is not what was written, or the disk cannot give it back
-   * @throws NoSuchFileException if it was deleted
-   * @throws IOException if it cannot be opened, which says nothing about what is in it
+   * @param onRead called with the size in bytes of each chunk read; may block to throttle the
+   *     check, or throw to abort it
+   * @throws CorruptStoreException if the content is corrupt or unreadable
+   * @throws NoSuchFileException if the file was deleted
+   * @throws IOException if the file cannot be opened, which does not imply corruption
    */
   void check(LongConsumer onRead) throws IOException;
 }

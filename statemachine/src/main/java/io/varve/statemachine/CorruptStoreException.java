@@ -4,12 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands on this node's disk is not what was written there, or cannot be read any more: a
- * flipped bit, a bad sector, a file cut short. The copies of other nodes are not concerned, so this
- * node can be given a fresh one.
+ * Data on this node's disk is corrupt or unreadable: a flipped bit, a bad sector, a truncated file.
+ * Other replicas are unaffected, so they can supply a fresh copy.
  *
- * <p>Rows that contradict each other although their checksums hold are no such damage but a plain
- * {@link StoreException}: a fault of the program, which every node's copy has.
+ * <p>Inconsistent rows with valid checksums are a plain {@link StoreException} instead: they
+ * indicate a bug, which affects every replica.
  */
 public class CorruptStoreException extends StoreException {
   private static final long serialVersionUID = 1L;
@@ -22,7 +21,7 @@ public class CorruptStoreException extends StoreException {
     super(message, cause);
   }
 
-  /** The damage that a failure comes from, however deep; empty if it has another cause. */
+  /** Finds an exception of this type in a chain of causes. */
   public static Optional<CorruptStoreException> in(@Nullable Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CorruptStoreException damage) {

@@ -1,17 +1,17 @@
 package io.varve.statemachine;
 
 /**
- * Hears that this node's disk no longer holds what was written to it. Called from any thread, also
- * again and again for the same damage; must not block.
+ * Receives reports of corruption on this node's disk. Called from any thread, possibly repeatedly
+ * for the same damage; must not block.
  */
 @FunctionalInterface
 public interface DamageListener {
 
   /**
-   * Something is damaged. Whatever was read of it has been refused.
+   * Reports corruption. The affected read has failed.
    *
-   * @param what the file, or what was being read, for people
-   * @param cause how it was noticed
+   * @param what a description of the file or data
+   * @param cause the error that revealed it
    */
   void damaged(String what, Throwable cause);
 }

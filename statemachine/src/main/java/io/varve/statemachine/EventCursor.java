@@ -4,12 +4,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Walks events of a {@link LogReader} over the state at its opening. Not thread-safe, but may move
- * between threads. Holds native resources until closed.
+ * Iterates over events of a {@link LogReader}, as of the time it was opened. Not thread-safe, but
+ * may move between threads. Holds native resources until closed.
  */
 public interface EventCursor extends AutoCloseable {
 
-  /** The next event, or empty when there is none up to {@link #head()}. Empty stays empty. */
+  /** Returns the next event up to {@link #head()}. Once empty, the result stays empty. */
   Optional<StoredEvent> next();
 
   /** Visits the events that are left. */
@@ -20,24 +20,21 @@ public interface EventCursor extends AutoCloseable {
   }
 
   /**
-   * Looks for the next event for some milliseconds at most. For those who have other things to do:
-   * {@link #next} alone may take long where a filter hardly ever matches.
+   * Searches for the next event for a few milliseconds at most. For callers that must not block:
+   * {@link #next} can take long if a filter rarely matches.
    *
-   * @return whether {@link #next} answers at once now; otherwise look again
+   * @return whether {@link #next} will return immediately; if false, call this again
    */
   default boolean look() {
     return true;
   }
 
-  /**
-   * After {@link #look} has answered false: up to which position, in the direction of the walk,
-   * there is no further event.
-   */
+  /** The last position searched without a match. Valid after {@link #look} returned false. */
   default long lookedAt() {
     throw new IllegalStateException("the next event is known");
   }
 
-  /** The head at the time the cursor was opened: nothing behind it is returned. */
+  /** The head when the cursor was opened. No later event is returned. */
   long head();
 
   @Override

@@ -1,9 +1,9 @@
 package io.varve.statemachine;
 
 /**
- * What may stand in the Raft log and in the store, in one number. Each level adds something that
- * programs of the level below would misread, so a store takes it only once every node has told that
- * it knows it, by a replicated activation. Levels are never taken back.
+ * The version of the data format in the Raft log and the store. Each level adds something that
+ * older releases would misread, so it is activated, by a replicated command, only after every node
+ * has reported support for it. The level never decreases.
  */
 public enum FormatLevel {
   FIRST(1, "what the first release writes"),
@@ -12,7 +12,7 @@ public enum FormatLevel {
   LOGS(4, "further logs, erasures, rules and groups"),
   EXPIRED_ERASURES(5, "erasures that cover expired events");
 
-  /** The number of the highest that this program knows. */
+  /** The highest level that this release supports. */
   public static final int NEWEST = values().length;
 
   private final int number;
@@ -23,17 +23,17 @@ public enum FormatLevel {
     this.brings = brings;
   }
 
-  /** As commands, stores and messages have it. */
+  /** The level's number in commands, stores and messages. */
   public int number() {
     return number;
   }
 
-  /** Whether what this level brings may be used at an active one. */
+  /** Whether this level's features are available at the active level. */
   public boolean isIn(int active) {
     return active >= number;
   }
 
-  /** For people: why what this level brings is refused at an active one. */
+  /** The error message for using this level's features at a lower active level. */
   public String lackedAt(int active) {
     return "the cluster takes "
         + brings

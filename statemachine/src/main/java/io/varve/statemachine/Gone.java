@@ -1,7 +1,7 @@
 package io.varve.statemachine;
 
 /**
- * What a log has let go of.
+ * A log's totals of expired and erased events.
  *
  * @param expired how many events have expired
  * @param newestExpired the highest of their positions; 0 = none
@@ -18,12 +18,12 @@ public record Gone(
     return Math.max(newestExpired, newestErased);
   }
 
-  /** From which position on the chain hash proves every event. */
+  /** The position from which the chain hash proves every event. */
   public long unbrokenFrom() {
     return Math.max(newestExpired, newestUnprovable) + 1;
   }
 
-  /** What is gone here or there. */
+  /** Combines two totals. */
   public Gone and(Gone more) {
     return new Gone(
         expired + more.expired,

@@ -1,6 +1,6 @@
 package io.varve.statemachine;
 
-/** The log was closed. A node that has opened another one may try again there. */
+/** The store was closed. If the node has replaced it, the read can be retried on the new one. */
 public final class LogClosedException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 

@@ -1,14 +1,14 @@
 package io.varve.statemachine;
 
 /**
- * A log beside the default one, as the store lists it.
+ * The catalog entry of a non-default log.
  *
- * @param number its place among the logs that were ever made, from 1; its keys have it
- * @param createdMicros when it was made, in microseconds since 1970
- * @param dropped whether it is gone; its name stays taken
+ * @param number the log's number in keys, from 1 in order of creation
+ * @param createdMicros the creation time, in microseconds since 1970
+ * @param dropped whether the log was dropped; its name stays reserved
  */
 public record LogEntry(String name, int number, long createdMicros, boolean dropped) {
 
-  /** How many logs a store can ever make: their numbers share eight bytes with those of lists. */
+  /** The maximum number of logs ever created: a log and a list number share eight key bytes. */
   public static final int MOST = (1 << 23) - 1;
 }

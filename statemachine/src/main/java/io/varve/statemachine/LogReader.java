@@ -9,13 +9,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Reads what this node has applied. Only committed events are ever visible. Cursors give {@link
- * StandIns} where events have expired.
+ * Reads a log as this node has applied it. Only committed events are visible. Cursors return {@link
+ * StandIns} in place of expired events.
  *
- * <p>Thread-safe. Every method answers from one consistent state; two calls may see different ones,
- * the later never the older. Cursors keep working while a snapshot is installed beneath them, and
- * keep what they read on disk and in memory until closed: close them soon. The reader of a closed
- * log throws {@link LogClosedException}.
+ * <p>Thread-safe. Each call sees one consistent state, never older than that of an earlier call.
+ * Cursors survive the installation of a snapshot, and pin disk space and memory until closed, so
+ * close them promptly. Once the log is closed, methods throw {@link LogClosedException}.
  */
 public interface LogReader {
 
@@ -33,7 +32,7 @@ public interface LogReader {
   /** The log identity, 16 bytes; empty while the log is not founded. */
   ByteString logIdentity();
 
-  /** What may stand in the log by now: a {@link FormatLevel}. */
+  /** The number of the active {@link FormatLevel}. */
   int formatLevel();
 
   /** The source's version; 0 = it does not exist. */
@@ -49,17 +48,16 @@ public interface LogReader {
   Lookup event(long position);
 
   /**
-   * The position of a source's event with the given version, or empty if it has none. Among
-   * adjacent versions that have expired only the last has its own; the others get that of the
-   * first.
+   * The position of a source's version, or empty if there is no such version. In a range of expired
+   * versions, all but the last report the position of the first.
    */
   Optional<Long> position(String source, long version);
 
   /**
-   * The original answer (marked replayed) to the append of that id, while it is remembered.
+   * The original response to an append, marked as replayed, while its id is remembered.
    *
-   * <p>Empty means: no append of that id has landed up to a head read before this call, unless it
-   * was forgotten, so that it began at or below a head read after this call less {@link
+   * <p>Empty means that the append had not landed at any head read before this call, or that its id
+   * was forgotten. In that case it started at or below a head read after this call, minus {@link
    * #dedupWindow()}.
    */
   Optional<Outcome.Appended> append(UUID id);
@@ -68,14 +66,13 @@ public interface LogReader {
   long dedupWindow();
 
   /**
-   * The newest event of each of a source's keys, in pages by key. What applying has just put there
-   * may be newer than a head read before this call; nothing is older.
+   * Reads a page of the newest event per key of a source. The result may be newer than a head read
+   * before this call, but never older.
    *
-   * @param keyPrefix only keys that begin with this; empty = all
-   * @param afterKey only keys greater than this, by their bytes in UTF-8; empty = from the first
-   * @param mostEvents at most this many events, at least 1
-   * @param mostBytes no further event once the payloads and metadata of those taken have this many
-   *     bytes: a page has at most so much and one event more
+   * @param keyPrefix only keys that start with this; empty = all
+   * @param afterKey only keys greater than this, in UTF-8 byte order; empty = from the first
+   * @param mostEvents the maximum number of events, at least 1
+   * @param mostBytes a soft limit of payload and metadata bytes, exceeded by at most one event
    */
   LatestPage latest(
       String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes);
@@ -98,15 +95,12 @@ public interface LogReader {
   SourcePage expiredSources(String prefix, String afterSource, long fromPosition, int limit);
 
   /**
-   * The newest position recorded at or before a time, microseconds since the epoch; 0 = there is
-   * none. A time within an expired stretch gives the position before that.
+   * The newest position recorded at or before a time, in microseconds since the epoch; 0 = none. A
+   * time within a hole gives the position before the hole.
    */
   long positionAt(long recordedMicros);
 
-  /**
-   * The highest number of a client's buffer that has landed, as an event or a void; 0 = none. The
-   * next is one more.
-   */
+  /** The highest sequence number of a buffer that has landed, as an event or a void; 0 = none. */
   long lastSequence(String clientId, String bufferId);
 
   /** How many numbers after a buffer's newest event are voids for events that a restore lost. */
@@ -116,54 +110,49 @@ public interface LogReader {
   boolean hasReacted(Reaction reaction);
 
   /**
-   * The chain hash at a position, 32 bytes; at 0 the one before the first event. Empty beyond the
-   * head, and before the end of an expired stretch. Reads up to 1,023 events: hashes are kept only
-   * every so often.
+   * The 32-byte chain hash at a position; at 0, the initial hash. Empty beyond the head, and inside
+   * a hole except at its last position. Reads up to 1,023 events, since hashes are stored only at
+   * intervals.
    */
   Optional<ByteString> chainHash(long position);
 
-  /** What the log has let go of, by now or a moment later. */
+  /** The totals of erased and expired events, which may be slightly ahead of the head. */
   Gone gone();
 
-  /**
-   * The highest expired position of sources whose names have a prefix, or a higher one; 0 = none.
-   */
+  /** An upper bound of the expired positions of sources with a name prefix; 0 = none. */
   long newestExpired(String sourcePrefix);
 
   /** The version up to which all events of a source have expired; 0 = the first has not. */
   long expiredUpToVersion(String source);
 
   /**
-   * The version of a source at which a walk begins that starts at a position; outside its versions
-   * if that meets none. Adjacent expired versions count as one.
+   * The first version of a source at or past a position, in a direction; out of the source's range
+   * if there is none. Adjacent expired versions count as one.
    */
   long versionAt(String source, long position, Direction direction);
 
   /** Versions and positions of a source's events that have not expired, from a version on. */
   List<SourcePage.ListedSource> kept(String source, long fromVersion, int most);
 
-  /** The version that the mark of a reaction stands at; 0 = there is none. */
+  /** The version of a reaction's mark; 0 = there is none. */
   long mark(Reaction reaction);
 
   /** The position of the newest event with a key; 0 if there is none, or it is gone. */
   long newestOfKey(String source, String key);
 
   /**
-   * The chain around positions, for a command that lets go of them. Those that have expired are
-   * left out.
+   * Groups positions into ranges with the chain hashes at both ends, for a command that removes
+   * them. Skips expired positions.
    *
-   * @param positions rising, 1 to the head
-   * @param mostBytes no further position once so much was read
+   * @param positions ascending, 1 to the head
+   * @param mostBytes stop after reading this many bytes
    */
   List<Stretch> stretches(List<Long> positions, long mostBytes);
 
-  /** What the store takes and is busy with. */
+  /** The store's resource and activity metrics. */
   StoreStatistics statistics();
 
-  /**
-   * The files that what is read here lies in, and what they should hold. Others may take their
-   * place at any time.
-   */
+  /** The store's SST files, for verification. Compactions may replace them at any time. */
   List<CheckedFile> files();
 
   /** Every event from a position on (inclusive). Backward: from it down to 1. */

@@ -5,35 +5,35 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The logs of a store beside the default one, as this node has applied them. Nothing is kept in
- * memory for a log that nobody reads. Thread-safe.
+ * A store's non-default logs, as this node has applied them. A log that is not being read takes no
+ * memory here. Thread-safe.
  */
 public interface Logs {
 
-  /** The log of a name, also if it was dropped. */
+  /** Finds a log by name, even if it was dropped. */
   Optional<LogEntry> find(String name);
 
   /**
-   * The logs that are not dropped, by name; without Varve's own.
+   * Lists logs in name order, except dropped and system logs.
    *
-   * @param prefix only names that begin with this
+   * @param prefix only names that start with this
    * @param after only names greater than this
    */
   List<LogEntry> list(String prefix, String after, int most);
 
-  /** How many there are that are not dropped, without Varve's own. */
+  /** The number of logs, except dropped and system logs. */
   long count();
 
   /** About how many bytes a log's events take, in the store's files and memory. */
   long bytes(LogEntry log);
 
-  /** Reads one. Once it is dropped, the reader throws {@link LogDroppedException}. */
+  /** Returns a log's reader, which throws {@link LogDroppedException} once the log is dropped. */
   LogReader reader(LogEntry log);
 
   /**
-   * The names of those that have moved or were dropped after an entry of the Raft log.
+   * The names of the logs that changed or were dropped after a Raft index.
    *
-   * @return empty if that is not remembered any more: any may have
+   * @return empty if the index is too old to know, in which case any log may have changed
    */
   Optional<Set<String>> changedAfter(long index);
 }

@@ -1,20 +1,20 @@
 package io.varve.statemachine;
 
-/** What a log has at a position. An erased event is a {@link StoredEvent} still. */
+/** The result of looking up a position. An erased event is still a {@link StoredEvent}. */
 public sealed interface Lookup permits StoredEvent, Lookup.Missing {
 
   /** Why there is no event. */
   enum Missing implements Lookup {
     /** The position is 0, or after the head. */
     OUTSIDE_THE_LOG,
-    /** It has expired. */
+    /** The event has expired. */
     EXPIRED
   }
 
   /**
-   * The event, for a caller that knows it to be there.
+   * Returns the event.
    *
-   * @throws StoreException if it is not
+   * @throws StoreException if there is none
    */
   default StoredEvent orThrow() {
     if (this instanceof StoredEvent event) {

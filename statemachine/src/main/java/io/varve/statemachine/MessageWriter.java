@@ -6,12 +6,12 @@ import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 
-/** Writes the fields of a message into an array that has room for them. Not thread-safe. */
+/** Writes protobuf fields into an array that must be large enough. Not thread-safe. */
 final class MessageWriter {
-  /** The most that a field's tag and length take. */
+  /** The maximum size of a field's tag and length. */
   static final int MOST_PREFIX_BYTES = 7;
 
-  /** What the length of an inner message is expected to take: it has 128 bytes to 16 KiB. */
+  /** The bytes reserved for a nested message's length; exact for 128 bytes to 16 KiB. */
   private static final int USUAL_LENGTH_BYTES = 2;
 
   private final byte[] target;
@@ -21,12 +21,12 @@ final class MessageWriter {
     this.target = new byte[capacity];
   }
 
-  /** What was written, without a copy. */
+  /** The bytes written, without a copy. */
   ByteString written() {
     return UnsafeByteOperations.unsafeWrap(target, 0, at);
   }
 
-  /** Leaves 0 out, as the default. */
+  /** Writes a varint field, unless it has the default value 0. */
   void number(int field, long value) {
     if (value != 0) {
       varint(field << 3 | WireFormat.WIRETYPE_VARINT);
@@ -36,7 +36,7 @@ final class MessageWriter {
 
   void time(int field, long seconds, int nanos) {
     sized(field);
-    // Two numbers are short enough for a length of one byte.
+    // A timestamp's length always fits one byte.
     int start = ++at;
     number(Timestamp.SECONDS_FIELD_NUMBER, seconds);
     number(Timestamp.NANOS_FIELD_NUMBER, nanos);
@@ -57,14 +57,14 @@ final class MessageWriter {
     at += value.size();
   }
 
-  /** Begins an inner message, whose fields come next. Returns what {@link #end} needs. */
+  /** Starts a nested message, and returns the offset to pass to {@link #end}. */
   int begin(int field) {
     sized(field);
     at += USUAL_LENGTH_BYTES;
     return at;
   }
 
-  /** Ends an inner message: writes its length before it. */
+  /** Ends a nested message by filling in its length prefix. */
   void end(int start) {
     int length = at - start;
     int shift = CodedOutputStream.computeUInt32SizeNoTag(length) - USUAL_LENGTH_BYTES;

@@ -15,9 +15,9 @@ public final class Notice {
   private Notice() {}
 
   /**
-   * The notice of some erased events of one source.
+   * Creates the notice for erased events of one source.
    *
-   * @param upToVersion up to which version it also covers expired events; 0 = it does not
+   * @param upToVersion the version up to which it also covers expired events; 0 = none
    */
   public static NewEvent of(
       String source,

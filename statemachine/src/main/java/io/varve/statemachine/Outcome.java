@@ -8,20 +8,19 @@ import java.util.Optional;
 public sealed interface Outcome {
 
   /**
-   * The append landed, now or (when {@code replayed}) earlier under the same append id or origin.
+   * The append landed, now or (if {@code replayed}) earlier with the same append id or origin.
    *
-   * @param firstPosition position of its first event, for an origin run of the first that landed
-   *     now; 0 = there is none
-   * @param lastPosition position of its last event; 0 = there is none
-   * @param versions each source's version after the append, if it touched it, in the order first
-   *     touched
+   * @param firstPosition the position of its first event, or of an origin run's first new one; 0 =
+   *     none
+   * @param lastPosition the position of its last event; 0 = none
+   * @param versions the resulting version of each source written, in order of first appearance
    * @param recordedMicros the recorded time, microseconds since 1970-01-01T00:00:00Z
-   * @param replayed whether this is the original answer to an earlier append with the same id, or
-   *     all numbers of the origin run had landed before
-   * @param originPositions for an origin run, the position of each of its numbers, in order; 0 for
-   *     a void. Else empty
-   * @param uncompared whether something of it had landed before, and is erased or expired
-   * @param doneBefore whether it is a reaction whose mark was not below it: nothing was appended
+   * @param replayed whether this repeats the response to an earlier append with the same id, or the
+   *     whole origin run had already landed
+   * @param originPositions the position of each sequence number of an origin run, 0 for a void;
+   *     empty without an origin
+   * @param uncompared whether a retry could not be compared, as events were erased or have expired
+   * @param doneBefore whether nothing was appended because the mark already covered this reaction
    */
   record Appended(
       long firstPosition,
@@ -38,12 +37,12 @@ public sealed interface Outcome {
       originPositions = List.copyOf(originPositions);
     }
 
-    /** The answer to a reaction that must not land again. */
+    /** The outcome of a duplicate reaction. */
     public static Appended doneBefore(long recordedMicros) {
       return new Appended(0, 0, List.of(), recordedMicros, false, List.of(), false, true);
     }
 
-    /** One that was not done before. */
+    /** Creates an outcome that is not a duplicate reaction. */
     public Appended(
         long firstPosition,
         long lastPosition,
@@ -63,7 +62,7 @@ public sealed interface Outcome {
           false);
     }
 
-    /** One of which nothing is gone. */
+    /** Creates an outcome that involves no erased or expired event. */
     public Appended(
         long firstPosition,
         long lastPosition,
@@ -97,12 +96,11 @@ public sealed interface Outcome {
   }
 
   /**
-   * The append cannot be decided as asked; nothing was appended and nothing is remembered.
+   * The append was rejected; nothing was appended and its id is not remembered.
    *
-   * @param refusal why
-   * @param field the request's field at fault, such as {@code append.conditions[2].after}; empty
-   *     when none is
-   * @param message for people: names the field, the limit and the value
+   * @param refusal the reason
+   * @param field the offending request field, such as {@code append.conditions[2].after}, or empty
+   * @param message a readable explanation with the field, the limit and the value
    * @param expectedSequence for a sequence gap, the number expected next; else 0
    */
   record Refused(Refusal refusal, String field, String message, long expectedSequence)
@@ -124,7 +122,7 @@ public sealed interface Outcome {
     FATE_UNKNOWN,
     /** A number of this origin was used for another event, or for a void. */
     ORIGIN_DIVERGED,
-    /** Numbers are missing between what is remembered of this origin and its run. */
+    /** The run starts after the origin's next expected sequence number. */
     SEQUENCE_GAP,
     /** A position above the head. */
     OUT_OF_RANGE,
@@ -156,12 +154,6 @@ public sealed interface Outcome {
   record FailedCondition(
       int index, Condition expected, long foundVersion, Optional<ConflictingEvent> newest) {}
 
-  /**
-   * Enough about an event to explain a conflict.
-   *
-   * @param position its position
-   * @param source its source
-   * @param type its event type
-   */
+  /** Identifies the event that caused a conflict. */
   record ConflictingEvent(long position, String source, String type) {}
 }

@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * A page of sources.
  *
- * @param sources the sources, by the bytes of their names in UTF-8
- * @param more whether there are more: ask again after the last of these, of which there is one then
+ * @param sources the sources, in UTF-8 byte order of their names
+ * @param more whether another page starts after the last source; if so, this page is not empty
  */
 public record SourcePage(List<ListedSource> sources, boolean more) {
   public SourcePage {
@@ -14,7 +14,7 @@ public record SourcePage(List<ListedSource> sources, boolean more) {
   }
 
   /**
-   * A source and how far it has come.
+   * A source and its version.
    *
    * @param source its name
    * @param version how many events it has had, at least 1

@@ -10,8 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What cursors give in place of expired events: an event of the type {@link OwnType#MISSING}. It
- * stands at the far end of what is missing, so that a walk that goes on behind it misses no more.
+ * Creates the {@link OwnType#MISSING} markers that cursors return in place of expired events. A
+ * marker has the position of the range's far end, so a read that resumes after it is past the
+ * range.
  */
 public final class StandIns {
   private static final ByteString NO_SALT = ByteString.copyFrom(new byte[StoredEvent.SALT_BYTES]);
@@ -20,7 +21,7 @@ public final class StandIns {
 
   private StandIns() {}
 
-  /** For all positions from one to another. */
+  /** A marker for an inclusive range of expired positions. */
   public static StoredEvent ofPositions(long first, long last, Direction direction) {
     return missing(
         direction == Direction.FORWARD ? last : first,
@@ -29,12 +30,12 @@ public final class StandIns {
         "{" + range("Position", first, last) + "}");
   }
 
-  /** For some positions from one to another, which a filter may have matched. */
+  /** A marker for a range with expired events that may have matched a filter. */
   public static StoredEvent perhaps(long position, long first, long last) {
     return missing(position, 0, "", "{" + range("Position", first, last) + ",\"perhaps\":true}");
   }
 
-  /** For all of a source's versions from one to another. */
+  /** A marker for an inclusive range of a source's expired versions. */
   public static StoredEvent ofVersions(
       String source, long position, long first, long last, Direction direction) {
     return missing(
@@ -44,13 +45,13 @@ public final class StandIns {
         "{" + range("Version", first, last) + "}");
   }
 
-  /** The least position that a stand-in may be for. */
+  /** The lowest position that a marker may cover. */
   public static long firstPosition(StoredEvent missing) {
     Matcher first = FIRST_POSITION.matcher(missing.data().toStringUtf8());
     return first.find() ? Long.parseLong(first.group(1)) : 1;
   }
 
-  /** The same stand-in, at another position. */
+  /** Copies a marker to another position. */
   public static StoredEvent movedTo(long position, StoredEvent missing) {
     return missing(position, missing.version(), missing.source(), missing.data().toStringUtf8());
   }
@@ -71,7 +72,7 @@ public final class StandIns {
             NO_SALT.concat(ByteString.copyFromUtf8(json))));
   }
 
-  /** A header without labels, and what stands behind it. */
+  /** Encodes a record: a header without labels, followed by {@code rest}. */
   static byte[] record(
       int format,
       long position,

@@ -1,8 +1,8 @@
 package io.varve.statemachine;
 
 /**
- * The disk did not take or did not give what the store asked of it. What was flushed before is
- * intact: the store can be opened anew when the disk works again.
+ * An I/O operation of the store failed. Flushed data is intact, so the store can be reopened once
+ * the disk works again.
  */
 public final class StoreDiskException extends StoreException {
   private static final long serialVersionUID = 1L;

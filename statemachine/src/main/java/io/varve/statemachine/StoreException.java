@@ -1,6 +1,6 @@
 package io.varve.statemachine;
 
-/** The store failed: the disk, or what stands on it. The node must halt rather than go on. */
+/** The store failed because of the disk or its data. The node must stop applying entries. */
 public class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

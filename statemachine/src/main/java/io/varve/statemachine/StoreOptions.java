@@ -1,17 +1,17 @@
 package io.varve.statemachine;
 
 /**
- * How a node's store uses memory. Nothing here can change an outcome: that is replicated.
+ * The node-local settings of a store. None of them can change the outcome of a command.
  *
- * @param blockCacheBytes bound of the cache of uncompressed blocks, shared by all column families
- * @param writeBufferBytes bound of the memory for what is not yet flushed, shared by all column
- *     families; a little more is used while a flush runs
+ * @param blockCacheBytes the size of the cache of uncompressed blocks, for all column families
+ * @param writeBufferBytes the memtable limit for all column families; slightly exceeded during a
+ *     flush
  * @param cachedSources how many sources keep their number and version in memory
  * @param cachedLabels how many labels keep their number and newest position in memory
- * @param flushOnClose whether closing writes everything to disk. Without it the store reopens at an
- *     older index, as after a kill, and the Raft log replays from there
- * @param formatLevel the highest {@link FormatLevel} that is known here: the node stops at a log of
- *     a higher one. Lower than this program's to act as an older one
+ * @param flushOnClose whether closing flushes. If not, the store reopens at an older index, as
+ *     after a crash, and the Raft log is replayed from there
+ * @param formatLevel the highest supported {@link FormatLevel}; the node stops at a higher one.
+ *     Lower it to emulate an older release
  */
 public record StoreOptions(
     long blockCacheBytes,
@@ -39,37 +39,31 @@ public record StoreOptions(
     return new StoreOptions(64 * MIB, 64 * MIB, 65_536, 65_536, true, FormatLevel.NEWEST);
   }
 
-  /** The same, with another bound for cached blocks. */
   public StoreOptions withBlockCacheBytes(long bytes) {
     return new StoreOptions(
         bytes, writeBufferBytes, cachedSources, cachedLabels, flushOnClose, formatLevel);
   }
 
-  /** The same, with another bound for what is not yet flushed. */
   public StoreOptions withWriteBufferBytes(long bytes) {
     return new StoreOptions(
         blockCacheBytes, bytes, cachedSources, cachedLabels, flushOnClose, formatLevel);
   }
 
-  /** The same, with another number of cached sources. */
   public StoreOptions withCachedSources(int sources) {
     return new StoreOptions(
         blockCacheBytes, writeBufferBytes, sources, cachedLabels, flushOnClose, formatLevel);
   }
 
-  /** The same, with another number of cached labels. */
   public StoreOptions withCachedLabels(int labels) {
     return new StoreOptions(
         blockCacheBytes, writeBufferBytes, cachedSources, labels, flushOnClose, formatLevel);
   }
 
-  /** The same, closing with or without a flush. */
   public StoreOptions withFlushOnClose(boolean flush) {
     return new StoreOptions(
         blockCacheBytes, writeBufferBytes, cachedSources, cachedLabels, flush, formatLevel);
   }
 
-  /** The same, knowing no higher format level than this. */
   public StoreOptions withFormatLevel(int level) {
     return new StoreOptions(
         blockCacheBytes, writeBufferBytes, cachedSources, cachedLabels, flushOnClose, level);

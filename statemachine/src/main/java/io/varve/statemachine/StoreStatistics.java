@@ -3,27 +3,22 @@ package io.varve.statemachine;
 import java.util.List;
 
 /**
- * What a node's store takes and is busy with, for metrics: of one moment, though its figures are
- * read one after the other. Sizes are bytes. Counters start at the opening of the store, so they go
- * back to zero when a node starts, or when it is given a snapshot.
+ * A store's resource and activity metrics, not read atomically. Sizes are in bytes. Counters reset
+ * when the store is opened: at node start, and when a snapshot is installed.
  *
- * @param blockCacheBytes what the block cache holds: blocks, indexes and filters, uncompressed
- * @param blockCacheCapacityBytes the bound of that
- * @param blockCachePinnedBytes the part of it in use at this moment, which cannot be driven out
- * @param blockCacheHits how often a block was found in the cache; a counter
- * @param blockCacheMisses how often it had to be read from a file; a counter
- * @param memtableBytes memory for what is not yet flushed, and for what is being flushed
- * @param memtableCapacityBytes the bound beyond which a flush is started
- * @param tableReaderBytes memory of open files that is not in the block cache
- * @param writesStopped whether writing waits until flushes or compactions have caught up: apply
- *     stands still
- * @param delayedWriteBytesPerSecond how fast writing is allowed while they lag; 0 = as fast as it
- *     goes
- * @param runningFlushes flushes running
- * @param runningCompactions compactions running
- * @param pendingCompactionBytes estimate of what compactions have yet to rewrite
- * @param sstBytes all files, old versions that a reader still holds included
- * @param columnFamilies the same by column family, in a fixed order
+ * @param blockCacheBytes the uncompressed blocks, indexes and filters in the block cache
+ * @param blockCacheCapacityBytes the capacity of the block cache
+ * @param blockCachePinnedBytes the part of the cache that is in use and cannot be evicted
+ * @param blockCacheHits a counter of blocks found in the cache
+ * @param blockCacheMisses a counter of blocks read from a file
+ * @param memtableBytes the size of the memtables, including those being flushed
+ * @param memtableCapacityBytes the memtable size that triggers a flush
+ * @param tableReaderBytes the memory of open files outside the block cache
+ * @param writesStopped whether a write stall blocks apply until flushes or compactions catch up
+ * @param delayedWriteBytesPerSecond the write rate limit while they lag; 0 = unlimited
+ * @param pendingCompactionBytes the estimated compaction backlog
+ * @param sstBytes the size of all SST files, including obsolete ones that a reader pins
+ * @param columnFamilies the metrics per column family, in a fixed order
  */
 public record StoreStatistics(
     long blockCacheBytes,
@@ -46,12 +41,12 @@ public record StoreStatistics(
   }
 
   /**
-   * One column family's files.
+   * The metrics of one column family.
    *
    * @param name its name, such as {@code events}; see the storage format
-   * @param sstBytes its files
-   * @param estimatedKeys about how many keys it has, those in memory included
-   * @param mergedWhole whether merging its files may write all of it anew, before the old ones go
+   * @param sstBytes the size of its SST files
+   * @param estimatedKeys the estimated number of keys, including those in memtables
+   * @param mergedWhole whether a compaction may rewrite all of it before deleting the old files
    */
   public record ColumnFamily(String name, long sstBytes, long estimatedKeys, boolean mergedWhole) {}
 }

@@ -25,19 +25,19 @@ public final class StoredEvent implements Lookup {
   /** The first byte of a record from before format level 4. */
   public static final int FORMAT = 1;
 
-  /** That of a record with the same layout, whose hash can be checked after it was erased. */
+  /** The format with the same layout whose hash can still be verified after erasure. */
   public static final int ERASABLE_FORMAT = 2;
 
-  /** That of an erased event's record: a proof stands in place of salt and payload. */
+  /** The format of an erased event, in which a proof replaces salt and payload. */
   static final int STUB_FORMAT = 3;
 
-  /** That of what a cursor gives for expired events. Never stored. */
+  /** The format of a marker for expired events. Never stored. */
   static final int MISSING_FORMAT = 4;
 
-  /** How long the salt is that stands between header and payload. */
+  /** The length of the salt between header and payload. */
   public static final int SALT_BYTES = 16;
 
-  /** Stands in place of a local-first event's number. */
+  /** The sequence number of an event that is not local-first. */
   public static final int NO_ORIGIN = 0;
 
   /** The bits of a record's flags. */
@@ -45,8 +45,8 @@ public final class StoredEvent implements Lookup {
 
   public static final int OCCURRED = 2;
 
-  // The record's strings, in its order, with their numbers in the API's message. The tags stand
-  // before the key, and the last two only in a local-first event.
+  // Indexes of the record's strings, in record order; {@link #FIELD_NUMBERS} maps them to protobuf
+  // fields. Tags precede the key. Only local-first events have the last two.
   private static final int SOURCE = 0;
   private static final int TYPE = 1;
   private static final int SOURCE_TYPE = 2;
@@ -73,10 +73,10 @@ public final class StoredEvent implements Lookup {
   };
   private static final int FIRST_TAG = FIELD_NUMBERS.length;
 
-  /** What field numbers and times add to a message at most, beside one byte for each tag. */
+  /** The maximum that field numbers and times add to a message, plus one byte per tag. */
   private static final int MESSAGE_OVERHEAD = 64;
 
-  /** For how many tags the spans have room before they are counted. */
+  /** The initial tag capacity of {@link #spans}. */
   private static final int USUAL_TAGS = 2;
 
   private final byte[] record;
@@ -88,7 +88,7 @@ public final class StoredEvent implements Lookup {
   private final Optional<Timestamp> occurred;
   private final long clientSequence;
 
-  // Where the part is that the caller handed in, and where the salt begins.
+  // The offset of the client-supplied part of the header.
   private final int handedInStart;
   private final int sourceStart;
   private final int handedInEnd;
@@ -99,7 +99,7 @@ public final class StoredEvent implements Lookup {
 
   private final int tagCount;
 
-  // Decoded when first asked for. Threads may race: they come to the same.
+  // Decoded lazily. The race between threads is benign.
   private @Nullable String @Nullable [] texts;
   private @Nullable ByteString message;
 
@@ -150,9 +150,9 @@ public final class StoredEvent implements Lookup {
   }
 
   /**
-   * The event in a record, which must not change afterwards.
+   * Wraps a record, which must not change afterwards.
    *
-   * @throws StoreException if it is cut, or of an unknown format
+   * @throws StoreException if it is truncated or has an unknown format
    */
   public static StoredEvent of(byte[] record) {
     try {
@@ -162,7 +162,7 @@ public final class StoredEvent implements Lookup {
     }
   }
 
-  /** The same of a record that was stored under a position, which it must name itself. */
+  /** Like {@link #of}, and checks that the record has the position it was stored under. */
   public static StoredEvent at(long position, byte[] record) {
     StoredEvent event = of(record);
     if (event.position != position) {
@@ -172,12 +172,12 @@ public final class StoredEvent implements Lookup {
     return event;
   }
 
-  /** Whether this is what is left of an erased event. */
+  /** Whether this is the stub of an erased event. */
   public boolean isErased() {
     return format == STUB_FORMAT;
   }
 
-  /** Whether this is no event, but stands for expired ones: see {@link StandIns}. */
+  /** Whether this is a marker for expired events: see {@link StandIns}. */
   public boolean isMissing() {
     return format == MISSING_FORMAT;
   }
@@ -187,23 +187,23 @@ public final class StoredEvent implements Lookup {
     return format == FORMAT;
   }
 
-  /** Position, version, recorded time and source as the record has them: what erasing keeps. */
+  /** The bytes that survive erasure: position, version, recorded time and source. */
   public ByteString kept() {
     int sourceEnd = spans[2 * SOURCE] + spans[2 * SOURCE + 1];
     return bytes(1, handedInStart - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
   }
 
-  /** The record from its flags on, which has the salt: what erasing replaces by its digest. */
+  /** The bytes that erasure replaces with their digest: from the flags on, including the salt. */
   public ByteString erasable() {
     return bytes(handedInStart, record.length - handedInStart);
   }
 
-  /** What an erased event's record has behind its header. */
+  /** The bytes after a stub's header. */
   ByteString proof() {
     return bytes(headerLength, record.length - headerLength);
   }
 
-  /** Its place in the log, from 1. */
+  /** The event's position in the log, from 1. */
   public long position() {
     return position;
   }
@@ -258,12 +258,12 @@ public final class StoredEvent implements Lookup {
     return text(BUFFER_ID);
   }
 
-  /** Its number in its client's buffer, from 1; {@link #NO_ORIGIN} if it is not local-first. */
+  /** The sequence number in the client's buffer, from 1; {@link #NO_ORIGIN} if not local-first. */
   public long clientSequence() {
     return clientSequence;
   }
 
-  /** In the order in which they were handed in. */
+  /** The tags, in the order that the client gave them. */
   public List<String> tags() {
     return new AbstractList<>() {
       @Override
@@ -304,17 +304,17 @@ public final class StoredEvent implements Lookup {
     return bytes(headerLength, SALT_BYTES);
   }
 
-  /** The part of the header that the caller handed in: from the flags to the metadata. */
+  /** The client-supplied part of the header, from the flags to the metadata. */
   public ByteString handedIn() {
     return bytes(handedInStart, handedInEnd - handedInStart);
   }
 
-  /** How many bytes its record has. */
+  /** The size of the record in bytes. */
   public int size() {
     return record.length;
   }
 
-  /** The encoded {@code RecordedEvent}. No string is decoded for it, which would cost the most. */
+  /** The encoded {@code RecordedEvent}, built without the dominant cost of decoding strings. */
   public ByteString message() {
     ByteString known = message;
     if (known == null) {
@@ -330,7 +330,7 @@ public final class StoredEvent implements Lookup {
     return record.length + MESSAGE_OVERHEAD + tagCount;
   }
 
-  /** The encoded message that has nothing but these events, in a repeated field. */
+  /** Encodes a message that consists of one repeated field with these events. */
   public static ByteString messageOf(int field, List<StoredEvent> events) {
     int most = 0;
     for (StoredEvent event : events) {
@@ -374,7 +374,7 @@ public final class StoredEvent implements Lookup {
     }
   }
 
-  /** The same message, decoded. */
+  /** Parses {@link #message()}. */
   public RecordedEvent toMessage() {
     try {
       return RecordedEvent.parseFrom(message());

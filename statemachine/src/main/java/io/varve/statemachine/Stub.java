@@ -5,19 +5,18 @@ import io.varve.sources.OwnType;
 import java.nio.ByteBuffer;
 
 /**
- * What the record of an erased event keeps beside position, version, time and source.
+ * The data that an erased event keeps in addition to position, version, time and source.
  *
- * @param notice the position of the notice that names it
- * @param origin the number of the origin that sent it; 0 = none did
- * @param sequence its number in that origin
- * @param proof the digest of its erasable part; of an event of format 1, the chain hashes before
- *     and after it instead
+ * @param notice the position of the notice that lists the event
+ * @param origin the number of the origin that sent it; 0 = none
+ * @param sequence its sequence number in that origin
+ * @param proof the digest of its erasable part; for format 1, the chain hashes before and after it
  */
 public record Stub(long notice, long origin, long sequence, ByteString proof) {
   private static final int HASH_BYTES = 32;
   private static final int NUMBERS_BYTES = 3 * Long.BYTES;
 
-  /** That of an event that {@linkplain StoredEvent#isErased is erased}. */
+  /** Decodes the stub of an {@linkplain StoredEvent#isErased erased} event. */
   public static Stub of(StoredEvent erased) {
     ByteString bytes = erased.proof();
     if (bytes.size() != NUMBERS_BYTES + HASH_BYTES
@@ -34,17 +33,17 @@ public record Stub(long notice, long origin, long sequence, ByteString proof) {
     return proof.size() == HASH_BYTES;
   }
 
-  /** Of one that does not prove: the chain hash before it. */
+  /** The chain hash before the event. Valid only if {@link #proves} is false. */
   public ByteString hashBefore() {
     return proof.substring(0, HASH_BYTES);
   }
 
-  /** Of one that does not prove: the chain hash at it. */
+  /** The chain hash at the event. Valid only if {@link #proves} is false. */
   public ByteString hashAfter() {
     return proof.substring(HASH_BYTES);
   }
 
-  /** The record that takes an event's place. */
+  /** Encodes the record that replaces an event. */
   public byte[] recordFor(StoredEvent event) {
     ByteBuffer numbers =
         ByteBuffer.allocate(NUMBERS_BYTES).putLong(notice).putLong(origin).putLong(sequence);

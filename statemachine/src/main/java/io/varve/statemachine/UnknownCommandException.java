@@ -3,8 +3,8 @@ package io.varve.statemachine;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * A committed command this node cannot understand. Nothing was applied; the node must halt, for to
- * skip the entry would be to diverge.
+ * This node cannot understand a committed command. Nothing was applied. The node must halt, since
+ * skipping the entry would make it diverge.
  */
 public final class UnknownCommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class UnknownCommandException extends RuntimeException {
     super(message);
   }
 
-  /** For bytes that are no command. */
+  /** Reports a command that cannot be parsed. */
   public UnknownCommandException(InvalidProtocolBufferException cause) {
     super("the command cannot be parsed: " + cause.getMessage(), cause);
   }

@@ -1,6 +1,6 @@
 /**
- * What others see of the state machine: outcomes, events, reads and errors. {@link
- * io.varve.statemachine.core.StoreCore} is the log itself.
+ * The state machine's interface types: outcomes, events, readers and errors. The entry point is
+ * {@link io.varve.statemachine.core.StoreCore}.
  */
 @NullMarked
 package io.varve.statemachine;

@@ -41,7 +41,7 @@ final class Chain {
     return ByteString.copyFrom(sha256.digest(bytes.toByteArray()));
   }
 
-  /** Goes on behind what cannot be computed, from the hash that was noted for it. */
+  /** Resumes from a stored hash, after events whose hash cannot be recomputed. */
   void jumpTo(ByteString noted) {
     hash = noted;
   }

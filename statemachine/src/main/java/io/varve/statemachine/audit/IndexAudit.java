@@ -38,7 +38,7 @@ final class IndexAudit {
     this.head = head;
   }
 
-  /** Each key names an event that has its source and version; versions have no gaps. */
+  /** Checks that each key points to an event with its source and version, and none is missing. */
   Lists versions() {
     Lists lists = new Lists("by_source", false);
     contents.forEachVersion(row -> audit(row, lists), (source, gap) -> audit(source, gap, lists));
@@ -72,9 +72,9 @@ final class IndexAudit {
     }
   }
 
-  /** Each key names an event that has its label. */
+  /** Checks that each key points to an event with its label. */
   Lists postings() {
-    // A restore by 0.3 could cut all that was gone, and leave its label numbers unused.
+    // A restore by 0.3 could cut off all removed events, and leave their label numbers unused.
     boolean restored = numbering.of(OwnSource.RESTORES.source()) != 0;
     Lists lists = new Lists("labels", gone.newest() > 0 || restored);
     contents.forEachPosting(row -> audit(row, lists));
@@ -92,14 +92,14 @@ final class IndexAudit {
     }
   }
 
-  /** Every source that has events has a number of its own, and no other source has one. */
+  /** Checks that exactly the sources with events have numbers, and that these are unique. */
   void sources(Lists lists, long next) {
     Numbers numbers = new Numbers("sources");
     contents.forEachSource(row -> numbers.next("\"" + row.source() + "\"", row.number()));
     numbers.end(lists.count(), next);
   }
 
-  /** Every label that has events has a number of its own, and no other label has one. */
+  /** Checks that exactly the labels with events have numbers, and that these are unique. */
   void labels(Lists lists, long next) {
     Numbers numbers = new Numbers("names");
     contents.forEachLabel(
@@ -111,7 +111,7 @@ final class IndexAudit {
     }
   }
 
-  /** Each key names an event that has it; that none newer has it was seen from the records. */
+  /** Checks that each key points to an event with it. {@link RecordAudit} checks for newer ones. */
   void latest() {
     contents.forEachLatest(this::audit);
   }
@@ -130,7 +130,9 @@ final class IndexAudit {
     }
   }
 
-  /** Each number that is no void names an event that has it; numbers have no gaps but by expiry. */
+  /**
+   * Checks that each sequence number is a void or points to its event, with gaps only by expiry.
+   */
   long sequences() {
     long[] origin = {0};
     long[] last = {0};
@@ -169,9 +171,9 @@ final class IndexAudit {
   }
 
   /**
-   * Every origin has a number of its own and says which of its own numbers is the last.
+   * Checks that every origin has a unique number and the correct last sequence number.
    *
-   * @param inUse how many origins have numbers that landed
+   * @param inUse the number of origins with sequence numbers that landed
    */
   void origins(long inUse) {
     Numbers numbers = new Numbers("origins");
@@ -192,7 +194,7 @@ final class IndexAudit {
     }
   }
 
-  /** Each row stands for the events of one append that are there, and has their digest. */
+  /** Checks that each row covers the existing events of one append, and has their digest. */
   void appends() {
     EncodedEvents encoded = new EncodedEvents();
     long[] covered = {0};
@@ -242,8 +244,8 @@ final class IndexAudit {
   }
 
   /**
-   * Lists of positions that stand one behind the other: numbered without gaps in the order in which
-   * they begin in the log, and each rising.
+   * Checks a sequence of posting lists: each is ascending, and they are numbered consecutively in
+   * the order of their first events.
    */
   final class Lists {
     private final String name;
@@ -262,12 +264,11 @@ final class IndexAudit {
       this.name = name;
     }
 
-    /** How many there are. */
     long count() {
       return sparse ? count : number;
     }
 
-    /** Takes the next key; returns how many of its list there were up to it. */
+    /** Checks the next key, and returns its ordinal in its list, from 1. */
     private long next(long listNumber, long position) {
       if (listNumber != number) {
         count++;
@@ -287,13 +288,13 @@ final class IndexAudit {
       return ++keys;
     }
 
-    /** One gap is one problem. */
+    /** Skips ahead, so that a range of missing versions is reported only once. */
     private void skipTo(long version) {
       keys = version;
     }
   }
 
-  /** Numbers that names were given. */
+  /** Checks the numbers assigned to names. */
   private final class Numbers {
     private final String name;
     private final BitSet given = new BitSet();
@@ -314,7 +315,7 @@ final class IndexAudit {
       }
     }
 
-    /** The same where numbers may have gone with their events. */
+    /** Like {@link #end}, but allows numbers that were deleted with their events. */
     void endSparse(long inUse, long next) {
       if (names != inUse || given.length() > next) {
         problems.add(
@@ -332,8 +333,10 @@ final class IndexAudit {
     }
 
     /**
+     * Checks the totals.
+     *
      * @param inUse how many numbers have keys
-     * @param next the number to be given next, as {@code meta} says
+     * @param next the next unused number, according to {@code meta}
      */
     void end(long inUse, long next) {
       if (names != inUse || given.length() > inUse + 1) {

@@ -9,16 +9,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** The numbers of sources, labels and origins as the store has them; those used lately at hand. */
+/** Looks up and caches the stored numbers of sources, labels and origins. */
 final class Numbering {
 
-  /** A label. */
   record Label(LabelKind kind, String value) {}
 
-  /** Who writes local-first events. */
   record Origin(String client, String buffer) {
 
-    /** Who wrote an event. */
     static Origin of(StoredEvent event) {
       return new Origin(event.clientId(), event.bufferId());
     }
@@ -61,7 +58,7 @@ final class Numbering {
     return labels;
   }
 
-  /** Numbers looked up lately. */
+  /** An LRU cache of numbers. */
   private static final class Recent<K> {
     private static final int BOUND = 65_536;
 

@@ -10,7 +10,7 @@ final class Problems {
   private long count;
   private String where = "";
 
-  /** What stands before the problems that are added from now on. */
+  /** Sets the prefix of the problems added from now on. */
   void within(String log) {
     where = log;
   }

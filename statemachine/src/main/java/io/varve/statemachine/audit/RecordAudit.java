@@ -15,10 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
-/**
- * Walks the event records: recomputes the chain, and looks up what each record should have left in
- * the indexes.
- */
+/** Scans the event records, recomputes the chain hash, and looks up each record's index rows. */
 final class RecordAudit {
 
   private final StoreContents contents;
@@ -37,13 +34,11 @@ final class RecordAudit {
   /** Whether a key may lack its row, because its newest event is gone. */
   private boolean keysMayBeGone;
 
-  // The notice that was read last, and what it names.
+  // The position of the last notice read; {@link #noticed} has the positions it lists.
   private long notice;
   private Set<Long> noticed = Set.of();
 
-  /**
-   * @param chainPosition up to where the hash is to be told; the head if that is lower
-   */
+  /** Creates an audit that reports the hash at {@code chainPosition}, or at the head if lower. */
   RecordAudit(StoreContents contents, Numbering numbering, Problems problems, long chainPosition) {
     this.contents = contents;
     this.numbering = numbering;
@@ -70,7 +65,7 @@ final class RecordAudit {
     }
   }
 
-  /** What was found to be gone. */
+  /** The totals of the stubs and holes found. */
   Gone gone() {
     return found;
   }
@@ -128,12 +123,12 @@ final class RecordAudit {
     return head;
   }
 
-  /** When the event there was recorded. */
+  /** The recorded time at the head. */
   long recordedMicros() {
     return recordedMicros;
   }
 
-  /** The chain hash there. */
+  /** The chain hash at the head. */
   ByteString hash() {
     return chain.hash();
   }

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * Checks a store against itself: recomputes the chain hash from the event records and compares
- * every index with them, both ways.
+ * Checks a store's consistency: recomputes the chain hash from the event records, and compares
+ * every index with them in both directions.
  *
- * <p>It proves that the records are those that the chain hash in {@code meta} was computed from and
- * that reads, conditions and retries will find exactly them. Two things it cannot see alone: a
- * history altered together with its chain hash (compare with another node's), and a remembered
- * append id that vanished without a trace, since nothing else in the store says that it was there.
+ * <p>A clean audit proves that the records match the chain hash in {@code meta}, and that reads,
+ * conditions and retries find exactly those records. It cannot detect a history altered together
+ * with its chain hash (compare with another node for that), or a lost append id, which nothing else
+ * in the store refers to.
  */
 public final class StoreAudit {
 
@@ -26,19 +26,19 @@ public final class StoreAudit {
   private StoreAudit() {}
 
   /**
-   * What an audit found.
+   * The result of an audit.
    *
-   * @param head the newest position that an event record stands at; 0 = none
+   * @param head the position of the newest event record; 0 = none
    * @param chainPosition the position of {@code chainHash}
-   * @param chainHash the chain hash there, recomputed from the event records; 64 hexadecimal digits
+   * @param chainHash the recomputed chain hash, as 64 hexadecimal digits
    * @param appliedTerm the Raft term of the newest applied entry; 0 = none
    * @param appliedIndex its Raft index; −1 = none
-   * @param logIdentity the log identity, 16 bytes; empty when the log is not founded
-   * @param problems what does not fit together, each naming column family and key; at most {@value
+   * @param logIdentity the log identity, 16 bytes; empty if the log is not founded
+   * @param problems the inconsistencies, each with column family and key; at most {@value
    *     #MOST_PROBLEMS}
-   * @param problemCount how many problems there are, listed or not
-   * @param gone the stubs and holes that were found in the default log
-   * @param logs how many logs were checked
+   * @param problemCount the number of problems, listed or not
+   * @param gone the stubs and holes found in the reported log
+   * @param logs the number of logs checked
    */
   public record Report(
       long head,
@@ -64,11 +64,11 @@ public final class StoreAudit {
   /**
    * Audits the store in a directory. Reads all of it and changes nothing.
    *
-   * <p>The store may be open elsewhere; then what is audited is what it had flushed, and files it
-   * deletes meanwhile can make the audit fail: audit a checkpoint instead.
+   * <p>If the store is open elsewhere, only its flushed state is audited, and concurrent file
+   * deletions can fail the audit. Audit a checkpoint instead.
    *
    * @throws EmptyStoreException if nothing was ever flushed to it
-   * @throws StoreException if there is no store, or it cannot be opened at all
+   * @throws StoreException if there is no store, or it cannot be opened
    */
   public static Report run(Path directory) {
     return run(directory, Long.MAX_VALUE);
@@ -87,8 +87,8 @@ public final class StoreAudit {
   }
 
   /**
-   * The same with progress. The report has the problems of all logs, and the figures of the named
-   * one.
+   * Audits a store and reports progress. The report has the problems of all logs, and the head,
+   * hash and totals of the named log.
    *
    * @throws NoSuchElementException if there is no such log
    */
@@ -96,7 +96,7 @@ public final class StoreAudit {
     return StoreAuditor.run(directory, log, chainPosition, listener);
   }
 
-  /** Hears of each event record that was checked. The indexes are checked after the last. */
+  /** Called after each event record is checked. The indexes are checked after the last one. */
   @FunctionalInterface
   public interface Listener {
     void checked(long position, long head);

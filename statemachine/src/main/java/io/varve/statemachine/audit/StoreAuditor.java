@@ -19,9 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The work of a {@link StoreAudit}. One pass over the event records recomputes the chain and looks
- * up every key that each should have left; then one pass over each index checks its keys, so that
- * none is left over. What is damaged becomes a problem and does not end the audit.
+ * Implements {@link StoreAudit}. One pass over the event records recomputes the chain hash and
+ * finds missing index keys; one pass over each index then finds extra keys. Corruption is reported
+ * as a problem and does not end the audit.
  *
  * <p>Memory is bounded by one bit per source, label and origin, and by the events of one append.
  */
@@ -138,7 +138,7 @@ public final class StoreAuditor {
         });
   }
 
-  /** Goes on elsewhere when a column family cannot be read to its end. */
+  /** Reports a failed read as a problem and returns {@code otherwise}, so the audit continues. */
   private <T> T reading(String column, T otherwise, Supplier<T> read) {
     try {
       return read.get();

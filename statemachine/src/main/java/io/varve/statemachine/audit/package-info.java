@@ -1,8 +1,8 @@
 /**
- * Checks a store's records and indexes against each other. Trusts no code that writes them: it
- * reads rows as they stand, and computes the chain hash from its specification.
+ * Checks a store's records and indexes against each other, independently of the code that writes
+ * them: it reads raw rows, and computes the chain hash from its specification.
  *
- * <p>Internal to the state machine; {@link io.varve.statemachine.audit.StoreAudit} is its surface.
+ * <p>The entry point is {@link io.varve.statemachine.audit.StoreAudit}.
  */
 @NullMarked
 package io.varve.statemachine.audit;

@@ -22,9 +22,9 @@ public final class AppendBytes {
   }
 
   /**
-   * The message, which shares nothing with the array.
+   * Parses the append into a message that does not share the array.
    *
-   * @throws UnknownCommandException if the bytes are no such message
+   * @throws UnknownCommandException if the bytes are malformed
    */
   public Append parse() {
     try {

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A command that is an {@link AppendBatch}, with its appends still encoded.
+ * An {@link AppendBatch} command whose appends are still encoded.
  *
- * @param format the command's
- * @param logs for each append the name of its log; empty if all are the default log's
+ * @param format the command's format level
+ * @param logs the log name of each append; empty if all go to the default log
  */
 public record BatchBytes(
     int format,
@@ -24,7 +24,7 @@ public record BatchBytes(
     List<AppendBytes> appends,
     List<String> logs) {
 
-  /** Of a command that was parsed. */
+  /** Converts a parsed batch. */
   public static BatchBytes of(int format, AppendBatch batch) {
     return new BatchBytes(
         format,
@@ -35,9 +35,9 @@ public record BatchBytes(
   }
 
   /**
-   * Of the command at the start of an array.
+   * Reads the command at the start of an array.
    *
-   * @return empty unless the command is a batch that has only known fields, in their order
+   * @return empty unless the command is a batch with only known fields, in field order
    */
   public static Optional<BatchBytes> read(byte[] command, int length) {
     Fields in = new Fields();

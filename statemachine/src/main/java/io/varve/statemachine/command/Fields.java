@@ -3,11 +3,11 @@ package io.varve.statemachine.command;
 import com.google.protobuf.WireFormat;
 
 /**
- * Walks the fields of an encoded message and of those within it. It does not throw: at bytes that
- * are no field it stops, and {@link #isAt} that message's end is false. Not thread-safe.
+ * Scans the fields of an encoded protobuf message, including nested ones. It never throws: it stops
+ * at malformed input, and {@link #isAt} is then false for the message's end. Not thread-safe.
  */
 final class Fields {
-  /** The bits of a tag that say how its value is encoded. */
+  /** The width of a tag's wire type. */
   private static final int TYPE_BITS = 3;
 
   private static final int BROKEN = Integer.MAX_VALUE;
@@ -16,17 +16,16 @@ final class Fields {
   private int at;
   private int limit;
 
-  /** The tag of a field that has a varint. */
+  /** The tag of a varint field. */
   static int number(int field) {
     return field << TYPE_BITS | WireFormat.WIRETYPE_VARINT;
   }
 
-  /** The tag of a field that has a length. */
+  /** The tag of a length-delimited field. */
   static int sized(int field) {
     return field << TYPE_BITS | WireFormat.WIRETYPE_LENGTH_DELIMITED;
   }
 
-  /** Begins to walk a part of an array. */
   void start(byte[] array, int from, int to) {
     bytes = array;
     at = from;
@@ -41,7 +40,7 @@ final class Fields {
     return at == end;
   }
 
-  /** Passes a tag of one byte, if it comes next in the message that has this end. */
+  /** Consumes a one-byte tag if it comes next, before {@code end}. */
   boolean takes(int tag, int end) {
     if (at < end && bytes[at] == tag) {
       at++;
@@ -63,7 +62,7 @@ final class Fields {
     return 0;
   }
 
-  /** Reads the length of an inner message, whose fields come next, and returns its end. */
+  /** Enters a nested message, and returns its end offset. */
   int enter() {
     long length = varint();
     if (length < 0 || length > limit - at) {
@@ -73,7 +72,7 @@ final class Fields {
     return at + (int) length;
   }
 
-  /** Passes a value that has a length, and returns that. The value ends at {@link #offset()}. */
+  /** Skips a length-delimited value, which then ends at {@link #offset()}; returns its length. */
   int skip() {
     int end = enter();
     if (at == BROKEN) {

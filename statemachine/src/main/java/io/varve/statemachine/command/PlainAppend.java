@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The kind of append that most are: a well-formed one that has events, perhaps an id, and no other
- * conditions than expected versions. Reused from append to append; not thread-safe.
+ * The fast path for the common append: well-formed, with events, an optional id, and no conditions
+ * except expected versions. Reused between appends; not thread-safe.
  */
 public final class PlainAppend {
   private final Fields in = new Fields();
@@ -32,7 +32,7 @@ public final class PlainAppend {
   /** The versions of a source at which a condition holds, both inclusive. */
   private record Expected(String source, long least, long most) {}
 
-  /** One that encodes the events of what it reads into a buffer. */
+  /** Creates a reader that encodes each append's events into {@code events}. */
   public PlainAppend(EncodedEvents events) {
     this.events = events;
   }
@@ -100,12 +100,12 @@ public final class PlainAppend {
   }
 
   /**
-   * Leaves all events of the append that was read last in {@link #events}, also if it is not plain.
+   * Ensures that {@link #events} holds all events of the last append read, plain or not.
    *
    * @param parsed that append
    */
   public void encodeAll(Append parsed) {
-    // Events come first, so most often what is not plain stands behind them.
+    // Events are the first field, so read() has usually encoded all of them already.
     if (events.count() != parsed.getEventsCount()) {
       events.encode(parsed.getEventsList());
     }
@@ -123,7 +123,6 @@ public final class PlainAppend {
     return true;
   }
 
-  /** The buffer that has its events. */
   public EncodedEvents events() {
     return events;
   }
@@ -142,7 +141,7 @@ public final class PlainAppend {
     return idLow;
   }
 
-  /** The position that goes with its id. */
+  /** The {@code known_position} of the append id. */
   public long knownPosition() {
     return knownPosition;
   }

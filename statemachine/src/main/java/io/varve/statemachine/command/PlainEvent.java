@@ -8,12 +8,9 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.store.EncodedEvents;
 import java.util.Arrays;
 
-/**
- * Where the fields of an encoded {@link NewEvent} stand. Reused from event to event; not
- * thread-safe.
- */
+/** The field offsets of an encoded {@link NewEvent}. Reused between events; not thread-safe. */
 final class PlainEvent {
-  // By field number. Tags have numbers behind the last field's.
+  // The arrays are indexed by field number, with the tags after the last field.
   private static final int FIRST_TAG = NewEvent.ID_FIELD_NUMBER + 1;
   private int[] ends = new int[2 * FIRST_TAG];
   private int[] lengths = new int[2 * FIRST_TAG];
@@ -71,7 +68,7 @@ final class PlainEvent {
     return in.isAt(end);
   }
 
-  /** Encodes the event that was read from these bytes as it is stored. */
+  /** Adds the event last read from {@code bytes} to {@code events}, in the storage encoding. */
   void addTo(EncodedEvents events, byte[] bytes) {
     events.begin(tombstone, occurred, seconds, nanos);
     for (int field = NewEvent.SOURCE_FIELD_NUMBER;

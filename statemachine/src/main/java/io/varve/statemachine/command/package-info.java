@@ -1,6 +1,6 @@
 /**
- * Reads the usual appends from a command's bytes, without making messages of them. Whatever is
- * unusual is left to the generated parser.
+ * Reads common appends directly from a command's bytes, without allocating protobuf messages.
+ * Everything else falls back to the generated parser.
  */
 @NullMarked
 package io.varve.statemachine.command;

@@ -1,8 +1,8 @@
 package io.varve.statemachine.condition;
 
 /**
- * A backward walk that ends at a floor, and whose every question counts against a budget; when the
- * budget is exceeded the walk ends too.
+ * A backward walk that charges each seek to a budget. It ends at a floor position, or when the
+ * budget is exceeded.
  */
 final class BoundedWalk implements Walk {
 
@@ -10,9 +10,7 @@ final class BoundedWalk implements Walk {
   private final long floor;
   private final StepBudget budget;
 
-  /**
-   * @param floor stops at or below this position do not count
-   */
+  /** Creates a walk that ignores positions at or below {@code floor}. */
   BoundedWalk(Walk walk, long floor, StepBudget budget) {
     this.walk = walk;
     this.floor = floor;

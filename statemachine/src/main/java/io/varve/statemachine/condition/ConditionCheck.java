@@ -55,7 +55,7 @@ public final class ConditionCheck {
     return failed.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Conflict(failed));
   }
 
-  /** A position above the head was taken from another history: nothing may be decided by it. */
+  /** Refuses a scope whose position is above the head, and so comes from another history. */
   private Optional<Outcome> checkHistory(List<Condition> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
       Condition condition = conditions.get(i);

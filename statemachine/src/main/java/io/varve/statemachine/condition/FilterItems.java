@@ -6,7 +6,7 @@ import io.varve.statemachine.LogReader.Direction;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes filter items apart. */
+/** Validates filter items and translates them into index walks. */
 public final class FilterItems {
 
   private FilterItems() {}
@@ -38,10 +38,10 @@ public final class FilterItems {
   }
 
   /**
-   * The walks whose common stops are an item's matches, in a fixed order: source, source type,
-   * stream type, stream id, event types (one walk for any of them), then each tag.
+   * The walks whose intersection is an item's matches, in a fixed order: source, source type,
+   * stream type, stream id, the union of the event types, then each tag.
    *
-   * @param direction the way the index walks
+   * @param direction the direction of {@code index}
    */
   public static List<Walk> walks(FilterItem item, LogIndex index, Direction direction) {
     List<Walk> walks = new ArrayList<>(4 + item.getTagsCount());

@@ -4,10 +4,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.StoredEvent;
 
-/**
- * Tells in memory whether an event matches a filter; for those who follow the tail of the log and
- * need no index. Immutable.
- */
+/** Matches events against a filter without an index, for readers that tail the log. Immutable. */
 public final class FilterMatcher {
 
   private final Filter filter;

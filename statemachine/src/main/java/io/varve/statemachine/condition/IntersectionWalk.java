@@ -3,14 +3,14 @@ package io.varve.statemachine.condition;
 import java.util.List;
 
 /**
- * Stops where all of its members stop, by leapfrog: each member in turn is asked for its first stop
- * at or past the candidate, which becomes the candidate, until all have named the same one.
+ * The intersection of walks, by leapfrog join: each member in turn seeks to the candidate, and its
+ * result becomes the candidate, until all agree.
  */
 public final class IntersectionWalk implements Walk {
 
   private final Walk[] members;
 
-  /** Over at least one member, all walking the same way. */
+  /** Intersects one or more walks of the same direction. */
   public IntersectionWalk(List<? extends Walk> members) {
     if (members.isEmpty()) {
       throw new IllegalArgumentException("an intersection needs at least one member");

@@ -2,15 +2,10 @@ package io.varve.statemachine.condition;
 
 /** The kinds of labels that scopes and filters can name. */
 public enum LabelKind {
-  /** The source type. */
   SOURCE_TYPE(1),
-  /** The stream type. */
   STREAM_TYPE(2),
-  /** The stream id. */
   STREAM_ID(3),
-  /** The event type. */
   EVENT_TYPE(4),
-  /** A tag. */
   TAG(5);
 
   private final int code;
@@ -19,7 +14,7 @@ public enum LabelKind {
     this.code = code;
   }
 
-  /** The number that stands for this kind in the store, 1 to 127; never changes. */
+  /** The stored code of this kind, 1 to 127. It must never change. */
   public int code() {
     return code;
   }

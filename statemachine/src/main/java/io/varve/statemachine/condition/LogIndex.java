@@ -1,11 +1,11 @@
 package io.varve.statemachine.condition;
 
-/** Finds events by what they are labelled with, all of its walks going the same way. */
+/** Finds events by label or source. All walks of one index have the same direction. */
 public interface LogIndex {
 
-  /** Stops at the events with a label; nowhere if there is no such label. */
+  /** Walks the events with a label; empty for an unknown label. */
   Walk label(LabelKind kind, String value);
 
-  /** Stops at the events of a source; nowhere if it does not exist. */
+  /** Walks the events of a source; empty for an unknown source. */
   Walk source(String source);
 }

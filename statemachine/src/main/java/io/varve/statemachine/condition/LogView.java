@@ -14,12 +14,10 @@ public interface LogView {
   /** How many events a source has; 0 = it does not exist. */
   long version(String source);
 
-  /**
-   * What a conflict says about the newest event of a source that exists, which may have expired.
-   */
+  /** Describes an existing source's newest event, which may have expired, for a conflict. */
   ConflictingEvent describeNewest(String source);
 
-  /** What a conflict says about the event at a position that a walk has stopped at. */
+  /** Describes the event at a position that a walk returned, for a conflict. */
   ConflictingEvent describe(long position);
 
   /** Finds events walking backward from the head. */

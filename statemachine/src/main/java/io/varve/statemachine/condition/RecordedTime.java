@@ -10,27 +10,27 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
- * When an append's events are recorded, should they land: now, or at the time that they bring along
+ * The recorded time that an append's events get if they land: the current time, or one imported
  * from another log.
  *
  * @param micros microseconds since the epoch
- * @param refused why they cannot land at the time that they bring along; empty = they can
+ * @param refused why the imported time is invalid; empty if it is valid
  */
 public record RecordedTime(long micros, Optional<Refused> refused) {
 
   private static final String FIELD = "append.recorded";
 
-  /** Now: the entry's stamp, or the log's last recorded time if that is later. */
+  /** The entry's timestamp, or the log's last recorded time if that is later. */
   public static RecordedTime now(long stampMicros, long lastMicros) {
     return new RecordedTime(Math.max(stampMicros, lastMicros), Optional.empty());
   }
 
   /**
-   * The time that an append brings along.
+   * Validates an imported recorded time.
    *
-   * @param append has one
-   * @param stampMicros when the leader received it: nothing is recorded later than that
-   * @param lastMicros the log's last recorded time: nothing is recorded before that
+   * @param append an append with a recorded time
+   * @param stampMicros the upper bound: when the leader received the append
+   * @param lastMicros the lower bound: the log's last recorded time
    */
   public static RecordedTime brought(Append append, long stampMicros, long lastMicros) {
     RecordedTime now = now(stampMicros, lastMicros);

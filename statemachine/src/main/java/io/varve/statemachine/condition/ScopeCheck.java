@@ -7,11 +7,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the newest event that a concurrency scope forbids.
+ * Finds the newest event that violates a concurrency scope.
  *
- * <p>Items are tried in order, each only above the newest match of those before it. Within an item
- * each walk is first asked for its newest stop, so that one label without a newer event settles the
- * matter; from the oldest of those stops on they leapfrog. Every question counts the walk's {@link
+ * <p>Items are searched in order, each only above the newest match so far. Within an item, each
+ * walk first seeks its newest position, so that one label without a newer event ends the search.
+ * The walks are then intersected from the oldest of those positions. Every seek costs {@link
  * Walk#steps()}.
  */
 final class ScopeCheck {

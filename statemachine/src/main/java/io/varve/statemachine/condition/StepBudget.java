@@ -10,7 +10,7 @@ final class StepBudget {
     this.limit = limit;
   }
 
-  /** Takes steps; false if that is more than allowed. */
+  /** Charges steps; returns false if the budget is exceeded. */
   boolean take(long steps) {
     taken += steps;
     return !exceeded();

@@ -3,18 +3,18 @@ package io.varve.statemachine.condition;
 import io.varve.statemachine.LogReader.Direction;
 import java.util.List;
 
-/** Stops wherever any of its members stops, once. */
+/** The union of walks, without duplicates. */
 public final class UnionWalk implements Walk {
 
   private final Walk[] members;
   private final Direction direction;
 
-  /** Each member's last answer; {@code 0} before the first question and after the last stop. */
+  /** Each member's last result; {@code 0} before its first seek and once it is exhausted. */
   private final long[] stops;
 
   private final boolean[] asked;
 
-  /** Over members that all walk in the given direction. */
+  /** Merges walks that all have the given direction. */
   public UnionWalk(List<? extends Walk> members, Direction direction) {
     this.members = members.toArray(new Walk[0]);
     this.direction = direction;
@@ -43,7 +43,7 @@ public final class UnionWalk implements Walk {
     return steps;
   }
 
-  /** A member that has stopped past the position already need not be asked again. */
+  /** Seeks one member, unless its last result is already at or past the position. */
   private long seek(int member, long position) {
     long stop = stops[member];
     if (!asked[member] || (stop != NONE && comesBefore(stop, position))) {

@@ -4,8 +4,8 @@ import io.varve.statemachine.LogReader.Direction;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Stops at the events of one source. There is no posting list per source: the positions of its
- * versions rise, so a position is found by galloping from the last stop and then bisecting.
+ * Walks the events of one source. Its list is keyed by version, and positions increase with
+ * versions, so a seek is a galloping search from the last result.
  */
 public final class VersionWalk implements Walk {
 
@@ -13,7 +13,7 @@ public final class VersionWalk implements Walk {
   private final long versions;
   private final LongUnaryOperator positionOfVersion;
 
-  /** The last stop, counted in walking order from 0; −1 before the first. */
+  /** The index of the last result in walk order, from 0; −1 before the first seek. */
   private long stop = -1;
 
   /** Its position, {@link #NONE} before the first. */
@@ -65,7 +65,7 @@ public final class VersionWalk implements Walk {
     return stopPosition;
   }
 
-  /** The number of binary digits of the version: what a bisection of all of them would take. */
+  /** The bit length of the version, which is the cost of a binary search over all versions. */
   @Override
   public long steps() {
     return Math.max(1, Long.SIZE - Long.numberOfLeadingZeros(versions));

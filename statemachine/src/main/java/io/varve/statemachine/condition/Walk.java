@@ -1,29 +1,28 @@
 package io.varve.statemachine.condition;
 
 /**
- * Positions met when walking the log one way, forward or backward, and stopping only at some
- * events: those with one label, those of one source, those a filter matches.
+ * A seekable iterator, forward or backward, over the positions of selected events, such as those of
+ * a label, source or filter. These positions are the walk's <em>stops</em>.
  */
 public interface Walk {
 
-  /** No position: the walk is over. Not a position of any event. */
+  /** Marks the end of a walk. No event has this position. */
   long NONE = 0;
 
   /**
-   * The first stop at or past a position, in walking order; {@link #NONE} when there is none.
-   * Successive calls never turn back.
+   * Returns the first stop at or past a position in walk order, or {@link #NONE}. The position must
+   * not move back between calls.
    */
   long seek(long position);
 
   /**
-   * How many steps one {@link #seek} counts against the limit of a scope. A property of the log,
-   * not of the effort it happens to take.
+   * The steps that one {@link #seek} costs against the scope limit. It depends only on the log's
+   * contents, not on the actual work.
    */
   default long steps() {
     return 1;
   }
 
-  /** A walk that stops nowhere: a label no event has. */
   static Walk empty() {
     return position -> NONE;
   }

@@ -1,10 +1,9 @@
 /**
- * Conditions: expected versions, concurrency scopes and the filters they are made of.
+ * Evaluates append conditions: expected versions, concurrency scopes and their filters.
  *
- * <p>Plain single-threaded Java over two small ports, {@link
- * io.varve.statemachine.condition.LogView} and {@link io.varve.statemachine.condition.LogIndex};
- * nothing here knows how the log is stored. What is decided, and how many steps deciding takes,
- * depends on the log alone and never on what happens to be cached.
+ * <p>The code is single-threaded and reaches the store only through {@link
+ * io.varve.statemachine.condition.LogView} and {@link io.varve.statemachine.condition.LogIndex}.
+ * Decisions and step counts depend only on the log, never on caches.
  */
 @NullMarked
 package io.varve.statemachine.condition;

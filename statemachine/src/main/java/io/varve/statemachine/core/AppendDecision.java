@@ -37,9 +37,9 @@ final class AppendDecision {
   private final EncodedEvents encoded;
 
   /**
-   * For one log.
+   * Creates the decision logic of one log.
    *
-   * @param plain holds buffers, which the logs of a store share
+   * @param plain holds buffers that all logs of a store share
    */
   AppendDecision(StagedLog log, AppendMemory memory, OriginMemory origins, PlainAppend plain) {
     this.plain = plain;
@@ -72,8 +72,8 @@ final class AppendDecision {
   }
 
   /**
-   * A shortcut that spares parsing. It refuses nothing: a plain append that does not land is
-   * decided again like any other.
+   * The fast path, which avoids parsing. It never refuses: an append that fails here is decided
+   * again on the general path.
    */
   private boolean plainLands(LogSettings settings) {
     return (!plain.hasId()
@@ -135,7 +135,7 @@ final class AppendDecision {
     return appended;
   }
 
-  /** A log of a lower level has no such times: its older nodes read over them. */
+  /** Ignores an imported time below its format level, as older nodes do. */
   private RecordedTime recorded(Append append, long stampMicros) {
     long last = log.recordedMicros();
     return append.hasRecorded() && FormatLevel.RECORDED_TIMES.isIn(log.formatLevel())

@@ -16,12 +16,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs beside the default one that were appended to lately. What they keep in memory is bounded
- * for all together: those that were used least recently are forgotten. For the store's one writer.
+ * An LRU cache of the writer's state for non-default logs, with one memory limit for all of them.
+ * Writer thread only.
  */
 final class AwakeLogs {
 
-  /** What a log costs without any cache, counted in cached sources. */
+  /** The fixed memory cost of a log, in units of one cached source. */
   private static final int BASE_WEIGHT = 32;
 
   private static final class Awake {
@@ -39,7 +39,7 @@ final class AwakeLogs {
   private final long mostWeight;
   private final Map<String, Awake> awake = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Those that the entry being applied has used. */
+  /** The logs that the current entry has used. */
   private Map<String, Awake> used = new HashMap<>();
 
   private long weight;
@@ -59,7 +59,7 @@ final class AwakeLogs {
         : log.decide(append, recordedMicros);
   }
 
-  /** A log, for the entry that is being applied; null if there is none of this name. */
+  /** Loads a log for the current entry; null if there is no such log. */
   @Nullable LogCore use(String name) {
     Awake log = awake.computeIfAbsent(name, this::wake);
     if (log == null) {
@@ -85,7 +85,7 @@ final class AwakeLogs {
     weight -= gone == null ? 0 : gone.weight;
   }
 
-  /** The entry is written; returns the names of the logs that it has used. */
+  /** Called after the entry is written. Evicts logs, and returns the names of those it used. */
   Set<String> published() {
     if (used.isEmpty()) {
       return Set.of();

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Reads the logs of a {@link StoreCore} beside the default one, straight from its store. */
+/** Reads the non-default logs of a {@link StoreCore} directly from its store. */
 final class CoreLogs implements Logs {
 
-  /** Of how many entries it is remembered which logs they have changed. */
+  /** The number of entries in the change history. */
   private static final int REMEMBERED_ENTRIES = 64;
 
   private record Change(long index, Set<String> names) {}
@@ -40,7 +40,7 @@ final class CoreLogs implements Logs {
     this.forgottenUpTo = published.get().appliedIndex();
   }
 
-  /** An entry has changed these logs. To be told before its index is published. */
+  /** Records the logs that an entry changed. Must be called before its index is published. */
   synchronized void changed(long index, Set<String> names) {
     changes.addLast(new Change(index, names));
     if (changes.size() > REMEMBERED_ENTRIES) {

@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
 
-/** Reads one log of a {@link StoreCore}, up to what is published of it. */
+/** Reads one log of a {@link StoreCore}, up to its published head. */
 final class CoreReader implements LogReader {
 
   private final CommittedLog log;
@@ -225,8 +225,8 @@ final class CoreReader implements LogReader {
   }
 
   /**
-   * Waits until everything that stands in the store is published, which follows the write at once:
-   * for reads that no head bounds, so that no later answer is older than theirs.
+   * Spins until the last write is published, which follows it immediately. Reads that no head
+   * bounds need this, so that a later read cannot see an older state.
    */
   private void awaitPublished() {
     long written = log.appliedIndex();

@@ -10,7 +10,7 @@ import io.varve.statemachine.dedup.OriginMemory;
 import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.StagedLog;
 
-/** One log of a store: decides its appends, and knows their ids. For the store's one writer. */
+/** Decides the appends of one log, and tracks their ids. Writer thread only. */
 final class LogCore {
   private final StagedLog log;
   private final AppendIds ids;
@@ -27,7 +27,7 @@ final class LogCore {
     return log;
   }
 
-  /** Fixes the log's settings unless they are fixed; returns whether it did. */
+  /** Founds the log unless it is already founded; returns whether it did. */
   boolean found(Founding founding) {
     if (log.settings().isPresent()) {
       return false;
@@ -41,7 +41,7 @@ final class LogCore {
     return true;
   }
 
-  /** An unsigned number, or the greatest signed one if it is above that. */
+  /** Clamps an unsigned number to {@link Long#MAX_VALUE}. */
   private static long saturated(long unsigned) {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
@@ -50,7 +50,7 @@ final class LogCore {
     return decision.decide(append, recordedMicros);
   }
 
-  /** The entry is written, and readers see it. */
+  /** Called once the entry is written and visible to readers. */
   void published() {
     ids.published();
   }

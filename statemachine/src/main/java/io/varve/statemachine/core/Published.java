@@ -4,7 +4,7 @@ import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.StoreState;
 import java.util.Optional;
 
-/** What a core lets readers see: always of one applied entry. */
+/** The state visible to readers, as of one applied entry. */
 record Published(StoreState state, Optional<LogSettings> settings, int formatLevel) {
 
   long head() {

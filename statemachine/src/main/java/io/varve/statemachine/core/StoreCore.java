@@ -54,7 +54,7 @@ public final class StoreCore implements AutoCloseable {
   /** The format of commands that need no higher {@link FormatLevel}: every release knows them. */
   public static final int COMMAND_FORMAT = FormatLevel.FIRST.number();
 
-  /** A buffer that a large entry made grow beyond this is not kept. */
+  /** A buffer that has grown beyond this size is not reused. */
   private static final int KEPT_BYTES = 2 << 20;
 
   private final LogStore store;
@@ -66,7 +66,7 @@ public final class StoreCore implements AutoCloseable {
   private final LogReader reader;
   private final CoreLogs logs;
 
-  /** The highest format level that is known here. */
+  /** The highest format level that this node supports. */
   private final int knownLevel;
 
   private final AtomicLong expiredBytes = new AtomicLong();
@@ -96,10 +96,10 @@ public final class StoreCore implements AutoCloseable {
   }
 
   /**
-   * Opens the store in a directory, creating it when missing.
+   * Opens the store in a directory, creating it if missing.
    *
-   * @throws CorruptStoreException if it is damaged
-   * @throws StoreDiskException if the system refuses it for now, as when it is open already
+   * @throws CorruptStoreException if it is corrupt
+   * @throws StoreDiskException on an I/O error that may be temporary, such as a held lock
    * @throws StoreException if it has an unknown format
    */
   public static StoreCore open(Path directory, StoreOptions options) {
@@ -113,21 +113,20 @@ public final class StoreCore implements AutoCloseable {
   }
 
   /**
-   * Applies one committed entry of ours: decides its appends one after the other and writes what
-   * they leave in one batch.
+   * Applies one committed command, and writes its changes in one batch.
    *
    * @param term the entry's Raft term
    * @param index the entry's Raft index
    * @param command an encoded {@code varve.replicated.v1.Command}
    * @return {@link Applied.Skipped} for an entry at or below {@link #appliedIndex()}
-   * @throws UnknownCommandException if the command's format or kind is not known here, or its
-   *     format level is not active
+   * @throws UnknownCommandException if the command's format or kind is unsupported, or its format
+   *     level is not active
    */
   public Applied apply(long term, long index, ByteString command) {
     return apply(term, index, command.asReadOnlyByteBuffer());
   }
 
-  /** The same for the remaining bytes of a buffer. */
+  /** Like {@link #apply(long, long, ByteString)}, for the remaining bytes of a buffer. */
   public Applied apply(long term, long index, ByteBuffer command) {
     requireIntact();
     if (index <= appliedIndex()) {
@@ -273,8 +272,8 @@ public final class StoreCore implements AutoCloseable {
   }
 
   /**
-   * Passes an entry that is not ours (configuration, metadata). Moves the applied index in memory
-   * only; an index at or below {@link #appliedIndex()} changes nothing.
+   * Skips a Raft configuration or metadata entry. Advances the applied index in memory only; an
+   * index at or below {@link #appliedIndex()} changes nothing.
    */
   public void advance(long term, long index) {
     if (index > appliedIndex()) {
@@ -293,19 +292,19 @@ public final class StoreCore implements AutoCloseable {
     return published.state().appliedIndex();
   }
 
-  /** Reads the default log as it was applied; from any thread, until this core is closed. */
+  /** The default log's reader, usable from any thread until this core is closed. */
   public LogReader reader() {
     return reader;
   }
 
-  /** The same for the other logs. */
+  /** The non-default logs, usable from any thread until this core is closed. */
   public Logs logs() {
     return logs;
   }
 
   /**
-   * Makes durable what is applied by now. From any thread, beside {@code apply}: a checkpoint soon
-   * after has little left to write, and holds apply for less.
+   * Makes all applied entries durable. May run on any thread, concurrently with {@code apply}. A
+   * checkpoint soon afterwards has little left to write, and so blocks apply only briefly.
    *
    * @throws LogClosedException if this core is closed
    */
@@ -323,7 +322,7 @@ public final class StoreCore implements AutoCloseable {
     store.pauseCompactions(pause);
   }
 
-  /** What the tables of events take, of all logs. From any thread. */
+  /** The size of the event SST files of all logs. Thread-safe. */
   public long eventBytes() {
     return store.eventBytes();
   }
@@ -336,7 +335,7 @@ public final class StoreCore implements AutoCloseable {
         store, LogNames.isDefault(name) ? 0 : logs.find(name).orElseThrow().number());
   }
 
-  /** What rewrites the store's files beside apply. The caller closes it. */
+  /** Starts a rewrite of the store's files, concurrent with apply. The caller must close it. */
   public Rewriting rewriting() {
     return new Rewriting(store);
   }
@@ -351,10 +350,7 @@ public final class StoreCore implements AutoCloseable {
     store.checkpoint(target);
   }
 
-  /**
-   * Names the files that hold what was flushed, without writing to this store, which may be past
-   * writing. They stay until this returns. From any thread.
-   */
+  /** See {@link LogStore#forEachFlushedFile}. */
   public void forEachFlushedFile(LogStore.FileSink sink) {
     store.forEachFlushedFile(sink);
   }

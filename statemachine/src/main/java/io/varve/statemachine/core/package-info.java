@@ -1,6 +1,6 @@
 /**
- * The deterministic core: decides commands in log order and writes what they leave. It reads no
- * clock, no random number and no configuration, so that every node decides the same.
+ * The deterministic core: decides commands in log order and writes their changes. It reads no
+ * clock, random number or configuration, so every node reaches the same result.
  */
 @NullMarked
 package io.varve.statemachine.core;

@@ -2,15 +2,15 @@ package io.varve.statemachine.dedup;
 
 import io.varve.statemachine.store.AppendRow;
 
-/** Where a log's writer finds the first position of an append by its id. */
+/** The writer's index from append id to first position. */
 public interface AppendIds {
 
-  /** 0 if the id is not known. It may be known for a while after it has left the window. */
+  /** The first position of an id's append; 0 if unknown. Ids may outlive the window for a while. */
   long find(long high, long low);
 
-  /** An append has landed, and its row is staged. */
+  /** Adds an append that has landed and whose row is staged. */
   void add(AppendRow append);
 
-  /** The entry is written, and readers see it. */
+  /** Called once the entry is written and visible to readers. */
   void published();
 }

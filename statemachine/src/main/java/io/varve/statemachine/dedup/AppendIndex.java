@@ -1,11 +1,11 @@
 package io.varve.statemachine.dedup;
 
 /**
- * Which append ids are remembered, and where their events begin: 128-bit id → first position.
+ * An in-memory map from 128-bit append id to first position.
  *
- * <p>The ids stand in a ring in log order, so that forgetting takes from its old end; an
- * open-addressing table of ring slots, at most half full, finds them. One million ids take 34 MB.
- * It grows by doubling with the ids it holds; those are bounded by the window plus one entry.
+ * <p>The ids are in a ring buffer in log order, so the oldest are evicted first. An open-addressing
+ * hash table of ring slots, at most half full, indexes them. One million ids take 34 MB. The
+ * capacity doubles as needed; the ids are bounded by the window plus one entry.
  *
  * <p>Thread-safe: one thread writes, any may look up.
  */
@@ -47,7 +47,7 @@ public final class AppendIndex {
     highs[slot] = high;
     lows[slot] = low;
     firstPositions[slot] = firstPosition;
-    // An id used again after its window is found at its newer place.
+    // An id reused after its window maps to the newer append.
     table[locate(high, low)] = slot + 1;
   }
 
@@ -62,12 +62,11 @@ public final class AppendIndex {
     }
   }
 
-  /** How many ids it holds. */
   public synchronized int size() {
     return (int) (added - forgotten);
   }
 
-  /** Where in the table an id stands, or would stand. */
+  /** The table index of an id, or the free index where it would be inserted. */
   private int locate(long high, long low) {
     int at = home(high, low);
     while (table[at] != EMPTY && !holds(table[at] - 1, high, low)) {
@@ -80,7 +79,7 @@ public final class AppendIndex {
     return lows[slot] == low && highs[slot] == high;
   }
 
-  /** Empties a place in the table, moving up those behind it that it had displaced. */
+  /** Deletes a table entry, shifting back the entries that it displaced. */
   private void delete(int at) {
     int hole = at;
     for (int i = next(at); table[i] != EMPTY; i = next(i)) {

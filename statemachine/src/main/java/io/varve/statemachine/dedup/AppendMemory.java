@@ -12,8 +12,8 @@ import io.varve.statemachine.store.StagedLog;
 import java.util.Optional;
 
 /**
- * Decides what an append id means: new, a retry, or no longer to be known. An id is remembered
- * while its first position is greater than the head less the window. Not thread-safe.
+ * Deduplicates appends by id: an id is new, a retry, or too old to know. An id is remembered while
+ * its first position is greater than the head minus the window. Not thread-safe.
  */
 public final class AppendMemory {
 
@@ -26,7 +26,7 @@ public final class AppendMemory {
   }
 
   /**
-   * The answer to an append whose id settles it; empty if it is to be decided.
+   * The outcome of an append if its id alone determines it; empty for a new append.
    *
    * @param window for how many positions an id is remembered
    */
@@ -38,13 +38,13 @@ public final class AppendMemory {
     return checkKnownPosition(id.getKnownPosition(), window);
   }
 
-  /** Whether an append with this id is to be decided: {@link #recall} would have no answer. */
+  /** Whether {@link #recall} would return empty for this id. */
   public boolean isNew(long idHigh, long idLow, long knownPosition, long window) {
     return firstPosition(idHigh, idLow, window) == 0
         && checkKnownPosition(knownPosition, window).isEmpty();
   }
 
-  /** Of the append with an id; 0 if it is not remembered. */
+  /** The first position of an id's append; 0 if it is not within the window. */
   private long firstPosition(long idHigh, long idLow, long window) {
     long first = index.find(idHigh, idLow);
     return first > log.head() - window ? first : 0;
@@ -83,7 +83,7 @@ public final class AppendMemory {
     remember(high(id.getId()), low(id.getId()), appended, events);
   }
 
-  /** The same, by the two halves of its id. */
+  /** Remembers an append that landed, given the two halves of its id. */
   public void remember(long idHigh, long idLow, Appended appended, EncodedEvents events) {
     int count = (int) (appended.lastPosition() - appended.firstPosition() + 1);
     AppendRow row =

@@ -4,14 +4,14 @@ import io.varve.statemachine.store.AppendRow;
 import io.varve.statemachine.store.CommittedLog;
 import io.varve.statemachine.store.StagedLog;
 
-/** The default log's append ids: all in memory, where looking one up costs the least. */
+/** The default log's append ids, all kept in memory for fast lookups. */
 public final class IdsInMemory implements AppendIds {
 
   private final StagedLog log;
   private final AppendIndex index = new AppendIndex();
   private long trimmedUpTo;
 
-  /** Loads those of the window. */
+  /** Loads the ids within the deduplication window. */
   public IdsInMemory(StagedLog log, CommittedLog committed) {
     this.log = log;
     if (log.settings().isPresent()) {
@@ -21,7 +21,7 @@ public final class IdsInMemory implements AppendIds {
     }
   }
 
-  /** From any thread. */
+  /** May be called from any thread. */
   @Override
   public long find(long high, long low) {
     return index.find(high, low);

@@ -6,9 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/**
- * The append ids of a log beside the default one: looked up in the store, so that none is loaded.
- */
+/** A non-default log's append ids, looked up in the store so that none need loading. */
 public final class IdsInStore implements AppendIds {
   private final StagedLog log;
   private Map<UUID, Long> staged = new HashMap<>();

@@ -18,9 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides the runs of origins: what of a run has landed is compared and skipped, the rest lands; a
- * run that leaves a gap, or says other than what has landed, is refused whole. What has landed is
- * remembered for ever. Not thread-safe.
+ * Deduplicates origin runs. Sequence numbers that have landed are compared and skipped, and the
+ * rest land. A run that leaves a gap or differs from the stored events is refused entirely.
+ * Sequence numbers are remembered forever. Not thread-safe.
  */
 public final class OriginMemory {
 
@@ -31,11 +31,11 @@ public final class OriginMemory {
   }
 
   /**
-   * Decides a run, and lands what is new of it.
+   * Decides a run, and appends its new events.
    *
    * @param append a well-formed append with an origin
-   * @param encoded its events, encoded
-   * @param recorded when events are recorded that land now
+   * @param encoded its encoded events
+   * @param recorded the recorded time for new events
    */
   public Outcome decide(Append append, EncodedEvents encoded, RecordedTime recorded) {
     Origin origin = append.getOrigin();
@@ -71,7 +71,7 @@ public final class OriginMemory {
       boundExpired(positions);
     }
     if (!more) {
-      // Recorded is when the newest of its events was, if it has one left.
+      // Report the recorded time of the run's newest remaining event, if any.
       return new Appended(0, 0, List.of(), recordedBefore, true, positions, uncompared);
     }
     if (recorded.refused().isPresent()) {
@@ -126,7 +126,9 @@ public final class OriginMemory {
         "number " + run.number() + " of this origin landed as " + landed);
   }
 
-  /** Gives expired numbers the highest positions that they can have had, so that all still rise. */
+  /**
+   * Gives expired sequence numbers their highest possible positions, to keep the list ascending.
+   */
   private void boundExpired(List<Long> positions) {
     long bound = log.newestExpired();
     for (int i = positions.size() - 1; i >= 0; i--) {
@@ -139,7 +141,7 @@ public final class OriginMemory {
     }
   }
 
-  /** The number that the run stands at lands, and all behind it; their positions are added. */
+  /** Appends the run from its current sequence number on, and adds to {@code positions}. */
   private Appended land(
       Append append,
       EncodedEvents encoded,

@@ -3,8 +3,8 @@ package io.varve.statemachine.dedup;
 import io.varve.proto.v1.Origin;
 
 /**
- * Reads a run of numbers in order: each is a void, or the run's next event. Over a well-formed
- * origin. Not thread-safe.
+ * Iterates over the sequence numbers of a well-formed run, each a void or the run's next event. Not
+ * thread-safe.
  */
 final class OriginRun {
 
@@ -18,7 +18,7 @@ final class OriginRun {
     this.length = events + origin.getVoidsCount();
   }
 
-  /** How many numbers it has. */
+  /** The number of events and voids. */
   int length() {
     return length;
   }
@@ -35,22 +35,21 @@ final class OriginRun {
     return true;
   }
 
-  /** The number moved to. */
+  /** The current sequence number. */
   long number() {
     return origin.getFirstSequence() + taken - 1;
   }
 
-  /** Whether it is a void. */
   boolean isVoid() {
     return voids < origin.getVoidsCount() && origin.getVoids(voids) == number();
   }
 
-  /** The index of its event, if it is none; else how many events are before it. */
+  /** The index of the current event; at a void, the number of events before it. */
   int event() {
     return taken - 1 - voids;
   }
 
-  /** The field that its number or its event stands in. */
+  /** The request field of the current void or event. */
   String field() {
     return isVoid() ? "append.origin.voids[" + voids + "]" : "append.events[" + event() + "]";
   }

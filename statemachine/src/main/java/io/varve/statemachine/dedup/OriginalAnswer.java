@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 
-/** Rebuilds the answer an append got from the events it left, so that it need not be kept. */
+/** Rebuilds an append's response from its events, so that responses need not be stored. */
 public final class OriginalAnswer {
 
   private OriginalAnswer() {}
 
   /**
-   * The original answer to a remembered append, marked replayed.
+   * The original response to a remembered append, marked as replayed.
    *
-   * @param landing what is known of a position
+   * @param landing looks up a position
    */
   public static Appended to(AppendRow append, LongFunction<Optional<Landing>> landing) {
     Map<String, Long> versions = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 /**
- * Append ids: each remembered for a window of positions, so that a retry is answered with the
- * original answer and never writes twice.
+ * Deduplicates retries, by append id within a window of positions, or by origin. A retry gets the
+ * original response and writes nothing.
  */
 @NullMarked
 package io.varve.statemachine.dedup;

@@ -8,11 +8,11 @@ import io.varve.statemachine.store.Expiring;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** The positions of one source that a rule lets expire, rising. Not thread-safe. */
+/** Iterates over a source's positions that a rule expires, ascending. Not thread-safe. */
 final class DueEvents {
   /**
-   * What a rule comes to at one moment: nothing after {@code ripe} expires, everything up to {@code
-   * old} does.
+   * A rule's position limits at one time: nothing after {@code ripe} expires; subject to that,
+   * everything up to {@code old} does.
    */
   record Limits(Rule rule, long ripe, long old) {}
 
@@ -37,10 +37,10 @@ final class DueEvents {
   }
 
   /**
-   * Whether there is another.
+   * Whether another position is due.
    *
-   * @param atATime how many events to look at, if none is at hand
-   * @param rest run after each such look; may throw to end the work
+   * @param atATime the initial number of events to scan per batch
+   * @param rest runs after each batch; may throw to abort
    */
   boolean hasNext(int atATime, Runnable rest) {
     for (int most = atATime;

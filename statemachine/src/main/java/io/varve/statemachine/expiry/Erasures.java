@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Makes the command that erases positions. */
+/** Builds erase commands. */
 public final class Erasures {
   private Erasures() {}
 
@@ -32,7 +32,7 @@ public final class Erasures {
   public record Plan(
       Erase.Builder command, SortedMap<Long, Long> recordedMicros, List<Origin> origins) {}
 
-  /** For those of some positions that have an event that can be erased. */
+  /** Plans the erasure of the given positions, skipping those without an erasable event. */
   public static Plan plan(LogReader log, Collection<Long> positions) {
     SortedMap<Long, Long> recorded = new TreeMap<>();
     Erase.Builder erase = Erase.newBuilder();
@@ -56,7 +56,7 @@ public final class Erasures {
         }
       }
     }
-    // Every other position at a time, so that neighbours get a stretch each.
+    // Handle even and odd positions separately, so that adjacent ones are not merged.
     for (int parity : new int[] {0, 1}) {
       erase.addAllUnprovable(
           log.stretches(

@@ -20,17 +20,17 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 
 /**
- * One look at all that a log's rules let expire at a moment. Not thread-safe.
+ * One pass over the events that a log's rules expire at a given time. Not thread-safe.
  *
- * <p>It goes source by source, so its cost follows what the rules cover and not the log. But it
- * hands positions out in log order, across many sources: adjacent ones share a hole, and the chain
- * around them is computed once.
+ * <p>The pass scans source by source, so its cost depends on what the rules cover, not on the log's
+ * size. It returns positions in log order across many sources, so that adjacent ones share a hole
+ * and its chain hashes are computed once.
  */
 public final class ExpiryPass {
-  /** Nothing younger expires: whoever follows the log has seen it by then. */
+  /** The minimum age for expiry, which gives subscribers time to see every event. */
   public static final Duration LEAST_AGE = Duration.ofMinutes(1);
 
-  /** About how much one command makes every node read. */
+  /** The approximate limit of the bytes that each node reads for one command. */
   public static final long MOST_BYTES = 16 << 20;
 
   private static final int SOURCES_AT_A_TIME = 65_536;
@@ -48,9 +48,9 @@ public final class ExpiryPass {
   private String afterSource = "";
 
   /**
-   * A pass at its beginning.
+   * Starts a pass.
    *
-   * @param rest run between small steps of work; may wait, or throw to end it
+   * @param rest runs between small steps; may block to throttle the pass, or throw to abort it
    */
   public ExpiryPass(LogReader log, List<Rule> rules, Instant now, Runnable rest) {
     this.log = log;
@@ -60,7 +60,7 @@ public final class ExpiryPass {
     this.rulesToGo = new ArrayDeque<>(rules);
   }
 
-  /** How many positions stretches have. */
+  /** The total number of positions in the ranges. */
   public static long size(List<Stretch> stretches) {
     return stretches.stream().mapToLong(one -> one.getLast() - one.getFirst() + 1).sum();
   }
@@ -72,7 +72,7 @@ public final class ExpiryPass {
     return Intents.areIn(source) ? log.mark(Intents.reaction(source, 1)) : Long.MAX_VALUE;
   }
 
-  /** What the next command removes; empty at the end. */
+  /** The ranges for the next command to remove; empty at the end. */
   public List<Stretch> next() {
     while (true) {
       if (positions.isEmpty() && sources.isEmpty() && !findSources()) {
@@ -93,7 +93,7 @@ public final class ExpiryPass {
     }
   }
 
-  /** How many events are due in sources whose names have a prefix; in place of {@link #next}. */
+  /** Counts the due events of sources with a name prefix. Use instead of {@link #next}. */
   public long count(String prefix) {
     long count = 0;
     rulesToGo.removeIf(

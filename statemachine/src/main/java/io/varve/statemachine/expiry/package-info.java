@@ -1,7 +1,4 @@
-/**
- * Turns rules and wishes into the commands that let go of events. Runs on the leader, never in
- * apply.
- */
+/** Turns retention rules and erasure requests into commands. Runs on the leader, never in apply. */
 @NullMarked
 package io.varve.statemachine.expiry;
 

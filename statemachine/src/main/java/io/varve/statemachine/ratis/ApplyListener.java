@@ -5,22 +5,21 @@ import java.util.List;
 import org.apache.ratis.protocol.ClientInvocationId;
 
 /**
- * Hears what becomes of entries. Every method is called on a thread of Ratis's, in log order where
- * it concerns applied entries; implementations must be short and must not block.
+ * Observes the progress of Raft entries. Methods are called on Ratis threads, in log order for
+ * applied entries. They must be quick and must not block.
  */
 public interface ApplyListener {
 
   /**
-   * This node, as the leader, is about to put a request into its Raft log. Until this was called,
-   * and if the submission has returned, the request is in no log.
+   * Called on the leader just before a request is appended to the Raft log. If a submission has
+   * returned without this call, the request is in no log.
    */
   void onLogging(ClientInvocationId id);
 
   /**
-   * An entry was applied here, on whatever role this node has. Not called for entries the store
-   * already held.
+   * Called after an entry is applied, in any Raft role, unless the store already held it.
    *
-   * @param id who submitted it
+   * @param id the submitting call
    * @param outcomes one per append
    */
   void onOutcomes(ClientInvocationId id, List<Outcome> outcomes);
@@ -29,9 +28,9 @@ public interface ApplyListener {
   default void onApplyTime(long nanos) {}
 
   /**
-   * The store moved: an entry of any kind was applied, or a snapshot installed.
+   * Called after an entry of any kind is applied, or a snapshot is installed.
    *
-   * @param index the newest Raft index applied
+   * @param index the newest applied Raft index
    * @param head the newest position
    */
   void onApplied(long index, long head);

@@ -16,15 +16,15 @@ import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
 /**
- * The pieces of a snapshot on their way to a follower. The last piece of a file is handed out only
- * if the file is what the snapshot's list of checksums says.
+ * Verifies snapshot chunks as they are sent to a follower. A file's last chunk is returned only if
+ * the file matches its checksum.
  */
 final class CheckedPieces implements Iterator<InstallSnapshotRequestProto> {
 
   private final Iterator<InstallSnapshotRequestProto> pieces;
   private final BiConsumer<Path, CorruptStoreException> onDamage;
 
-  /** What the files should be, by name. */
+  /** The expected sizes and checksums, by file name. */
   private final Map<String, WholeFile> files = new HashMap<>();
 
   private CRC32C crc = new CRC32C();
@@ -47,7 +47,9 @@ final class CheckedPieces implements Iterator<InstallSnapshotRequestProto> {
   }
 
   /**
-   * @throws CorruptSnapshotException if a file is damaged; the follower has not all of it
+   * Returns the next chunk.
+   *
+   * @throws CorruptSnapshotException instead of the last chunk of a corrupt file
    */
   @Override
   public InstallSnapshotRequestProto next() {

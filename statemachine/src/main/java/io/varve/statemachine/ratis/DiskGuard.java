@@ -4,44 +4,43 @@ import io.varve.statemachine.CorruptStoreException;
 import java.io.IOException;
 
 /**
- * What a node does around the writes that Ratis and the store make, so that what it confirms is on
- * its disk. Called on Ratis's threads, in the order of the log where it concerns the log.
+ * Hooks around the writes of Ratis and the store, with which a node ensures that acknowledged data
+ * is on disk. Called on Ratis threads, in log order for log operations.
  */
 public interface DiskGuard {
 
-  /** For nodes whose disk is not looked after: tests of the state machine alone. */
+  /** Does nothing. For tests of the state machine alone. */
   DiskGuard NONE = new DiskGuard() {};
 
   /**
-   * Entries were written to the Raft log and are about to be synced. None of them is confirmed
-   * before this returns and the sync has succeeded.
+   * Called before written Raft entries are synced. None is acknowledged until this returns and the
+   * sync succeeds.
    *
-   * @throws IOException if they must not be confirmed; counts as a failed write of the log
+   * @throws IOException to prevent the acknowledgement; counts as a failed log write
    */
   default void beforeLogSync() throws IOException {}
 
   /**
-   * Entries are about to be removed from the end of the Raft log.
+   * Called before the end of the Raft log is truncated.
    *
-   * @param first the first one to go
-   * @throws IOException if they must not be removed; counts as a failed write of the log
+   * @param first the first index to remove
+   * @throws IOException to prevent the truncation; counts as a failed log write
    */
   default void beforeLogTruncation(long first) throws IOException {}
 
-  /** An entry is committed and about to be applied; nobody has heard of its outcome yet. */
+  /** Called before a committed entry is applied, and so before its outcome is reported. */
   default void onCommitted(long index) {}
 
   /**
-   * The disk did not take what had to be written, or did not give what had to be read. The node
-   * must take part in nothing from now on until it can write again.
+   * Reports a failed disk read or write. The node must stop participating until it can write again.
    *
-   * @param what what failed, for people
+   * @param what a description of the failure
    */
   default void onDiskFailure(String what, Throwable cause) {}
 
   /**
-   * What an entry needs cannot be read: the store is damaged, and no later entry can be applied.
-   * The node must leave its group and be given a fresh copy by its peers.
+   * Reports that the store is corrupt, so no further entry can be applied. The node must leave its
+   * group and get a fresh copy from its peers.
    */
   default void onDamage(CorruptStoreException damage) {}
 }

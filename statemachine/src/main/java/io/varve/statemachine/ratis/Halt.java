@@ -4,18 +4,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What to do when going on would mean to diverge: stop the process, loudly, at once. A restart
- * replays from the log.
+ * Stops the process immediately when continuing would make the replica diverge. A restart replays
+ * the Raft log.
  */
 @FunctionalInterface
 public interface Halt {
 
   /**
-   * Stops the node. The process-wide one does not return; in tests it may, and the caller then must
-   * do no further work.
+   * Stops the node. {@link #process} never returns. A test implementation may, and the caller must
+   * then do no further work.
    *
-   * @param why for people
-   * @param cause what happened
+   * @param why the message to log
    */
   void halt(String why, Throwable cause);
 
@@ -24,7 +23,7 @@ public interface Halt {
     return (why, cause) -> {
       Logger log = LoggerFactory.getLogger(Halt.class);
       log.error("HALT: {}", why, cause);
-      // The log may be asynchronous, and a halt runs nothing that would flush it.
+      // Logging may be asynchronous, and a halt does not flush it.
       System.err.println("HALT: " + why + ": " + cause);
       Runtime.getRuntime().halt(70);
     };

@@ -45,26 +45,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node's snapshots as Ratis sees them: the last one taken or installed, its files, when to take
- * the next, and how far the Raft log may be purged.
+ * Manages snapshots for Ratis: the latest one and its files, when to take the next, and how far the
+ * Raft log may be purged.
  *
- * <p>A snapshot in the making is invisible until it is complete. One that is being sent to a
- * follower is neither deleted nor is the log behind it purged, so that the follower can go on from
- * it.
+ * <p>A snapshot is invisible until it is complete. While one is being sent, both it and the log
+ * after it are retained, so that the follower can catch up from it.
  */
 public final class RatisSnapshots implements StateMachineStorage, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(RatisSnapshots.class);
 
-  /** Ratis asks for the file list with every chunk it sends; silence this long ends the use. */
+  /** Ratis asks for the file list with every chunk; a transfer idle this long counts as over. */
   private static final long SENDING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** How long Ratis may take to come to a requested snapshot before the request lapses. */
+  /** The timeout for Ratis to handle a snapshot request. */
   private static final long REQUEST_TIMEOUT_MILLIS = 60_000;
 
-  /**
-   * How often files that are being received are made durable, so that little is left at the end.
-   */
+  /** The interval for syncing incoming files, which keeps the final sync short. */
   private static final long SYNC_MILLIS = 500;
 
   private static final AtomicLong CALLS = new AtomicLong();
@@ -83,7 +80,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   private @Nullable File temporaryDirectory;
   private boolean paused;
 
-  /** What had been received when Ratis was last about to publish it. */
+  /** The received transfers at the last {@link #pause}. */
   private List<Path> installing = List.of();
 
   private @Nullable CompletableFuture<Void> finishing;
@@ -94,7 +91,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   private BiConsumer<String, Exception> onDiskFailure = (what, cause) -> {};
   private @Nullable LiveStore store;
 
-  /** By index: snapshots that must not be sent, and go when there is another. */
+  /** The indexes of corrupt snapshots, which are never sent and are deleted once replaced. */
   private final Set<Long> damaged = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Published newest;
@@ -131,14 +128,12 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * Begins.
+   * Starts the background work.
    *
-   * @param raftServer who is asked for snapshots
-   * @param group its group
-   * @param live the store that snapshots are taken of
-   * @param flusher makes the store durable beside apply, before apply is held for the rest
-   * @param onFailure hears what failed when the disk does not take a snapshot that is received; on
-   *     any thread, and again and again
+   * @param raftServer receives the snapshot requests
+   * @param live the store to take snapshots of
+   * @param flusher flushes the store concurrently with apply, before the checkpoint blocks apply
+   * @param onFailure called if an incoming snapshot cannot be written; on any thread, repeatedly
    */
   void start(
       RaftServer raftServer,
@@ -177,8 +172,8 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * Ratis says nothing when it cannot put a received snapshot into its place. But it has ended with
-   * one installation when it begins the next, and what was installed lies elsewhere by then.
+   * Detects a failed rename of a received snapshot, which Ratis does not report. Installations are
+   * sequential, so the previous transfer must have been moved by the time the next starts.
    */
   private void requireInstalled() {
     List<Path> received = directory().received();
@@ -218,7 +213,9 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     return taken.get();
   }
 
-  /** The longest apply was ever held by a checkpoint since the node started, nanoseconds. */
+  /**
+   * The longest time that a checkpoint has blocked apply since the node started, in nanoseconds.
+   */
   public long maxHoldNanos() {
     return maxHoldNanos;
   }
@@ -238,17 +235,17 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     return temporaryDirectory;
   }
 
-  /** Ratis never does; a node formats its storage itself, at its founding. */
+  /** Never called by Ratis: a node formats its storage itself when founding. */
   @Override
   public void format() {}
 
-  /** Done when a snapshot is complete, not when it is begun. */
+  /** Does nothing: old snapshots are deleted when the new one completes, which is later. */
   @Override
   public void cleanupOldSnapshots(SnapshotRetentionPolicy retention) {}
 
   /**
-   * Counts bytes of Raft log and asks for a snapshot when there are enough, or when one that is
-   * damaged waits for something new to be replaced. Apply thread.
+   * Counts Raft log bytes, and requests a snapshot at the threshold or to replace a corrupt one.
+   * Apply thread only.
    */
   void logged(long bytes, boolean mayRequest) {
     bytesSinceSnapshot += bytes;
@@ -258,7 +255,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     }
   }
 
-  /** Asks Ratis to take a snapshot as soon as its apply thread comes to it. Any thread. */
+  /** Asks Ratis to take a snapshot on its apply thread. Thread-safe. */
   public void request() {
     requested = true;
     RaftServer raftServer = server;
@@ -294,10 +291,10 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * Takes a checkpoint now and completes the snapshot in the background. Apply thread.
+   * Takes a checkpoint now and completes the snapshot in the background. Apply thread only.
    *
-   * @return up to which index the Raft log may be purged, or −1: that of the last complete
-   *     snapshot, so that a follower that is given it finds the log from there on
+   * @return the index up to which the Raft log may be purged, or −1. It is that of the last
+   *     complete snapshot, so that a follower can catch up from that snapshot
    */
   long take(StoreCore core) {
     CompletableFuture<Void> previous = finishing;
@@ -373,7 +370,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     }
   }
 
-  /** What is left goes when the Raft server starts again. */
+  /** Tries to delete a checkpoint. Leftovers are deleted when the Raft server restarts. */
   private static void deleteQuietly(Path checkpoint) {
     try {
       FileTrees.delete(checkpoint);
@@ -391,12 +388,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * A file of a snapshot is damaged. The snapshot is not sent to anybody any more, and another is
-   * taken in its place as soon as there is something new; unless the file is one that the store
-   * itself reads, too, which then hears of it. Any thread.
+   * Handles a corrupt snapshot file. If the live store shares the file, the store is reported as
+   * corrupt. Otherwise the snapshot is no longer sent, and is replaced as soon as there is a newer
+   * entry. Thread-safe.
    *
    * @param file the file, in its snapshot's directory
-   * @param cause how it was noticed
    */
   public void onDamage(Path file, CorruptStoreException cause) {
     if (isOfStore(file)) {
@@ -444,11 +440,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * Compares the pieces of a snapshot that is sent with its list of checksums, so that no follower
-   * ever has all of a damaged one.
+   * Verifies outgoing chunks against the snapshot's checksums, so that no follower receives a
+   * corrupt snapshot in full. The returned iterator throws on corruption.
    *
-   * @param snapshot what {@link #getLatestSnapshot} has answered
-   * @param pieces Ratis's, in their order; the next one after damage is an exception
+   * @param snapshot a result of {@link #getLatestSnapshot}
+   * @param pieces Ratis's chunks, in order
    */
   public Iterator<InstallSnapshotRequestProto> checked(
       SnapshotInfo snapshot, Iterator<InstallSnapshotRequestProto> pieces) {
@@ -468,7 +464,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   private long purgeIndex() {
-    // Nobody can go on from a damaged one, this node after a restart included.
+    // No node can recover from a corrupt snapshot, including this one after a restart.
     long complete =
         newest()
             .map(Snapshot::index)
@@ -480,8 +476,8 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /**
-   * Ratis is about to replace the published directory by one it has received: makes the received
-   * files durable, and lets nothing of ours be published meanwhile.
+   * Called before Ratis replaces the published directory with a received one. Syncs the received
+   * files, and suspends the publishing of local snapshots.
    */
   void pause() {
     synchronized (publishing) {
@@ -491,12 +487,12 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     }
   }
 
-  /** Ratis has replaced the published directory. */
+  /** Called after Ratis has replaced the published directory. */
   void resume() {
     synchronized (publishing) {
       SnapshotDirectory opened = directory();
-      // First of all, and none if that fails: Ratis goes on from it whatever fails here, and would
-      // never end if it were behind the log. Without one, it ends by itself.
+      // Update this first, and leave null on failure. Ratis continues from it regardless, and would
+      // never stop if it were behind the log. Without a snapshot, Ratis stops by itself.
       newest = null;
       newest = opened.latest().map(Published::new).orElse(null);
       opened.syncPublished();
@@ -512,7 +508,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     worker.shutdown();
     boolean interrupted = false;
     try {
-      // Bounded: what is not complete by then is dropped at the next start.
+      // A snapshot that is still incomplete is deleted at the next start.
       worker.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       interrupted = true;
@@ -522,7 +518,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     }
   }
 
-  /** A snapshot in Ratis's words. */
+  /** Adapts a snapshot to Ratis's interface. */
   private final class Published implements SnapshotInfo {
     private final Snapshot snapshot;
     private final TermIndex termIndex;
@@ -544,7 +540,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
       return termIndex;
     }
 
-    /** Asked for by whoever sends the snapshot, again and again while it does. */
+    /** Also marks the snapshot as being sent, since a sender calls this for every chunk. */
     @Override
     public List<FileInfo> getFiles() {
       sentAt.put(snapshot.index(), System.nanoTime());

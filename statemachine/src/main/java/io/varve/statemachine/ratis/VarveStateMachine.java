@@ -32,17 +32,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands committed entries to the core, one after the other, on Ratis's apply thread.
+ * Passes committed entries to the core in order, on Ratis's apply thread.
  *
- * <p>Ratis replays from its newest snapshot, whatever the store holds: entries the store already
- * has are passed over. An exception anywhere in apply halts the node, for Ratis would log it and go
- * on with the next entry; one of the disk's makes it stand aside until the disk works again.
+ * <p>Ratis replays from its latest snapshot, so entries that the store already has are skipped. An
+ * exception in apply halts the node, because Ratis would log it and continue with the next entry. A
+ * disk error instead suspends the node until the disk works again.
  */
 public final class VarveStateMachine extends BaseStateMachine {
 
   private static final Logger LOG = LoggerFactory.getLogger(VarveStateMachine.class);
 
-  /** Ratis's own bytes around one entry, roughly. */
+  /** Ratis's approximate overhead per entry. */
   private static final long ENTRY_OVERHEAD_BYTES = 64;
 
   private final LiveStore store;
@@ -51,7 +51,7 @@ public final class VarveStateMachine extends BaseStateMachine {
   private final DiskGuard disk;
   private final RatisSnapshots snapshots;
 
-  /** The newest index Ratis has handed over, which may lie before the store's. */
+  /** The newest index that Ratis has delivered, which may be behind the store's. */
   private volatile long delivered = RaftLog.INVALID_LOG_INDEX;
 
   private final AtomicLong snapshotsInstalled = new AtomicLong();
@@ -59,20 +59,21 @@ public final class VarveStateMachine extends BaseStateMachine {
   private volatile boolean installing;
 
   /**
-   * Whether the disk has failed this state machine, which another one will replace. Until then
-   * Ratis must be able to come to its end: it joins its apply thread when it closes, and that
-   * thread never ends after an exception that comes while it is joined. So entries pass, and none
-   * is applied.
+   * Whether a disk failure has disabled this state machine until it is replaced. Entries are then
+   * ignored instead of failed: on close Ratis joins its apply thread, which never ends if an
+   * exception occurs during the join.
    */
   private volatile boolean abandoned;
 
   private volatile boolean replaying = true;
 
   /**
-   * @param store the store; stays the caller's to close, after the Raft server
-   * @param listener hears of outcomes
-   * @param halt what to do when an entry cannot be applied
-   * @param disk looks after what is written, and hears when the disk does not take it
+   * Creates the state machine.
+   *
+   * @param store closed by the caller, after the Raft server
+   * @param listener receives outcomes
+   * @param halt called if an entry cannot be applied
+   * @param disk guards writes, and receives disk failures
    * @param policy when to take snapshots
    */
   public VarveStateMachine(
@@ -84,7 +85,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     this.snapshots = new RatisSnapshots(policy, () -> delivered);
   }
 
-  /** How many snapshots this node was sent and has adopted since it started. */
+  /** The number of received snapshots that this node has installed since it started. */
   public long snapshotsInstalled() {
     return snapshotsInstalled.get();
   }
@@ -94,7 +95,6 @@ public final class VarveStateMachine extends BaseStateMachine {
     return installing;
   }
 
-  /** The snapshots of this node. */
   public RatisSnapshots snapshots() {
     return snapshots;
   }
@@ -132,19 +132,19 @@ public final class VarveStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Applies nothing more: every later entry may need what is damaged. */
+  /** Stops applying, since any later entry may need the corrupt data. */
   private void abandon(CorruptStoreException damage) {
     abandoned = true;
     disk.onDamage(damage);
   }
 
-  /** Applies nothing more: what could not be written is in the Raft log. */
+  /** Stops applying. The unwritten entries remain in the Raft log. */
   private void abandon(String what, Exception failure) {
     abandoned = true;
     disk.onDiskFailure(what, failure);
   }
 
-  /** A snapshot newer than the store becomes the store. */
+  /** Replaces the store with the latest snapshot, if that is newer. */
   private void adoptNewerSnapshot() {
     snapshots
         .newest()
@@ -212,7 +212,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     } catch (Throwable e) {
       halted = true;
       halt.halt("cannot apply a committed entry", e);
-      // Ends Ratis's apply thread, where the halt above returns.
+      // Ends Ratis's apply thread if halt() returns, as in tests.
       throw new IllegalStateException("halted", e);
     }
   }
@@ -236,7 +236,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     passed(index, command.remaining());
   }
 
-  /** Configuration and metadata entries. */
+  /** Called for configuration and metadata entries. */
   @Override
   public void notifyTermIndexUpdated(long term, long index) {
     orHalt(() -> advance(term, index));
@@ -262,16 +262,16 @@ public final class VarveStateMachine extends BaseStateMachine {
   }
 
   /**
-   * Takes a snapshot. Apply is held for the checkpoint only; checksums and the rename follow on
-   * another thread.
+   * Takes a snapshot. Only the checkpoint blocks apply; checksums and the rename follow on another
+   * thread.
    *
-   * @return up to which index the Raft log may be purged, or −1
+   * @return the index up to which the Raft log may be purged, or −1
    */
   @Override
   public long takeSnapshot() {
     StoreCore core = store.core();
     if (halted || abandoned || replaying || delivered != core.appliedIndex()) {
-      // Ratis is behind the store, so the checkpoint would be of an index it has not come to.
+      // Ratis is behind the store, so the checkpoint would have an index it has not reached.
       return RaftLog.INVALID_LOG_INDEX;
     }
     try {
@@ -294,7 +294,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     return guarded(() -> disk.beforeLogTruncation(index));
   }
 
-  /** Ratis waits for the future, and takes a failed one for a failed write. */
+  /** Runs a hook. Ratis waits for the future, and treats its failure as a failed write. */
   private static CompletableFuture<Void> guarded(CheckedRunnable<IOException> work) {
     try {
       work.run();
@@ -304,15 +304,15 @@ public final class VarveStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Ratis refuses every later write, but goes on answering its peers from memory. */
+  /** Reports the failure: Ratis rejects later writes, but keeps answering its peers from memory. */
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failedEntry) {
     disk.onDiskFailure("the Raft log cannot be written", cause);
   }
 
   /**
-   * Ratis is about to publish a snapshot it has received. After a failure this state machine takes
-   * no other, so the node must hear of it and start the Raft server again.
+   * Called before Ratis publishes a received snapshot. After a failure this state machine accepts
+   * no further snapshot, so the node is notified to restart the Raft server.
    */
   @Override
   public void pause() {
@@ -326,7 +326,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
 
-  /** After Ratis has published an installed snapshot, on the apply thread. */
+  /** Called on the apply thread after Ratis has published a received snapshot. */
   @Override
   public void reinitialize() throws IOException {
     installing = true;

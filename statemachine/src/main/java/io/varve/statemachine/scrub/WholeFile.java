@@ -15,9 +15,8 @@ import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * A file that was written once, and the checksum of all that is in it.
+ * An immutable file with a checksum of its whole content.
  *
- * @param path where it lies
  * @param bytes its length
  * @param crc32c the CRC-32C of its content, unsigned
  */
@@ -25,7 +24,7 @@ public record WholeFile(Path path, long bytes, long crc32c) implements CheckedFi
 
   private static final int BUFFER_BYTES = 256 << 10;
 
-  /** Describes a file as it is now. */
+  /** Computes a file's current length and checksum. */
   public static WholeFile of(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       return read(path, channel, ByteBuffer.allocateDirect(BUFFER_BYTES), read -> {});
@@ -35,8 +34,8 @@ public record WholeFile(Path path, long bytes, long crc32c) implements CheckedFi
   /**
    * {@inheritDoc}
    *
-   * <p>Reads past the page cache where the file system can: what the system has in memory says
-   * nothing about the disk, and what is in use should stay there.
+   * <p>Uses direct I/O where supported: the page cache would hide corruption on disk, and the check
+   * should not evict pages in use.
    */
   @Override
   public void check(LongConsumer onRead) throws IOException {
@@ -46,7 +45,7 @@ public record WholeFile(Path path, long bytes, long crc32c) implements CheckedFi
     } catch (FileSystemException | ClosedChannelException e) {
       throw e;
     } catch (IOException refused) {
-      // That may be due to this way of reading.
+      // The failure may be specific to direct I/O.
       found = readCached(onRead);
     }
     if (!found.equals(this)) {
@@ -57,7 +56,7 @@ public record WholeFile(Path path, long bytes, long crc32c) implements CheckedFi
   private WholeFile readUncached(LongConsumer onRead) throws IOException {
     long block = Files.getFileStore(path).getBlockSize();
     if (block > BUFFER_BYTES) {
-      // Past the cache, only whole blocks can be read.
+      // Direct I/O reads only whole blocks.
       return readCached(onRead);
     }
     ByteBuffer buffer =
@@ -77,7 +76,7 @@ public record WholeFile(Path path, long bytes, long crc32c) implements CheckedFi
     }
   }
 
-  /** Says for people how the file was found instead. */
+  /** Describes a mismatch, for an error message. */
   public String difference(WholeFile found) {
     return path + " is " + found.content() + ", but was written as " + content();
   }

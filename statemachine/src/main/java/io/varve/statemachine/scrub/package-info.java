@@ -1,6 +1,6 @@
 /**
- * Files that can be compared with what was written to them, long after and without disturbing those
- * who use them. When to look, and how fast, is for others to say.
+ * Verifies files against their checksums without disturbing other readers. Callers schedule and
+ * throttle the checks.
  */
 @NullMarked
 package io.varve.statemachine.scrub;

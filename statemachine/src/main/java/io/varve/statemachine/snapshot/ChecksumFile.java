@@ -25,7 +25,6 @@ import java.util.zip.CRC32C;
  */
 record ChecksumFile(Path directory) implements CheckedFile {
 
-  /** Its name in the snapshot's directory. */
   static final String NAME = "CHECKSUMS";
 
   private static final String MAGIC = "varve-snapshot 1";
@@ -35,14 +34,14 @@ record ChecksumFile(Path directory) implements CheckedFile {
     return directory.resolve(NAME);
   }
 
-  /** A changed checksum is found when the file that it is of is checked; here, all else. */
+  /** Checks the list itself. A corrupt checksum is detected when its file is checked. */
   @Override
   public void check(LongConsumer onRead) throws IOException {
     if (!Files.exists(path())) {
       throw new NoSuchFileException(path().toString());
     }
     Snapshot snapshot = load(directory);
-    of(snapshot).check(onRead); // Numbers can be read that were written otherwise.
+    of(snapshot).check(onRead); // Detects altered text that parses to the same numbers.
     if (!directory.endsWith(SnapshotDirectory.name(snapshot.term(), snapshot.index()))) {
       throw new CorruptSnapshotException(path() + " is of another snapshot");
     }
@@ -53,7 +52,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
     }
   }
 
-  /** The list of a snapshot, as it was written. */
+  /** The expected length and checksum of a snapshot's checksum file. */
   static WholeFile of(Snapshot snapshot) {
     byte[] text =
         text(snapshot.term(), snapshot.index(), snapshot.files()).getBytes(StandardCharsets.UTF_8);
@@ -90,10 +89,10 @@ record ChecksumFile(Path directory) implements CheckedFile {
   }
 
   /**
-   * Reads the list in a snapshot's directory.
+   * Reads the checksum file in a snapshot's directory.
    *
-   * @throws CorruptSnapshotException if there is none, or it is cut or malformed
-   * @throws UncheckedIOException if it cannot be opened, which says nothing about what is in it
+   * @throws CorruptSnapshotException if it is missing, truncated or malformed
+   * @throws UncheckedIOException if it cannot be opened, which does not imply corruption
    */
   static Snapshot read(Path directory) {
     try {
@@ -133,10 +132,10 @@ record ChecksumFile(Path directory) implements CheckedFile {
   }
 
   /**
-   * What the failure to read a file means.
+   * Classifies a failure to read a file.
    *
-   * @return the failure, if the file could only not be opened
-   * @throws CorruptSnapshotException if it is missing, or the disk cannot give it back
+   * @return the failure, if the file merely could not be opened
+   * @throws CorruptSnapshotException if the file is missing or unreadable
    */
   private static IOException damageOr(Path path, IOException failure) {
     boolean notOpened =
@@ -169,7 +168,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
     }
   }
 
-  /** Reads a file through. */
+  /** Computes a file's length and checksum. */
   static SnapshotFile describe(Path path) {
     try {
       WholeFile file = WholeFile.of(path);

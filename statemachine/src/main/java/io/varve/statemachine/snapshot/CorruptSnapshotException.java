@@ -2,7 +2,7 @@ package io.varve.statemachine.snapshot;
 
 import io.varve.statemachine.CorruptStoreException;
 
-/** A snapshot's files are not what its list of checksums says. */
+/** A snapshot's files do not match their checksums. */
 public final class CorruptSnapshotException extends CorruptStoreException {
   private static final long serialVersionUID = 1L;
 

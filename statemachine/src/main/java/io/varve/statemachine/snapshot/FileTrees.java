@@ -23,10 +23,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Directories as units: made durable, renamed, linked, deleted. A failure is unchecked. */
+/** Syncs, renames, links and deletes files and directory trees. I/O errors are unchecked. */
 public final class FileTrees {
 
-  /** In the place of a length: the file could not be made durable. */
+  /** Replaces the length of a file whose sync failed. */
   private static final Long LOST = -1L;
 
   private FileTrees() {}
@@ -86,17 +86,16 @@ public final class FileTrees {
     }
   }
 
-  /** Makes every file and directory of a tree durable, the contents before what names them. */
+  /** Syncs every file and directory of a tree, children before their directory. */
   public static void sync(Path root) {
     sync(root, new HashMap<>());
   }
 
   /**
-   * The same, passing over files that are as long as they were when they were last made durable.
-   * What once failed fails for ever: the system forgets what it could not write, and another sync
-   * would succeed without it.
+   * Syncs a tree, skipping files whose length is unchanged since their last sync. A failure is
+   * permanent: the kernel drops the unwritten pages, so a retry would falsely succeed.
    *
-   * @param durable how long each file was then; brought up to date
+   * @param durable each file's length at its last sync; updated by this call
    */
   static void sync(Path root, Map<Path, Long> durable) {
     try {
@@ -186,7 +185,7 @@ public final class FileTrees {
     rename(temporary, file);
   }
 
-  /** Links a file that is never written again, or copies it where links do not reach. */
+  /** Hard-links an immutable file, or copies it if linking fails. */
   public static void linkOrCopy(Path from, Path to) {
     try {
       try {

@@ -38,7 +38,7 @@ final class Generations implements AutoCloseable {
     old.release();
   }
 
-  /** What is read now is known to be damaged, and another core will take its place. */
+  /** Stops reporting corruption of the current generation, which is about to be replaced. */
   void giveUp() {
     current.givenUp = true;
   }
@@ -50,7 +50,7 @@ final class Generations implements AutoCloseable {
     current.closeNow();
   }
 
-  /** Closes a core, whether or not its disk takes the last flush: the Raft log has it, too. */
+  /** Closes a core, tolerating a failed final flush, since the Raft log has the same data. */
   static void close(StoreCore core) {
     try {
       core.close();
@@ -81,7 +81,7 @@ final class Generations implements AutoCloseable {
     }
   }
 
-  /** Reads, and passes on what is said about damage. */
+  /** Runs a read, and reports corruption to the listener. */
   private <T> T telling(Generation generation, Supplier<T> read) {
     try {
       return read.get();
@@ -103,7 +103,7 @@ final class Generations implements AutoCloseable {
     }
   }
 
-  /** A core and how many use it: itself being current counts as one. */
+  /** A reference-counted core. Being the current generation counts as one reference. */
   private static final class Generation {
     private final StoreCore core;
     private volatile Runnable afterClose;

@@ -20,17 +20,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's store, and the one reader that stays valid while a snapshot replaces it.
+ * A node's store, with a reader that stays valid when a snapshot replaces the store.
  *
- * <p>On disk it is a directory of generations, {@code 1}, {@code 2}, …; the highest number is the
- * live one. A snapshot becomes the next generation: prepared as {@code N.tmp}, made durable,
- * renamed to {@code N}. That one rename is the replacement, so a kill leaves either the old store
- * or the new one. The old generation stays open until the last cursor on it is closed, then its
- * files are deleted.
+ * <p>On disk it is a directory of generations {@code 1}, {@code 2}, …, of which the highest is
+ * live. A snapshot is prepared as {@code N.tmp}, synced, and renamed to {@code N}. The rename is
+ * atomic, so a crash leaves either the old store or the new one. The old generation is deleted
+ * after its last cursor is closed.
  *
- * <p>{@link #replace} and {@link #close} belong to the apply thread (or to nobody else running),
- * and so does what the {@link #core} reserves for one thread; {@link #reader} belongs to every
- * thread.
+ * <p>Call {@link #replace}, {@link #close} and the single-threaded methods of {@link #core} on the
+ * apply thread, or while it is not running. {@link #reader} is thread-safe.
  */
 public final class LiveStore implements AutoCloseable {
 
@@ -46,10 +44,7 @@ public final class LiveStore implements AutoCloseable {
   private volatile long generation;
   private volatile StoreCore core;
 
-  /**
-   * The generation that readers still see, while the live one has not come as far; null = the live
-   * one.
-   */
+  /** The generation that readers see until the live one catches up; null = the live one. */
   private volatile @Nullable Path shown;
 
   private LiveStore(
@@ -68,10 +63,10 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /**
-   * Opens the store in a directory, creating it when missing.
+   * Opens the store in a directory, creating it if missing.
    *
-   * @param damage hears of every read that was refused because of damage
-   * @throws CorruptStoreException if it is damaged so that it cannot be opened
+   * @param damage notified of every read that fails because of corruption
+   * @throws CorruptStoreException if corruption prevents opening the store
    */
   public static LiveStore open(Path directory, StoreOptions options, DamageListener damage) {
     FileTrees.createDirectories(directory);
@@ -87,15 +82,12 @@ public final class LiveStore implements AutoCloseable {
     return new LiveStore(directory, options, damage, generation, core);
   }
 
-  /** The same, with damage only logged. */
+  /** Opens the store with a damage listener that only logs. */
   public static LiveStore open(Path directory, StoreOptions options) {
     return open(directory, options, (what, cause) -> LOG.error("Damaged: {}", what, cause));
   }
 
-  /**
-   * Where the live generation's files are, for tools that look at a stopped node's store; empty
-   * when there is none yet.
-   */
+  /** The live generation's directory, if any, for tools that inspect a stopped node's store. */
   public static Optional<Path> locate(Path directory) {
     return liveGeneration(directory).map(number -> directory.resolve(Long.toString(number)));
   }
@@ -109,7 +101,7 @@ public final class LiveStore implements AutoCloseable {
         .max(Long::compare);
   }
 
-  /** Where the live core's files are. From any thread. */
+  /** The live generation's directory. Thread-safe. */
   public Path liveDirectory() {
     return directory.resolve(Long.toString(generation));
   }
@@ -119,17 +111,17 @@ public final class LiveStore implements AutoCloseable {
     return core;
   }
 
-  /** Who hears of damage to the store; whoever finds some elsewhere may tell it here. */
+  /** The store's damage listener, to which other components may also report corruption. */
   public DamageListener damage() {
     return damage;
   }
 
-  /** Reads what was applied. The same object for this store's whole life. */
+  /** The default log's reader, which is the same object across generations. */
   public LogReader reader() {
     return reader;
   }
 
-  /** The same for the logs beside the default one. */
+  /** The non-default logs, valid across generations. */
   public Logs logs() {
     return new SwitchingLogs(generations);
   }
@@ -152,8 +144,8 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /**
-   * Opens the store anew, as it was last flushed, after its disk has failed. Readers see the old
-   * one until this one has come as far: nothing that was shown is taken back.
+   * Reopens the store from its last flush, after a disk failure. Readers see the old generation
+   * until the new one catches up, so reads never go backward.
    *
    * @throws RuntimeException if the disk still fails; the store is unchanged
    */
@@ -162,8 +154,8 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /**
-   * Begins an empty store, since this one is damaged. Readers see the old one until this one has
-   * come as far; damage to the old one is told no more.
+   * Replaces a corrupt store with an empty one. Readers see the old generation until the new one
+   * catches up; its corruption is no longer reported.
    */
   public void clear() {
     generations.giveUp();
@@ -171,10 +163,10 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /**
-   * Copies everything that is applied by now to a directory that must not exist (hard links where
-   * possible). From any thread, beside apply, which is not held.
+   * Copies the applied state to a directory that must not exist, with hard links where possible.
+   * Thread-safe, and does not block apply.
    *
-   * @throws LogClosedException if the store is closed or replaced just now
+   * @throws LogClosedException if the store is closed or being replaced
    */
   public void copyTo(Path copy) {
     StoreCore copied = core;
@@ -186,7 +178,7 @@ public final class LiveStore implements AutoCloseable {
   private static void adopt(Path file, Path directory, long bytes) {
     Path target = directory.resolve(file.getFileName());
     if (target.toString().endsWith(".sst")) {
-      // Never written again by anyone, so both may share it.
+      // SST files are immutable, so they can be shared.
       FileTrees.linkOrCopy(file, target);
     } else {
       FileTrees.copyStart(file, target, bytes);
@@ -202,7 +194,7 @@ public final class LiveStore implements AutoCloseable {
     contents.accept(preparing);
     FileTrees.sync(preparing);
     Path target = directory.resolve(Long.toString(next));
-    // One that could not be opened the last time.
+    // Left over if the last attempt failed to open it.
     FileTrees.delete(target);
     FileTrees.rename(preparing, target);
 
@@ -214,14 +206,17 @@ public final class LiveStore implements AutoCloseable {
     if (shown == null) {
       shown = replaced;
     } else {
-      // Nobody has seen it.
+      // Readers never saw this generation.
       Generations.close(old);
       FileTrees.delete(replaced);
     }
     showIfAsFar();
   }
 
-  /** To be called after each change of the live core, on its thread. */
+  /**
+   * Switches readers to the live core once it has caught up. Call on the apply thread after each
+   * change.
+   */
   public void showIfAsFar() {
     Path old = shown;
     if (old != null && core.appliedIndex() >= reader.appliedIndex()) {

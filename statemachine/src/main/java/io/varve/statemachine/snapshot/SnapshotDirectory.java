@@ -27,29 +27,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The snapshots a node has taken or received: one directory each, named {@code
- * snapshot-TERM-INDEX}.
+ * The snapshots that a node has taken or received, each in a directory {@code snapshot-TERM-INDEX}.
  *
- * <p>A snapshot is prepared in a temporary directory on the same file system and appears by one
- * rename, after everything in it was made durable. A received one appears when whoever receives it
- * replaces the whole published directory: renames it away to the same name with a {@code .tmp}
- * suffix, renames the received one into its place, and deletes the old. {@link #open} puts right
- * what a kill between any of these steps leaves.
+ * <p>A local snapshot is prepared in a temporary directory on the same file system, synced, and
+ * published by one rename. For a received one, the receiver replaces the whole published directory:
+ * it renames that with a {@code .tmp} suffix, moves the received one into place, and deletes the
+ * old one. {@link #open} recovers from a crash between any of these steps.
  *
- * <p>{@link #complete} may run beside everything else; the rest is for one thread at a time.
+ * <p>{@link #complete} may run concurrently with other methods, which need one thread at a time.
  */
 public final class SnapshotDirectory {
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
   private static final Pattern NAME = Pattern.compile("snapshot-(\\d+)-(\\d+)");
 
-  /** How the names of our own preparations start. */
+  /** The name prefix of local snapshots in preparation. */
   private static final String PREPARING = "taking-";
 
   private final Path published;
   private final Path temporary;
 
-  /** What others have put into the temporary directory and is durable: how long it was then. */
+  /** The length of each received file at its last sync. */
   private final Map<Path, Long> received = new HashMap<>();
 
   private SnapshotDirectory(Path published, Path temporary) {
@@ -58,11 +56,10 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * Opens the directory, creating it when missing, and removes or completes what a kill left half
-   * done.
+   * Opens the directory, creating it if missing, and recovers from interrupted operations.
    *
-   * @param published where complete snapshots lie
-   * @param temporary where they are prepared; its content is deleted
+   * @param published the directory of complete snapshots
+   * @param temporary where snapshots are prepared; its content is deleted
    */
   public static SnapshotDirectory open(Path published, Path temporary) {
     restorePublished(published);
@@ -73,7 +70,7 @@ public final class SnapshotDirectory {
     return directory;
   }
 
-  /** A replacement that was cut after the old directory was renamed away did not happen. */
+  /** Rolls back a replacement that was interrupted after the old directory was renamed. */
   private static void restorePublished(Path published) {
     String renamedAway = published.getFileName() + ".tmp";
     Path parent = published.toAbsolutePath().getParent();
@@ -107,9 +104,9 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * What the files of every complete snapshot should hold, their lists of checksums included.
+   * Lists the files of all complete snapshots for verification, including the checksum files.
    *
-   * @param published where complete snapshots lie; they may be deleted meanwhile
+   * @param published the directory of complete snapshots, which may be deleted concurrently
    */
   public static List<CheckedFile> files(Path published) {
     List<CheckedFile> files = new ArrayList<>();
@@ -119,7 +116,7 @@ public final class SnapshotDirectory {
         Snapshot snapshot = ChecksumFile.read(path);
         snapshot.files().forEach(file -> files.add(whole(snapshot, file)));
       } catch (CorruptSnapshotException e) {
-        // Its list says so, too, when it is checked.
+        // Checking the checksum file reports this error.
         LOG.debug("no list of checksums in {}", path, e);
       }
     }
@@ -149,7 +146,7 @@ public final class SnapshotDirectory {
     return snapshots;
   }
 
-  /** Whatever is named like a snapshot, also if its list of checksums cannot be understood. */
+  /** All paths named like a snapshot, even those with a corrupt checksum file. */
   private static List<Path> directories(Path published) {
     return FileTrees.children(published).stream()
         .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
@@ -157,10 +154,10 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * The highest index of a complete snapshot, −1 if there is none. A node can only go on from one
-   * whose list of checksums can be understood.
+   * The highest index of a complete snapshot, or −1. Ignores snapshots with a corrupt checksum
+   * file, from which a node cannot recover.
    *
-   * @param published where complete snapshots lie
+   * @param published the directory of complete snapshots
    */
   public static long newestIndex(Path published) {
     return list(published).stream().mapToLong(Snapshot::index).max().orElse(-1);
@@ -192,11 +189,11 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * Completes what was written to {@link #prepare}'s path: adds the list of checksums and makes all
-   * of it durable. Only files are read of which neither the store nor an earlier snapshot knows
-   * what was written to them: a checksum of a file that is damaged by now would hide the damage.
+   * Adds the checksum file to a {@linkplain #prepare prepared} snapshot, and syncs it all. Reuses
+   * the checksums of the store and earlier snapshots where possible, since recomputing them would
+   * hide corruption that occurred in between.
    *
-   * @param written files there, as they were written
+   * @param written the checksums that the store recorded when writing the files
    */
   public void complete(long term, long index, List<WholeFile> written) {
     Path prepared = preparing(term, index);
@@ -272,10 +269,7 @@ public final class SnapshotDirectory {
     }
   }
 
-  /**
-   * Deletes some snapshots, but never the newest, and all whose lists of checksums cannot be
-   * understood.
-   */
+  /** Deletes the matching snapshots except the newest, and all with a corrupt checksum file. */
   public void delete(Predicate<Snapshot> which) {
     List<Snapshot> snapshots = list();
     Set<Path> kept = new HashSet<>();
@@ -293,12 +287,11 @@ public final class SnapshotDirectory {
   }
 
   /**
-   * Makes everything durable that others have put into the temporary directory. Files only ever
-   * grow there, so one that has kept its length since the last call is passed over.
+   * Syncs the received files. They only grow, so those of unchanged length are skipped.
    *
-   * @throws UncheckedIOException if that fails, now or in an earlier call for something that still
-   *     lies there; its cause is a {@link FileSystemException} if nothing is lost yet, as when a
-   *     file was deleted meanwhile
+   * @throws UncheckedIOException if a sync fails, or failed earlier for a file that still exists.
+   *     The cause is a {@link FileSystemException} if no data was lost, as when a file was deleted
+   *     concurrently
    */
   public void syncReceived() {
     for (Path path : received()) {
@@ -306,7 +299,7 @@ public final class SnapshotDirectory {
     }
   }
 
-  /** Deletes everything that others have put into the temporary directory. */
+  /** Deletes all incoming transfers. */
   public void deleteReceived() {
     received().forEach(FileTrees::delete);
     received.clear();
@@ -348,7 +341,7 @@ public final class SnapshotDirectory {
     }
   }
 
-  /** What others have put into the temporary directory. */
+  /** The incoming transfers in the temporary directory. */
   public List<Path> received() {
     return FileTrees.children(temporary).stream()
         .filter(path -> !path.getFileName().toString().startsWith(PREPARING))
@@ -374,7 +367,7 @@ public final class SnapshotDirectory {
     ChecksumFile.verify(snapshot);
   }
 
-  /** What every file of a snapshot should be, the list of checksums last. */
+  /** The expected length and checksum of each file of a snapshot, the checksum file last. */
   public static List<WholeFile> whole(Snapshot snapshot) {
     List<WholeFile> files = new ArrayList<>();
     snapshot.files().forEach(file -> files.add(whole(snapshot, file)));

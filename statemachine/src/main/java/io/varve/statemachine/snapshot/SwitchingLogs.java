@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SwitchingLogs implements Logs {
   private final Generations generations;
 
-  /** A log's reader, and the generation that it is of. */
+  /** A log's reader, and the core that it reads. */
   private record Opened(StoreCore core, LogReader reader) {}
 
   SwitchingLogs(Generations generations) {

@@ -1,9 +1,9 @@
 /**
- * What a node's store is on disk: the live generation, its replacement by a snapshot, and the
- * directory of snapshots taken and received.
+ * Manages a store's directories: the live generation, its replacement by a snapshot, and the
+ * snapshots taken and received.
  *
- * <p>Every step here may be cut by a kill. Whatever it leaves behind is either put right or removed
- * when the directory is next opened. Nothing here knows Ratis.
+ * <p>A crash may interrupt any step; the next open repairs or removes the leftovers. This package
+ * does not depend on Ratis.
  */
 @NullMarked
 package io.varve.statemachine.snapshot;

@@ -1,8 +1,8 @@
 package io.varve.statemachine.store;
 
 /**
- * In {@code names}: append id → first position, for a log beside the default one. So a log that
- * wakes has nothing to load.
+ * In {@code names}: append id → first position, for non-default logs, so that opening such a log
+ * loads no ids.
  */
 final class AppendIdsColumn extends Column {
   AppendIdsColumn(Family names, int log) {
@@ -19,7 +19,7 @@ final class AppendIdsColumn extends Column {
     return getLong(Keys.of(high, low));
   }
 
-  /** Deletes an append's id, unless a later append has used it again. */
+  /** Deletes an append's id, unless a later append has reused it. */
   void forget(Batch batch, AppendRow append) {
     if (find(append.idHigh(), append.idLow()) == append.firstPosition()) {
       delete(batch, Keys.of(append.idHigh(), append.idLow()));

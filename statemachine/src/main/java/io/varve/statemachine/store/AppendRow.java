@@ -6,24 +6,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is remembered of an append with an id, beside its events.
+ * The deduplication record of an append with an id.
  *
  * @param firstPosition the position of its first event
  * @param idHigh the first eight bytes of its id
  * @param idLow the last eight bytes of its id
- * @param count how many events it has
+ * @param count the number of its events
  * @param digestHigh the first eight bytes of its events' digest
- * @param digestLow the next eight bytes of it
+ * @param digestLow the next eight bytes of the digest
  */
 public record AppendRow(
     long firstPosition, long idHigh, long idLow, int count, long digestHigh, long digestLow) {
 
-  /** The position of its last event. */
   public long lastPosition() {
     return firstPosition + count - 1;
   }
 
-  /** Whether one of its events is gone, and with it the digest. */
+  /** Whether the digest was cleared because one of the events was erased or has expired. */
   public boolean isUncompared() {
     return digestHigh == 0 && digestLow == 0;
   }
@@ -32,7 +31,7 @@ public record AppendRow(
     return new AppendRow(firstPosition, idHigh, idLow, count, 0, 0);
   }
 
-  /** The one with this first position, among appends in the log's order. */
+  /** Finds an append by its first position in a list that is in log order. */
   static Optional<AppendRow> startingAt(long firstPosition, List<AppendRow> appends) {
     int found =
         Collections.binarySearch(

@@ -9,16 +9,16 @@ import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 
 /**
- * {@code appends}: first position → append id, digest of its events and count, of one append or of
- * several that follow each other. Keys only grow.
+ * {@code appends}: first position → id, event digest and event count of one or more consecutive
+ * appends. Keys are written in ascending order.
  */
 final class AppendsColumn extends Column {
 
   static final String NAME = "appends";
 
   /**
-   * The appends of a row begin within one stretch of so many positions, counted from position 1. So
-   * trimming up to a multiple of it takes whole rows.
+   * All appends of a row start within one aligned range of this many positions, counted from 1.
+   * Trimming up to a multiple of it therefore deletes whole rows.
    */
   static final int STRETCH = 128;
 
@@ -65,7 +65,7 @@ final class AppendsColumn extends Column {
     deleteRange(batch, Keys.of(after + 1), Keys.of(upTo + 1));
   }
 
-  /** Deletes the same rows one by one, and tells their appends: for short stretches. */
+  /** Like {@link #trim}, but row by row, reporting each append. For short ranges. */
   void remove(
       Batch batch, long after, long upTo, ReadOptions options, Consumer<AppendRow> removed) {
     try (Rows rows = rows(options)) {
@@ -78,7 +78,7 @@ final class AppendsColumn extends Column {
     }
   }
 
-  /** Takes the digests out of the appends that have one of some rising positions. */
+  /** Clears the digest of every append that contains one of the ascending positions. */
   void forgetDigests(Batch batch, LongList positions, ReadOptions options) {
     try (Rows rows = rows(options)) {
       int next = 0;
@@ -122,7 +122,7 @@ final class AppendsColumn extends Column {
     }
   }
 
-  /** Every append that begins above {@code after}, in log order. */
+  /** Visits every append that starts above {@code after}, in log order. */
   void forEachAfter(long after, ReadOptions options, Consumer<AppendRow> action) {
     try (Rows rows = rows(options)) {
       for (rows.seek(Keys.of(after - after % STRETCH + 1)); rows.isValid(); rows.next()) {

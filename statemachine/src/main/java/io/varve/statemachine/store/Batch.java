@@ -4,14 +4,12 @@ import io.varve.statemachine.ByteWriter;
 import org.rocksdb.WriteBatch;
 
 /**
- * One write batch, laid out here rather than by a native call per key, which would cost more than
- * the key itself.
+ * A write batch, serialized in Java because a JNI call per key costs more than writing the key.
  *
- * <p>The layout is RocksDB's own for write batches, the one its write-ahead log holds and that
- * every version of it must read: a sequence number (8 bytes, filled in by RocksDB), a count (4
- * bytes, least significant first), then per operation a type, the column family's id as a varint,
- * and key and value each behind their length as a varint. A test compares it with what RocksDB lays
- * out.
+ * <p>The layout is that of RocksDB's write-ahead log, which every RocksDB version must read: a
+ * sequence number (8 bytes, filled in by RocksDB), a count (4 bytes, little-endian), then per
+ * operation a type, the column family id as a varint, and key and value, each prefixed by a varint
+ * length. A test compares it with RocksDB's own output.
  */
 final class Batch {
   private static final int LARGE_BYTES = 4 << 20;
@@ -22,7 +20,7 @@ final class Batch {
   private static final int TYPE_PUT = 0x05;
   private static final int TYPE_DELETE_RANGE = 0x0E;
 
-  /** A buffer that a large entry made grow beyond this is not kept. */
+  /** A buffer that has grown beyond this size is not reused. */
   private static final int KEPT_BYTES = 16 << 20;
 
   private static final int INITIAL_BYTES = 256 << 10;
@@ -43,7 +41,7 @@ final class Batch {
     count = 0;
   }
 
-  /** What was written so far; values keep their offsets until {@link #clear()}. */
+  /** The batch's buffer. Offsets into it stay valid until {@link #clear()}. */
   ByteWriter out() {
     return out;
   }
@@ -57,13 +55,12 @@ final class Batch {
     return out;
   }
 
-  /** Announces the value that follows. */
+  /** Writes the length of the value, which the caller writes next. */
   ByteWriter value(int length) {
     out.writeVarint(length);
     return out;
   }
 
-  /** Deletes one key. */
   void delete(int columnFamily, byte[] key) {
     count++;
     out.writeByte(TYPE_DELETE);
@@ -83,7 +80,7 @@ final class Batch {
     out.write(to);
   }
 
-  /** The batch as RocksDB takes it; to be closed by the caller. */
+  /** Creates the native batch, which the caller must close. */
   WriteBatch toWriteBatch() {
     out.setIntLittleEndian(COUNT_OFFSET, count);
     return new WriteBatch(out.toByteArray());

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code by_origin}: an origin's number, a number of its own → position; 0 for a void. The row of
- * an event that has expired is deleted. A void for an event that a restore lost has one more byte.
+ * {@code by_origin}: origin number, sequence number → position; 0 for a void. The row of an expired
+ * event is deleted. A void for an event lost in a restore has one extra byte.
  */
 final class ByOriginColumn extends Column {
 
@@ -18,7 +18,7 @@ final class ByOriginColumn extends Column {
   /** Bounds the work of a read, since a client can push any number of voids. */
   private static final int MAX_SCANNED_VOIDS = 100_000;
 
-  /** What the numbers of this log's lists begin after. */
+  /** The offset of this log's list numbers. */
   private final long lists;
 
   ByOriginColumn(Family family, int log) {
@@ -34,8 +34,8 @@ final class ByOriginColumn extends Column {
   }
 
   /**
-   * Where a number stands that landed; 0 if it is a void, {@link StagedOrigin#EXPIRED} if it has
-   * expired.
+   * The position of a sequence number that has landed; 0 for a void, {@link StagedOrigin#EXPIRED}
+   * if its event has expired.
    */
   long position(long origin, long number) {
     byte[] value = get(key(origin, number));
@@ -55,7 +55,7 @@ final class ByOriginColumn extends Column {
     return Arrays.equals(value, LOST);
   }
 
-  /** Counts the lost numbers among the voids with which an origin ends. */
+  /** Counts the lost events among an origin's trailing voids. */
   long countLost(OriginsColumn.Value origin) {
     long lost = 0;
     for (long number = origin.last(); number > origin.last() - MAX_SCANNED_VOIDS; number--) {
@@ -68,7 +68,7 @@ final class ByOriginColumn extends Column {
     return lost;
   }
 
-  /** Whether a number has landed. */
+  /** Whether a sequence number has a row. */
   boolean contains(long origin, long number) {
     return get(key(origin, number)) != null;
   }

@@ -32,7 +32,7 @@ final class BySourceColumn extends ListColumn {
   void put(Batch batch, long list, Gap gap) {
     put(batch, 2 * Long.BYTES).write(Keys.of(list, gap.lastVersion()));
     ByteWriter value = batch.value(3 * Long.BYTES);
-    // No position is negative.
+    // The sign marks a gap, since positions are never negative.
     value.writeLong(-gap.firstVersion());
     value.writeLong(gap.firstPosition());
     value.writeLong(gap.lastPosition());
@@ -47,9 +47,7 @@ final class BySourceColumn extends ListColumn {
     return ListBlock.of(new Gap(-in.readLong(), Keys.second(key), in.readLong(), in.readLong()));
   }
 
-  /**
-   * Which versions of a gap were above the bound is not known, so one that begins below it stays.
-   */
+  /** Keeps all versions of a gap that spans the bound, since their positions are unknown. */
   @Override
   void cut(Batch batch, byte[] key, byte[] row, long bound) {
     Gap gap = decode(key, row).gap();

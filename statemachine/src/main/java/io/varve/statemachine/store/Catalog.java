@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The list of a store's logs beside the default one. Thread-safe. */
+/** The catalog of a store's non-default logs. Thread-safe. */
 public final class Catalog {
   private final LogStore store;
 
@@ -25,12 +25,12 @@ public final class Catalog {
     return store.reading(() -> store.catalog().list(prefix, after, most, store.scanReads()));
   }
 
-  /** All that are not dropped. */
+  /** All non-default logs that are not dropped. */
   public List<LogEntry> all() {
     return list("", "", Integer.MAX_VALUE);
   }
 
-  /** The keys of those, and of the default log before them. */
+  /** The columns of the default log, followed by those of {@link #all}. */
   List<LogColumns> columns() {
     return Stream.concat(
             Stream.of(store.defaultLog()), all().stream().map(log -> store.log(log.number())))

@@ -11,16 +11,16 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.rocksdb.ReadOptions;
 
-/** In {@code meta}: which logs there are beside the default one, and whose lists have tails. */
+/** In {@code meta}: the non-default logs, and which of them have unwritten index tails. */
 final class CatalogColumn extends Column {
   private static final byte NAME = 5;
   private static final byte COUNTS = 6;
   private static final byte UNLISTED = 7;
 
   /**
-   * How many logs there are.
+   * Log counters.
    *
-   * @param made ever, so also the number of the newest
+   * @param made the logs ever created, which is also the number of the newest
    */
   record Counts(int made, int dropped) {}
 
@@ -28,7 +28,7 @@ final class CatalogColumn extends Column {
     super(meta, KeyRange.prefixed(0));
   }
 
-  /** Whether a key of the default log's part is one of these. */
+  /** Whether a {@code meta} key of the default log belongs to the catalog. */
   static boolean has(byte[] key) {
     return key.length > 0 && key[0] >= NAME && key[0] <= UNLISTED;
   }
@@ -81,7 +81,7 @@ final class CatalogColumn extends Column {
     batch.value(Long.BYTES).writeLong((long) counts.made() << Integer.SIZE | counts.dropped());
   }
 
-  /** The rows of a log's lists are complete only up to a position. */
+  /** Records that a log's index rows are complete only up to {@code listedUpTo}. */
   void putUnlisted(Batch batch, int log, long listedUpTo) {
     put(batch, 1 + Long.BYTES).write(unlistedKey(log));
     batch.value(Long.BYTES).writeLong(listedUpTo);
@@ -91,7 +91,7 @@ final class CatalogColumn extends Column {
     delete(batch, unlistedKey(log));
   }
 
-  /** By the numbers of those logs, that position. */
+  /** The positions recorded by {@link #putUnlisted}, by log number. */
   Map<Integer, Long> unlisted(ReadOptions options) {
     Map<Integer, Long> logs = new TreeMap<>();
     PrefixScan scan = new PrefixScan(new byte[] {UNLISTED}, new byte[0]);

@@ -10,7 +10,6 @@ import io.varve.statemachine.Stub;
  */
 final class ChainHash {
 
-  /** How long a hash is. */
   static final int BYTES = 32;
 
   private static final byte[] ERASABLE = {StoredEvent.ERASABLE_FORMAT};
@@ -24,7 +23,7 @@ final class ChainHash {
     hash.copyTo(current, 0);
   }
 
-  /** A chain before its first event. */
+  /** Starts an empty chain. */
   ChainHash() {}
 
   /** The hash at the last event. */
@@ -32,16 +31,15 @@ final class ChainHash {
     return ByteString.copyFrom(current);
   }
 
-  /** The hash at the last event; not to be changed. */
+  /** The hash at the last event, without a copy. Callers must not modify it. */
   byte[] array() {
     return current;
   }
 
   /**
-   * Goes on by an event of format 1 whose record stands in an array: the header, then salt and
-   * payload.
+   * Extends the chain by a record of format 1.
    *
-   * @param headerLength how long the header is; the salt and the payload are the rest
+   * @param headerLength the length of the header; the rest of the record is salt and payload
    */
   void append(byte[] bytes, int offset, int headerLength, int recordLength) {
     sha256.update(bytes, offset + headerLength, recordLength - headerLength);
@@ -53,7 +51,7 @@ final class ChainHash {
   }
 
   /**
-   * The same for a new event of the erasable format.
+   * Extends the chain by a new record of the erasable format.
    *
    * @param beforeFlags see {@link EventCodec#lengthBeforeFlags}
    */
@@ -73,7 +71,7 @@ final class ChainHash {
     sha256.digest(current);
   }
 
-  /** Goes on by a stored record of any format. */
+  /** Extends the chain by a stored record of any format. */
   void append(StoredEvent event, byte[] record) {
     if (event.hasFirstFormat()) {
       append(record, 0, event.header().size(), record.length);

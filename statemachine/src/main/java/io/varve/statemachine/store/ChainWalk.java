@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Computes the chain hash at rising positions. Not thread-safe; holds native resources until
+ * Computes the chain hash at ascending positions. Not thread-safe; holds native resources until
  * closed.
  */
 final class ChainWalk implements AutoCloseable {
@@ -21,13 +21,13 @@ final class ChainWalk implements AutoCloseable {
 
   private ChainHash chain = new ChainHash();
 
-  /** The position that the chain has come to. */
+  /** The last position hashed. */
   private long at;
 
-  /** Whether the iterator stands on the event there. */
+  /** Whether the iterator is positioned at {@link #at}. */
   private boolean adjacent;
 
-  /** The first hole that ends after that position. */
+  /** The first hole that ends after {@link #at}. */
   private Optional<Hole> nextHole;
 
   private long bytesRead;
@@ -40,7 +40,7 @@ final class ChainWalk implements AutoCloseable {
     this.nextHole = holes.after(0);
   }
 
-  /** The hash at a position up to the head; empty before the end of a hole. */
+  /** The hash at a position up to the head; empty inside a hole, except at its last position. */
   Optional<ByteString> hashAt(long position) {
     if (nextHole.isPresent() && nextHole.get().first() <= position) {
       Hole hole = holes.atOrBefore(position).orElseThrow();

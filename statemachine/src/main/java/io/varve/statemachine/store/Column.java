@@ -19,7 +19,7 @@ import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/** One log's part of a column family. Subclasses know its keys and values; nobody else does. */
+/** One log's key range of a column family. Subclasses define the key and value encoding. */
 abstract class Column {
 
   private final RocksDB db;
@@ -60,7 +60,7 @@ abstract class Column {
     return range;
   }
 
-  /** About how many bytes its rows take, in files and in memory. */
+  /** The approximate size of the rows, in SST files and memtables. */
   final long approximateBytes() {
     try (Slice first = new Slice(range.first());
         Slice end = new Slice(range.end())) {
@@ -72,7 +72,7 @@ abstract class Column {
     }
   }
 
-  /** The id that stands for this column family in a batch. */
+  /** The column family id, as used in a batch. */
   final int id() {
     return id;
   }
@@ -104,7 +104,7 @@ abstract class Column {
     }
   }
 
-  /** The eight-byte value of a key as a number; 0 if the key is not there. */
+  /** Reads an eight-byte value; 0 if the key is absent. */
   final long getLong(byte[] key) {
     byte[] value = new byte[Long.BYTES];
     try {
@@ -121,7 +121,7 @@ abstract class Column {
     }
   }
 
-  /** Over the whole column family, with whole keys. */
+  /** Opens an iterator over the whole column family. Its keys include the log prefix. */
   final RocksIterator iterator(ReadOptions options) {
     return db.newIterator(handle, options);
   }
@@ -135,7 +135,7 @@ abstract class Column {
     forEach(range, options, row);
   }
 
-  /** The same in a range of this column family. */
+  /** Visits every row in a range of this column family, in key order. */
   final void forEach(KeyRange part, ReadOptions options, BiConsumer<byte[], byte[]> row) {
     try (Rows rows = new Rows(iterator(options), part)) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
@@ -144,7 +144,7 @@ abstract class Column {
     }
   }
 
-  /** Tells the end of the data from a failure to read it. */
+  /** Returns false at the end of the data, and throws if the iterator stopped on an error. */
   static boolean isValid(RocksIterator iterator) {
     if (iterator.isValid()) {
       return true;
@@ -172,9 +172,9 @@ abstract class Column {
   }
 
   /**
-   * Whether what is on the disk is not what was written, or the disk cannot give it back. RocksDB
-   * has one status for whatever the system refuses; only its words tell a failed read from a file
-   * that cannot be opened, for want of descriptors, say.
+   * Whether an error means corrupt or unreadable data. RocksDB reports every failed system call as
+   * {@code IOError}; only the message distinguishes a failed read from a failed open, such as for
+   * lack of file descriptors.
    */
   static boolean isDamage(RocksDBException e) {
     String message = String.valueOf(e.getMessage());

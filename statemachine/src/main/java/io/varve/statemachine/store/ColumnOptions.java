@@ -10,35 +10,34 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.LRUCache;
 
 /**
- * The kinds of column families there are. All share one block cache, which also holds indexes and
- * filters so that its size bounds them too, and keep skip-list memtables: others cannot seek
- * backward.
+ * RocksDB options for each access pattern. All column families share one block cache, which also
+ * holds, and so bounds, indexes and filters. All use skip-list memtables, since other kinds cannot
+ * seek backward.
  */
 final class ColumnOptions {
 
   private static final int BLOCK_BYTES = 16 << 10;
   private static final int BLOOM_BITS_PER_KEY = 10;
 
-  /** Share of a memtable spent on a filter for misses. */
+  /** The share of a memtable spent on its Bloom filter. */
   private static final double MEMTABLE_BLOOM_RATIO = 0.02;
 
-  /** One to write to, and two being flushed before writes have to wait. */
+  /** One active memtable, and two being flushed before writes stall. */
   private static final int MAX_WRITE_BUFFERS = 3;
 
   /**
-   * Memtables take memory in blocks, at least one per column family; the share of each is small, so
-   * that those of little use do not use up the bound and force flush after flush.
+   * Each memtable allocates at least one arena block. Small blocks keep rarely used column families
+   * from exhausting the write buffer and forcing constant flushes.
    */
   private static final int ARENA_BLOCKS = 64;
 
   private static final long LEAST_ARENA_BLOCK_BYTES = 16 << 10;
 
   /**
-   * How many sorted runs of a list are there before some are merged. Every flush adds a few keys to
-   * nearly every list, so that leveled compaction rewrote the lists over and over: more work than
-   * apply itself. Merging runs of like size, with this bound, was measured to halve what a node
-   * does beside apply; a read of a list looks at no more runs than about this, and the filters
-   * spare it most of them.
+   * The number of sorted runs that triggers a compaction of lists. Every flush adds a few keys to
+   * nearly every list, so leveled compaction would cost more than apply itself. Universal
+   * compaction with this trigger was measured to halve a node's background work. A read checks
+   * about this many runs at most, and Bloom filters skip most of them.
    */
   private static final int LIST_RUNS = 8;
 
@@ -55,48 +54,46 @@ final class ColumnOptions {
   }
 
   /**
-   * A cache with few, large shards. A table's filter that does not fit a shard is read from its
-   * file for every lookup; that of a million sources is 1.25 MB, and RocksDB's own shards may be
-   * half a MiB.
+   * Creates a cache with few, large shards. A filter that does not fit a shard is read from disk
+   * for every lookup. The filter of a million sources is 1.25 MB, and RocksDB's default shards can
+   * be as small as 0.5 MiB.
    */
   static Cache blockCache(long bytes) {
     long shards = Math.max(1, bytes / LEAST_CACHE_SHARD_BYTES);
     return new LRUCache(bytes, Long.numberOfTrailingZeros(Long.highestOneBit(shards)));
   }
 
-  /** Scanned, or read by keys that are known to exist. */
+  /** For scans, and lookups of keys that are known to exist. */
   ColumnFamilyOptions scanned() {
     return options(table());
   }
 
-  /** Read by whole keys that often are not there. */
+  /** For point lookups that often miss. */
   ColumnFamilyOptions lookedUp() {
     return options(table().setFilterPolicy(bloom()).setWholeKeyFiltering(true))
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
         .setMemtableWholeKeyFiltering(true);
   }
 
-  /** Lists: a number of eight bytes, then what is in that list. */
+  /** For lists, whose keys start with an eight-byte list number. */
   ColumnFamilyOptions listed() {
     return listed(named(new Properties()));
   }
 
   /**
-   * Lists that keep growing at their ends: the memtable remembers where the end of each is, which
-   * saves most of a search per key. Measured: a fifth off the cost of an append to busy lists.
+   * For append-only lists. An insert hint per list saves most of the memtable search: measured at a
+   * fifth of the cost of an append to busy lists.
    */
   ColumnFamilyOptions appendedLists() {
     return listedWithHints(Long.BYTES);
   }
 
-  /**
-   * Lists that are too many for that, written in key order: each search begins at the key before.
-   */
+  /** For lists too numerous for a hint each. They are written in key order and share a hint. */
   ColumnFamilyOptions manyLists() {
     return listedWithHints(1);
   }
 
-  /** The memtable remembers one place for all keys that share so many bytes. */
+  /** The memtable keeps one insert hint per key prefix of this length. */
   private ColumnFamilyOptions listedWithHints(int prefixBytes) {
     Properties hint = new Properties();
     hint.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:" + prefixBytes);
@@ -108,8 +105,8 @@ final class ColumnOptions {
         .useFixedLengthPrefixExtractor(Long.BYTES)
         .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
         .setCompactionStyle(CompactionStyle.UNIVERSAL)
-        // RocksDB would write each list anew as a whole every 30 days, for values that expire or
-        // that a filter drops. There are none here, and the disk would need room for a second copy.
+        // By default RocksDB rewrites the column family every 30 days, for TTLs and compaction
+        // filters. Neither is used, and the rewrite needs disk space for a second copy.
         .setPeriodicCompactionSeconds(0)
         .setTtl(0)
         .setLevel0FileNumCompactionTrigger(LIST_RUNS);
@@ -129,11 +126,10 @@ final class ColumnOptions {
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
   }
 
-  /** With the options that RocksDB's Java classes can set by name only. */
+  /** Applies the options for which RocksDB's Java API has no setter. */
   private static ColumnFamilyOptions named(Properties options) {
-    // Whenever a cursor releases its snapshot, RocksDB would rewrite the lowest tables only to
-    // clear
-    // their sequence numbers: each event written once more, and copied by the next backup again.
+    // Otherwise each released snapshot makes RocksDB rewrite bottommost files just to zero their
+    // sequence numbers. Every event would be written again, and copied again by the next backup.
     options.setProperty("bottommost_file_compaction_delay", Integer.toUnsignedString(-1));
     return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
   }

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds committed events up to a head, either way. Each walk has reads of its own. Not thread-safe;
- * holds native resources until closed.
+ * The index of committed events up to a head, in one direction. Each walk has its own iterator. Not
+ * thread-safe; holds native resources until closed.
  */
 final class CommittedIndex implements LogIndex, AutoCloseable {
 

@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The log as its readers see it: what is in the store, up to a head that each call names.
- * Thread-safe. Every method throws {@link LogClosedException} once the store is closed.
+ * Reads a log's committed state, up to a head that the caller passes. Thread-safe. Every method
+ * throws {@link LogClosedException} once the store is closed.
  */
 public final class CommittedLog {
 
@@ -70,7 +70,7 @@ public final class CommittedLog {
     return reading(() -> log.event(position));
   }
 
-  /** See {@link StagedLog#landing}. */
+  /** See {@link LogColumns#landing}. */
   public Optional<Landing> landing(long position) {
     return reading(() -> log.landing(position));
   }
@@ -164,7 +164,7 @@ public final class CommittedLog {
         });
   }
 
-  /** Where the log stands; empty if it was dropped. */
+  /** The log's state; empty if it was dropped. */
   public Optional<StoreState> state() {
     return reading(log.meta()::findState);
   }
@@ -173,17 +173,17 @@ public final class CommittedLog {
     return reading(log::settings);
   }
 
-  /** The first position of an id's append in a log beside the default one; 0 if it has none. */
+  /** The first position of an id's append in a non-default log; 0 if the id is unknown. */
   public long firstPosition(long idHigh, long idLow) {
     return reading(() -> log.appendIds().find(idHigh, idLow));
   }
 
-  /** What is remembered of the append whose first event is at a position. */
+  /** The deduplication record of the append that starts at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
     return reading(() -> log.appends().find(firstPosition, log.store().listReads()));
   }
 
-  /** What is remembered of every append that begins above a position, in log order. */
+  /** Visits the deduplication records of appends that start above a position, in log order. */
   public void forEachRemembered(long after, Consumer<AppendRow> action) {
     reading(
         () -> {
@@ -197,12 +197,7 @@ public final class CommittedLog {
     return reading(() -> log.state().appliedIndex());
   }
 
-  /**
-   * The newest event of each of a source's keys, as of now: a page of them.
-   *
-   * @param afterKey only keys greater than this; empty = from the first
-   * @param mostBytes no further event once the payloads and metadata have this many
-   */
+  /** See {@link LogReader#latest}. Not bounded by a head. */
   public LatestPage latest(
       String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
     return reading(
@@ -218,7 +213,7 @@ public final class CommittedLog {
         });
   }
 
-  /** The sources whose names have a prefix, as of a head: a page of them. */
+  /** See {@link LogReader#sources}. */
   public SourcePage sources(String prefix, String afterSource, int most, long head) {
     return reading(
         () -> {
@@ -232,7 +227,7 @@ public final class CommittedLog {
               long number = Keys.first(names.value());
               long version = versions.version(number, head);
               if (version == 0) {
-                continue; // It came after the head.
+                continue; // The source was created after the head.
               }
               more = sources.size() == most;
               if (!more) {
@@ -281,7 +276,7 @@ public final class CommittedLog {
     return reading(() -> log.marks().version(MarksColumn.key(reaction))) >= reaction.getVersion();
   }
 
-  /** The highest number of a client's buffer that has landed; 0 = none. */
+  /** See {@link LogReader#lastSequence}. */
   public long lastSequence(String clientId, String bufferId) {
     return reading(
         () ->
@@ -301,7 +296,7 @@ public final class CommittedLog {
                 .orElse(0L));
   }
 
-  /** The chain hash at a position, 0 to the head; empty before the end of a hole. */
+  /** See {@link LogReader#chainHash}. The position must not be above the head. */
   public Optional<ByteString> chainHash(long position) {
     return reading(
         () -> {
@@ -311,12 +306,11 @@ public final class CommittedLog {
         });
   }
 
-  /** What the store takes and is busy with. */
   public StoreStatistics statistics() {
     return reading(log.store()::statistics);
   }
 
-  /** What the store's files should hold. */
+  /** See {@link LogReader#files}. */
   public List<CheckedFile> files() {
     return reading(log.store()::files);
   }
@@ -345,7 +339,7 @@ public final class CommittedLog {
     return log.store().reading(read);
   }
 
-  /** The cursor opened takes over the reference. */
+  /** Retains the store and opens a cursor, which takes over that reference. */
   private EventCursor opening(Supplier<EventCursor> open) {
     log.store().retain();
     boolean opened = false;

@@ -4,10 +4,7 @@ import io.varve.statemachine.StoredEvent;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * Takes out of a log what was derived from events that go, be they erased or expired. For one
- * entry.
- */
+/** Removes the labels, keys and digests of the events that one entry erases or expires. */
 final class Derived {
   private final StagedLog staged;
   private final LogColumns log;
@@ -19,7 +16,7 @@ final class Derived {
     this.log = staged.columns();
   }
 
-  /** An event goes; in log order. */
+  /** Registers an event that is being removed. Must be called in log order. */
   void add(StoredEvent event) {
     positions.add(event.position());
     Label.allOf(event)
@@ -40,14 +37,12 @@ final class Derived {
         : staged.origin(event.clientId(), event.bufferId()).number();
   }
 
-  /** The positions that each label has lost. */
+  /** The removed positions, by label. */
   Map<Label, LongList> labels() {
     return labels;
   }
 
-  /**
-   * To be called last in the entry: an event that is appended later could take a name that goes.
-   */
+  /** Must run last in the entry, or a later append could use a label that is being deleted. */
   void remove() {
     labels.forEach((label, gone) -> staged.labels().remove(label, gone, staged.batch()));
     log.appends().forgetDigests(staged.batch(), positions, log.store().listReads());

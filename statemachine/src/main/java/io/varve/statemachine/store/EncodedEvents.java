@@ -11,13 +11,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The canonical bytes of an append's events as the caller handed them in: per event the caller's
- * part of the header, then the length of the payload and the payload. They are encoded once, for
- * the digest and for the records. Reused from append to append; not thread-safe.
+ * The canonical encoding of an append's events: for each, the client-supplied part of the header,
+ * the payload length and the payload. Events are encoded once, for both the digest and the records.
+ * Reused between appends; not thread-safe.
  */
 public final class EncodedEvents {
 
-  /** A buffer that a large append made grow beyond this is not kept. */
+  /** A buffer that has grown beyond this size is not reused. */
   private static final int KEPT_BYTES = 1 << 20;
 
   private final Sha256 sha256 = new Sha256();
@@ -33,7 +33,7 @@ public final class EncodedEvents {
   private int[] payloadEnds = new int[16];
   private int count;
 
-  /** Encodes these events in place of those before. */
+  /** Replaces the contents with these events. */
   public void encode(List<NewEvent> events) {
     clear();
     for (NewEvent event : events) {
@@ -44,7 +44,7 @@ public final class EncodedEvents {
     }
   }
 
-  /** The same of events as they were stored, for their digest alone. */
+  /** Replaces the contents with stored events. The result is valid only for the digest. */
   public void encodeStored(List<StoredEvent> events) {
     clear();
     for (StoredEvent event : events) {
@@ -54,7 +54,6 @@ public final class EncodedEvents {
     }
   }
 
-  /** Forgets all events. */
   public void clear() {
     if (out.array().length > KEPT_BYTES) {
       out = new ByteWriter(4 << 10);
@@ -65,9 +64,9 @@ public final class EncodedEvents {
   }
 
   /**
-   * Begins another event. Its fields follow in the order of the record, and its payload ends it.
+   * Starts an event. The caller then adds its fields in record order, and the payload last.
    *
-   * @param occurred whether it has an occurred time, of these seconds and nanoseconds
+   * @param occurred whether {@code seconds} and {@code nanos} hold an occurred time
    */
   public void begin(boolean tombstone, boolean occurred, long seconds, int nanos) {
     begin();
@@ -92,12 +91,12 @@ public final class EncodedEvents {
     out.write(bytes, offset, length);
   }
 
-  /** Says how many of the next fields are tags. */
+  /** Writes the number of tag fields that follow. */
   public void tagCount(int tags) {
     out.writeVarint(tags);
   }
 
-  /** Ends an event. */
+  /** Adds the payload, which ends the event. */
   public void payload(byte[] bytes, int offset, int length) {
     beginPayload(length);
     out.write(bytes, offset, length);
@@ -115,35 +114,34 @@ public final class EncodedEvents {
     payloadEnds[count++] = out.size() + length;
   }
 
-  /** How many events it has. */
   public int count() {
     return count;
   }
 
-  /** Decodes a source's name. Given the same bytes, {@link #names} then has the same string. */
+  /** Decodes a source name, and caches the string for {@link #names}. */
   public String source(byte[] bytes, int offset, int length) {
     return names.source(bytes, offset, length);
   }
 
-  /** The names by which an event is found. Valid until the next call. */
+  /** The indexed names of an event. Valid until the next call. */
   EventNames names(int index) {
     names.start(out.array(), sourceStarts[index]);
     return names;
   }
 
-  /** The first eight bytes of the SHA-256 of all of it. */
+  /** The first eight bytes of the encoding's SHA-256. */
   public long digestHigh() {
     digest();
     return ByteReader.longAt(digest, 0);
   }
 
-  /** The next eight bytes of the SHA-256 of all of it. */
+  /** The second eight bytes of the encoding's SHA-256. */
   public long digestLow() {
     digest();
     return ByteReader.longAt(digest, Long.BYTES);
   }
 
-  /** Only appends with an id are asked for it. */
+  /** Computes the digest lazily, since only appends with an id need it. */
   private void digest() {
     if (!digested) {
       sha256.update(out.array(), 0, out.size());
@@ -160,7 +158,7 @@ public final class EncodedEvents {
     return payloadEnds[index] - payloadStarts[index];
   }
 
-  /** Whether a stored event holds just what the caller of an encoded one handed in. */
+  /** Whether a stored event has the same client-supplied fields and payload as an encoded one. */
   public boolean isIn(StoredEvent stored, int index) {
     return stored
             .handedIn()

@@ -18,15 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * Applies an {@link Erase} to a log. It is the only thing that its entry does there, but for its
- * record.
- */
+/** Applies an {@link Erase} to a log. The entry changes nothing else, except to add its record. */
 public final class Erasing {
-  /** How many positions one command takes. */
+  /** The maximum number of positions per command. */
   public static final int MOST = 4_096;
 
-  /** What is kept of an event until its notice has a position. */
+  /** An erased event's stub, waiting for the position of its notice. */
   private record Doomed(StoredEvent kept, Stub stub) {}
 
   private final StagedLog staged;
@@ -42,15 +39,15 @@ public final class Erasing {
     this.derived = new Derived(staged);
   }
 
-  /** Whether an event is one that can be erased, and is not yet. */
+  /** Whether an event is erasable and not yet erased. */
   public static boolean canErase(StoredEvent event) {
     return !OwnSource.hasRecords(event.source()) && !OwnType.isOwn(event.type());
   }
 
   /**
-   * Erases.
+   * Replaces the command's events with stubs, and appends their notices.
    *
-   * @param record appends the command's record, to whichever log
+   * @param record appends the command's record, possibly to another log
    */
   public static void apply(StagedLog log, Erase erase, EncodedEvents encoded, Runnable record) {
     Erasing erasing = new Erasing(log);
@@ -99,7 +96,7 @@ public final class Erasing {
   }
 
   private void doom(StoredEvent event, Stub stub) {
-    // Not the event itself: thousands of payloads would not fit the heap.
+    // Keep only the stub: thousands of payloads would not fit the heap.
     bySource
         .computeIfAbsent(event.source(), any -> new ArrayList<>())
         .add(new Doomed(StoredEvent.of(stub.recordFor(event)), stub));

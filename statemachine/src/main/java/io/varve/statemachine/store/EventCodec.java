@@ -5,17 +5,17 @@ import io.varve.statemachine.StoredEvent;
 
 /**
  * Writes the headers of event records, which {@link StoredEvent} reads. {@code
- * docs/storage-format.md} specifies the bytes; they are hashed, so no change to them is small.
+ * docs/storage-format.md} specifies the bytes; any change to them changes the chain hash.
  */
 final class EventCodec {
 
   private EventCodec() {}
 
   /**
-   * How long the header of an event is.
+   * The length of an event's header.
    *
-   * @param clientSequence its number in its origin, or {@link StoredEvent#NO_ORIGIN}
-   * @param origin the origin's {@link OriginName#headerPart}; empty without an origin
+   * @param clientSequence the sequence number, or {@link StoredEvent#NO_ORIGIN}
+   * @param origin the encoded client and buffer ids; empty without an origin
    */
   static int headerLength(
       EncodedEvents events,
@@ -31,7 +31,7 @@ final class EventCodec {
         + origin.length;
   }
 
-  /** How many bytes stand before the part that the caller handed in. */
+  /** The length of the header before its client-supplied part. */
   static int lengthBeforeFlags(long position, long version, long recordedMicros) {
     return 1
         + ByteWriter.varintLength(position)

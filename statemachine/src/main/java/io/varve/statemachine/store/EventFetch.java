@@ -10,9 +10,9 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Fetches the events of one cursor, as the store was when the cursor was opened. Not thread-safe.
+ * Fetches a cursor's events in batches, from the cursor's snapshot. Not thread-safe.
  *
- * <p>Many callers want one event only, so batches begin with one and double.
+ * <p>Many callers need only one event, so the batch size starts at one and doubles.
  */
 final class EventFetch {
   private static final int MOST_EVENTS = 128;
@@ -20,7 +20,7 @@ final class EventFetch {
   private final LogColumns log;
   private final ReadOptions options;
 
-  // The batch, and how much of it was handed out.
+  // The positions of the current batch.
   private final List<Long> positions = new ArrayList<>();
   private List<byte @Nullable []> records = List.of();
   private int taken;
@@ -32,16 +32,16 @@ final class EventFetch {
     this.options = view.reads();
   }
 
-  /** Whether the last batch has events left. */
+  /** Whether the current batch has events left. */
   boolean hasNext() {
     return taken < positions.size();
   }
 
   /**
-   * The next event of the batch, or of a new one.
+   * Returns the next event, fetching a new batch if necessary.
    *
-   * @param next gives the positions one by one; 0 = it has none now
-   * @return empty if a new batch got no position
+   * @param next supplies positions; 0 = none is available now
+   * @return empty if no position was available
    */
   Optional<StoredEvent> next(LongSupplier next) {
     if (!hasNext()) {
@@ -62,7 +62,7 @@ final class EventFetch {
     return Optional.of(record == null ? get(position) : StoredEvent.at(position, record));
   }
 
-  /** The event at a position that must be there. */
+  /** Reads an event that must exist. */
   StoredEvent get(long position) {
     return log.events().get(position, options);
   }
@@ -72,7 +72,7 @@ final class EventFetch {
     return log.events().get(options, EventsColumn.key(position));
   }
 
-  /** An iterator for a long stretch, which does not drive out what is cached. */
+  /** Opens an iterator for a long scan, which does not fill the block cache. */
   RocksIterator scan() {
     return log.events().iterator(options.setFillCache(false));
   }

@@ -6,8 +6,8 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * Reads the names by which one of {@link EncodedEvents} is found, in the order of its record:
- * source, type, source type, stream type, stream id, tags, key. Not thread-safe.
+ * Reads the indexed names of an event in {@link EncodedEvents}, in record order: source, type,
+ * source type, stream type, stream id, tags, key. Not thread-safe.
  */
 final class EventNames {
   private final RepeatedText sources = new RepeatedText();
@@ -21,7 +21,7 @@ final class EventNames {
     }
   }
 
-  /** Begins at an event's source. */
+  /** Starts reading at the offset of an event's source. */
   void start(byte[] bytes, int offset) {
     if (in.array() != bytes) {
       in = new ByteReader(bytes);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
-/** {@code events}: position → event record. The log itself; keys only grow. */
+/** {@code events}: position → event record. This is the log itself, written in key order. */
 final class EventsColumn extends Column {
 
   static final String NAME = "events";
@@ -16,7 +16,7 @@ final class EventsColumn extends Column {
     super(family, KeyRange.prefixed(log));
   }
 
-  /** Starts a put; the caller writes the record, so many bytes, to what is returned. */
+  /** Starts a put. The caller writes {@code recordLength} bytes to the returned writer. */
   ByteWriter put(Batch batch, long position, int recordLength) {
     put(batch, Long.BYTES).writeLong(position);
     return batch.value(recordLength);
@@ -26,19 +26,19 @@ final class EventsColumn extends Column {
     return get(key(position));
   }
 
-  /** The event at a position that must be there. */
+  /** Reads an event that must exist. */
   StoredEvent get(long position) {
     return at(position, find(position));
   }
 
-  /** The same, as some options see it. */
+  /** Reads an event that must exist, with the given options. */
   StoredEvent get(long position, ReadOptions options) {
     return at(position, get(options, key(position)));
   }
 
   /**
-   * The records at some positions, in one call. One is null if the options' limit of bytes was
-   * reached, or if it cannot be read: {@link #get} then says which.
+   * Reads records with one multi-get. An element is null if the options' byte limit was reached or
+   * the record is unreadable; {@link #get} distinguishes the two.
    */
   List<byte @Nullable []> findAll(List<Long> positions, ReadOptions options) {
     return getAll(options, positions.stream().map(EventsColumn::key).toList());

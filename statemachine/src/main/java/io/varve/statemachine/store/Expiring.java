@@ -14,15 +14,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 
-/** Applies an {@link Expire} to a log. It is the only thing that its entry does. */
+/** Applies an {@link Expire} to a log. The entry changes nothing else. */
 public final class Expiring {
-  /** How many positions one command takes. */
+  /** The maximum number of positions per command. */
   public static final int MOST = 4_096;
 
-  /** A range of deleted keys slows every read until it is flushed, so short ones go key by key. */
+  /** A range tombstone slows every read until flushed, so shorter ranges use point deletes. */
   private static final int LEAST_RANGE = 256;
 
-  /** What a source loses. */
+  /** The expiring events of one source. */
   private static final class Loss {
     final LongList versions = new LongList();
     long newestPosition;
@@ -38,7 +38,7 @@ public final class Expiring {
   private long bytes;
   private long newest;
 
-  /** The hole that may grow yet. */
+  /** The hole being built, which the next range may extend. */
   private @Nullable Hole open;
 
   private Expiring(StagedLog staged) {
@@ -50,9 +50,9 @@ public final class Expiring {
   }
 
   /**
-   * Removes events. Those that have expired before are passed over.
+   * Removes events, skipping those that have already expired.
    *
-   * @return how many bytes their records had
+   * @return the total size of the removed records in bytes
    */
   public static long apply(StagedLog log, List<Stretch> stretches) {
     if (!areWellFormed(stretches, log.head())) {
@@ -146,7 +146,7 @@ public final class Expiring {
     log.meta().deleteChainHashes(batch, stretch.getFirst(), stretch.getLast());
   }
 
-  /** Removes adjacent events that are there; returns when the last was recorded, or 0 for none. */
+  /** Removes a range of existing events; returns the last one's recorded time, or 0 if empty. */
   private long removeEvents(long first, long last, Rows events) {
     List<Landing> landings = new ArrayList<>();
     boolean asRange = last - first + 1 >= LEAST_RANGE;

@@ -6,7 +6,7 @@ import org.rocksdb.RocksDB;
 /**
  * A column family of an open store.
  *
- * @param id what stands for it in a batch
+ * @param id its id in a write batch
  */
 record Family(RocksDB db, ColumnFamilyHandle handle, int id) {
   Family(RocksDB db, ColumnFamilyHandle handle) {

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Walks the events that a filter matches, found through the indexes. */
+/** A cursor over the events that match a filter, found through the indexes. */
 final class FilterCursor extends StoreCursor {
 
   /** A few milliseconds' work. */
@@ -21,15 +21,13 @@ final class FilterCursor extends StoreCursor {
   private final CommittedIndex index;
   private final FilterWalk matches;
 
-  /** Where to look on; 0 = nowhere. */
+  /** The position at which the search resumes; 0 = finished. */
   private long position;
 
-  /** Whether it is known what comes next. */
+  /** Whether the search has found the next match, or the end. */
   private boolean found;
 
-  /**
-   * Says that expired events may have matched; given once, where the first of them may have been.
-   */
+  /** A marker for expired events that may have matched; returned once, at the first such hole. */
   private Optional<StoredEvent> missing;
 
   FilterCursor(LogColumns log, long head, Filter filter, long fromPosition, Direction direction) {
@@ -98,7 +96,7 @@ final class FilterCursor extends StoreCursor {
   @Override
   Optional<StoredEvent> advance() {
     while (!search()) {
-      // A caller that asks for no more than the next event waits for it.
+      // Unlike look(), next() searches until it has a result.
     }
     Optional<StoredEvent> next = events().next(this::nextMatch);
     if (next.isEmpty()) {

@@ -5,11 +5,11 @@ import io.varve.statemachine.condition.Walk;
 import java.util.List;
 
 /**
- * Walks the matches of a filter, a bounded stretch of work at a time: where two busy labels hardly
- * ever meet, one match may be millions of steps away.
+ * Finds the matches of a filter with bounded work per call: if two frequent labels rarely occur
+ * together, the next match may be millions of steps away.
  *
- * <p>An item matches where all of its walks stop, found by leapfrog; the filter where any item
- * does.
+ * <p>An item is the intersection of its walks (a leapfrog join); the filter is the union of its
+ * items.
  */
 final class FilterWalk {
 
@@ -20,10 +20,10 @@ final class FilterWalk {
   private long position;
 
   /**
-   * A walk at its beginning.
+   * Creates a walk.
    *
-   * @param items of each item of the filter, the walks that all must stop; all go the same way
-   * @param steps about how many stops are looked for at a time
+   * @param items for each filter item, the walks to intersect, all in the same direction
+   * @param steps the approximate number of index seeks per call
    */
   FilterWalk(List<List<Walk>> items, Direction direction, int steps) {
     this.direction = direction;
@@ -32,10 +32,10 @@ final class FilterWalk {
   }
 
   /**
-   * Looks on for the first match at or past a position, which never turns back.
+   * Searches for the first match at or past {@code from}, which must not move back between calls.
    *
-   * @return whether it is known: then {@link #position} is that of the match, or {@link Walk#NONE}.
-   *     Otherwise there is none before {@link #position}: look on from there
+   * @return true if {@link #position} is the match, or {@link Walk#NONE}; false if the caller must
+   *     resume from {@link #position}, before which nothing matches
    */
   boolean seek(long from) {
     long match = Walk.NONE;
@@ -56,7 +56,7 @@ final class FilterWalk {
     return known;
   }
 
-  /** What the last {@link #seek} came to. */
+  /** The result of the last {@link #seek}. */
   long position() {
     return position;
   }
@@ -72,16 +72,16 @@ final class FilterWalk {
     return direction == Direction.FORWARD ? one < other : one > other;
   }
 
-  /** One alternative. */
+  /** The search state of one filter item. */
   private final class Item {
     private final Walk[] walks;
 
-    /** Nothing matches before this; {@link Walk#NONE} = nor behind it. */
+    /** The candidate, before which nothing matches; {@link Walk#NONE} = no match is left. */
     private long at;
 
     private boolean begun;
 
-    /** Whether it matches just there. */
+    /** Whether {@link #at} is the result and not just a candidate. */
     private boolean decided;
 
     Item(List<Walk> walks) {
@@ -102,7 +102,7 @@ final class FilterWalk {
 
     private boolean leap() {
       int agreeing = 0;
-      // Two rounds at least, so that it always gets on.
+      // Allow at least two rounds, to guarantee progress.
       int left = Math.max(steps, 2 * walks.length);
       for (int i = 0; agreeing < walks.length; i = (i + 1) % walks.length) {
         if (left-- == 0) {

@@ -3,7 +3,7 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.StoreException;
 import org.jspecify.annotations.Nullable;
 
-/** Rewrites the rows of one source for versions that expire. Gaps that touch become one. */
+/** Replaces expiring versions in a source's index rows with gaps, merging adjacent gaps. */
 final class GapWriter {
   private final BySourceColumn column;
   private final long source;
@@ -11,7 +11,7 @@ final class GapWriter {
   private final VersionReads reads;
   private final Batch batch;
 
-  /** The gap that may grow yet. */
+  /** The gap being built, which the next version may extend. */
   private @Nullable Gap open;
 
   GapWriter(LogColumns log, long source, VersionReads reads, Batch batch) {
@@ -22,7 +22,7 @@ final class GapWriter {
     this.batch = batch;
   }
 
-  /** Removes rising versions, none of which has expired. */
+  /** Removes ascending versions, none of which has expired before. */
   void remove(LongList versions) {
     for (int next = 0; next < versions.size(); ) {
       ListBlock block = reads.holding(list, versions.get(next));
@@ -62,7 +62,7 @@ final class GapWriter {
     }
   }
 
-  /** Takes over the stored gap that has a version, if one does. */
+  /** Merges in the stored gap that contains a version, if any. */
   private void absorb(long version) {
     reads
         .gap(source, version)

@@ -13,24 +13,25 @@ import java.util.Optional;
 import org.rocksdb.ReadOptions;
 
 /**
- * In {@code meta}: a log's holes, how much is gone, and the newest expired position of some names.
+ * In {@code meta}: a log's holes, its totals of erased and expired events, and its expiry marks
+ * (the newest expired position per source, source type and event type).
  */
 final class GoneColumn extends Column {
   private static final byte HOLE = 8;
   private static final byte MARK = 9;
   private static final byte TOTALS = 10;
 
-  /** Stands beside the codes of {@link LabelKind} in the key of a mark. */
+  /** The kind of a source's expiry mark. The other kinds are {@link LabelKind} codes. */
   static final int SOURCE = 6;
 
-  /** Of more sources than these, the log's newest expired position is taken. */
+  /** A prefix with more sources falls back to the whole log's newest expired position. */
   private static final int MOST_SOURCES = 1_000;
 
   GoneColumn(Family meta, int log) {
     super(meta, KeyRange.prefixed(log));
   }
 
-  /** Whether a key of a log's part is one of these. */
+  /** Whether a log's {@code meta} key belongs to this column. */
   static boolean has(byte[] key) {
     return key.length > 0 && key[0] >= HOLE && key[0] <= TOTALS;
   }
@@ -79,7 +80,7 @@ final class GoneColumn extends Column {
       this.rows = rows;
     }
 
-    /** The last that begins at or before a position. */
+    /** The last hole that starts at or before a position. */
     Optional<Hole> atOrBefore(long position) {
       rows.seekForPrev(holeKey(position));
       return current();
@@ -89,12 +90,12 @@ final class GoneColumn extends Column {
       return atOrBefore(position).filter(hole -> hole.last() >= position);
     }
 
-    /** The first that ends at or after a position. */
+    /** The first hole that ends at or after a position. */
     Optional<Hole> atOrAfter(long position) {
       return holding(position).or(() -> after(position));
     }
 
-    /** The first that begins after a position. */
+    /** The first hole that starts after a position. */
     Optional<Hole> after(long position) {
       rows.seek(holeKey(position + 1));
       return current();

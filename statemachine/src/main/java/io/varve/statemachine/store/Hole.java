@@ -3,15 +3,15 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 
 /**
- * Adjacent positions that have expired. No other hole touches it.
+ * A maximal range of expired positions.
  *
- * @param recordedMicros when the last of them was recorded
- * @param hashBefore the chain hash at the position before the first
- * @param hashAfter the chain hash at the last
+ * @param recordedMicros the recorded time of the last event
+ * @param hashBefore the chain hash at {@code first - 1}
+ * @param hashAfter the chain hash at {@code last}
  */
 public record Hole(
     long first, long last, long recordedMicros, ByteString hashBefore, ByteString hashAfter) {
-  /** This and one that overlaps or touches it, as one. */
+  /** Merges this hole with an overlapping or adjacent one. */
   Hole with(Hole other) {
     Hole lower = other.first <= first ? other : this;
     Hole upper = other.last >= last ? other : this;

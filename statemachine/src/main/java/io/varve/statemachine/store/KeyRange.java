@@ -3,16 +3,16 @@ package io.varve.statemachine.store;
 import java.util.Arrays;
 
 /**
- * One log's part of a column family.
+ * One log's key range in a column family.
  *
- * @param prefix what stands before each of its keys
- * @param first the least whole key
- * @param end the least whole key of what follows
+ * @param prefix prepended to each key
+ * @param first the lower bound of the stored keys, inclusive
+ * @param end their upper bound, exclusive
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed
 record KeyRange(byte[] prefix, byte[] first, byte[] end) {
 
-  /** The numbers of a log's lists stay below this; a list's key has the log's number above them. */
+  /** The bound of a log's list numbers. In a key, the higher bits hold the log number. */
   static final long LISTS_PER_LOG = 1L << 40;
 
   private static final byte[] NONE = {};
@@ -21,19 +21,17 @@ record KeyRange(byte[] prefix, byte[] first, byte[] end) {
   private static final long IDS = 0xFFFEL << 48;
   private static final long PREFIXED = 0xFFFFL << 48;
 
-  /** In a column family whose keys get the log's number before them; the default log's get none. */
+  /** The range of keys prefixed by the log number. The default log has no prefix. */
   static KeyRange prefixed(int log) {
     return log == 0 ? new KeyRange(NONE, NONE, Keys.of(IDS)) : under(PREFIXED + log);
   }
 
-  /**
-   * Where a log has more of its appends: in {@code names} their ids, in {@code appends} landings.
-   */
+  /** A log's second range: append ids in {@code names}, landings in {@code appends}. */
   static KeyRange appendIds(int log) {
     return under(IDS + log);
   }
 
-  /** In a column family whose keys begin with the number of a list. */
+  /** The range of keys that start with one of the log's list numbers. */
   static KeyRange lists(int log) {
     return new KeyRange(
         NONE, log == 0 ? NONE : Keys.of(log * LISTS_PER_LOG), Keys.of((log + 1L) * LISTS_PER_LOG));
@@ -43,7 +41,7 @@ record KeyRange(byte[] prefix, byte[] first, byte[] end) {
     return new KeyRange(Keys.of(prefix), Keys.of(prefix), Keys.of(prefix + 1));
   }
 
-  /** A key as it is stored. */
+  /** Prepends the prefix to a key. */
   byte[] whole(byte[] key) {
     if (prefix.length == 0) {
       return key;

@@ -4,7 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Fixed-width binary keys, most significant byte first, so that they sort as numbers do. */
+/** Fixed-width big-endian keys, which sort in numeric order. */
 final class Keys {
 
   private static final VarHandle LONG =

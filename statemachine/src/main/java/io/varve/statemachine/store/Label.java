@@ -5,9 +5,9 @@ import io.varve.statemachine.condition.LabelKind;
 import java.util.HashSet;
 import java.util.Set;
 
-/** A label's name. */
+/** A label's kind and value. */
 record Label(LabelKind kind, String value) {
-  /** Those of an event, each once. An erased event has none. */
+  /** The distinct labels of an event. An erased event has none. */
   static Set<Label> allOf(StoredEvent event) {
     Set<Label> labels = new HashSet<>();
     labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));

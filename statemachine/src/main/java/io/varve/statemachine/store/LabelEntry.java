@@ -2,7 +2,7 @@ package io.varve.statemachine.store;
 
 import java.util.function.LongFunction;
 
-/** What the writer knows of one label: its number, and its newest position once it was needed. */
+/** The writer's cache entry for a label: its number and, loaded lazily, its newest position. */
 final class LabelEntry extends ListEntry {
   private static final long UNKNOWN = -1;
 
@@ -17,14 +17,14 @@ final class LabelEntry extends ListEntry {
     return number;
   }
 
-  /** Notes an event with this label; false if that event was noted already. */
+  /** Records an event with this label; returns false if it was already recorded. */
   boolean add(long position) {
     boolean added = newest != position;
     newest = position;
     return added;
   }
 
-  /** Its newest event may be gone. */
+  /** Invalidates the cached newest position, whose event may have been removed. */
   void forgetNewest() {
     newest = UNKNOWN;
   }

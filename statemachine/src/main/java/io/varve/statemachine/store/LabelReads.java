@@ -1,6 +1,6 @@
 package io.varve.statemachine.store;
 
-/** Finds positions in the lists of labels. */
+/** Finds positions in the posting lists of labels. */
 final class LabelReads extends ListReads {
   private final LogColumns log;
 

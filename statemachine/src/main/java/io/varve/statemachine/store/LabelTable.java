@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's view of all labels: those used lately in memory, the others in the store, and on top
- * what the entry being applied adds. Not thread-safe.
+ * The writer's view of all labels: a cache over the store, including the changes of the entry being
+ * applied. Not thread-safe.
  */
 final class LabelTable {
 
@@ -23,8 +23,8 @@ final class LabelTable {
   private long nextNumber;
 
   /**
-   * Read the lists while one entry is applied; opened when first needed. Several, so that the lists
-   * of a scope seldom drive each other's reads away from where they stand.
+   * Iterators for the current entry, opened lazily. There are several so that the labels of one
+   * scope rarely reposition each other's iterator.
    */
   private final @Nullable LabelReads[] reads = new LabelReads[READS];
 
@@ -36,12 +36,11 @@ final class LabelTable {
     this.nextNumber = nextNumber;
   }
 
-  /** The number that the next new label gets. */
   long nextNumber() {
     return nextNumber;
   }
 
-  /** Adds an event to a label's list; nothing if the label is empty or the event is in it. */
+  /** Adds an event to a label's list, unless the label is empty or already lists the event. */
   void add(LabelKind kind, String value, long position, Batch batch) {
     if (value.isEmpty()) {
       return;
@@ -58,7 +57,7 @@ final class LabelTable {
     }
   }
 
-  /** Takes rising positions out of a label's rows. With the last of its list its name goes. */
+  /** Removes ascending positions from a label's rows, and deletes the label if none remain. */
   void remove(Label label, LongList positions, Batch batch) {
     LabelEntry entry = find(label);
     if (entry == null) {
@@ -102,14 +101,14 @@ final class LabelTable {
     return entry == null ? Walk.empty() : position -> entry.floor(position, this::reads);
   }
 
-  /** The entry is written. */
+  /** Called after the entry's batch is written. */
   void commit() {
 
     cache.trim();
     close();
   }
 
-  /** Closes what reading opened. */
+  /** Closes the open iterators. */
   void close() {
     for (int i = 0; i < READS; i++) {
       LabelReads opened = reads[i];
@@ -144,7 +143,6 @@ final class LabelTable {
     return opened;
   }
 
-  /** How many it has in memory. */
   int cached() {
     return cache.size();
   }

@@ -20,7 +20,7 @@ final class LabelsColumn extends ListColumn {
     return block.get(index);
   }
 
-  /** The key has it. */
+  /** Writes nothing: the first position is in the key. */
   @Override
   void writeFirst(long position, ByteWriter row) {}
 

@@ -2,7 +2,7 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.StoredEvent;
 
-/** What an append's answer says of one of its events. */
+/** The fields of an event that are needed to rebuild its append's response. */
 public record Landing(String source, long version, long recordedMicros) {
   static Landing of(StoredEvent event) {
     return new Landing(event.source(), event.version(), event.recordedMicros());

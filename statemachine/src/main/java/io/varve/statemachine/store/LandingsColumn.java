@@ -17,7 +17,7 @@ final class LandingsColumn extends Column {
     super(appends, KeyRange.appendIds(log));
   }
 
-  /** Puts those of the positions that end with one. */
+  /** Puts the landings of consecutive positions that end at {@code last}. */
   void put(Batch batch, long last, List<Landing> landings) {
     ByteWriter value = new ByteWriter(1 << 10);
     for (int to = landings.size(); to > 0; to -= PER_ROW) {

@@ -9,7 +9,7 @@ final class LatestColumn extends Column {
 
   static final String NAME = "latest";
 
-  /** What the numbers of this log's lists begin after. */
+  /** The offset of this log's list numbers. */
   private final long lists;
 
   LatestColumn(Family family, int log) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** Reads the newest events of one source's keys, page by page. Not thread-safe. */
 final class LatestReads {
 
-  /** A page looks at no more keys, however many of them are tombstones: it must end soon. */
+  /** The maximum keys scanned per page, which bounds the work if many are tombstones. */
   static final int MOST_KEYS = 10_000;
 
   private final Rows rows;
@@ -18,9 +18,10 @@ final class LatestReads {
   private final byte[] prefix;
 
   /**
-   * @param rows an iterator over {@code latest}, within lists
+   * Creates a reader for the keys that start with {@code keyPrefix}.
+   *
+   * @param rows a prefix iterator over {@code latest}
    * @param source the source's number
-   * @param keyPrefix only keys that begin with this
    */
   LatestReads(Rows rows, LogColumns log, long source, String keyPrefix) {
     this.rows = rows;
@@ -44,7 +45,7 @@ final class LatestReads {
       }
       keys++;
       lastKey = LatestColumn.key(rows.key());
-      // It may have gone since its row was read.
+      // The event may have been removed since its row was read.
       if (log.event(Keys.first(rows.value())) instanceof StoredEvent event
           && !event.isErased()
           && !event.tombstone()) {

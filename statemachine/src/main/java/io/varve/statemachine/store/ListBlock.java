@@ -4,9 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A stretch of one list's positions: rising, and never empty. One thread may add while others read.
- */
+/** A non-empty, ascending run of a list's positions. One thread may add while others read. */
 final class ListBlock {
   private static final AtomicIntegerFieldUpdater<ListBlock> SIZE =
       AtomicIntegerFieldUpdater.newUpdater(ListBlock.class, "size");
@@ -25,26 +23,26 @@ final class ListBlock {
     this(start, new long[] {position, 0}, 1);
   }
 
-  /** A block of the first {@code size} positions of an array, which it keeps. */
+  /** Wraps the first {@code size} positions of an array, without copying. */
   ListBlock(long start, long[] positions, int size) {
     this.start = start;
     this.positions = positions;
     this.size = size;
   }
 
-  /** The block that stands for a gap: it has the last version alone. */
+  /** Represents a gap as a block that holds only the gap's last version. */
   static ListBlock of(Gap gap) {
     ListBlock block = new ListBlock(gap.lastVersion(), gap.lastPosition());
     block.gap = gap;
     return block;
   }
 
-  /** The gap that it stands for; null if it has events. */
+  /** The gap that this block represents; null if it lists events. */
   @Nullable Gap gap() {
     return gap;
   }
 
-  /** The least position that it stands for. */
+  /** The lowest position that this block or its gap covers. */
   long begins() {
     return gap == null ? first() : gap.firstPosition();
   }
@@ -56,7 +54,7 @@ final class ListBlock {
       positions = Arrays.copyOf(positions, index * 2);
     }
     positions[index] = position;
-    // Readers need the order of the two writes. A full fence would also wait for memory.
+    // A release store orders the two writes for readers, without the cost of a full fence.
     SIZE.lazySet(this, index + 1);
   }
 
@@ -79,7 +77,7 @@ final class ListBlock {
 
   /** How many of its positions are at or below a bound. */
   int countUpTo(long bound) {
-    // The size first: an array that is read after it has at least so many.
+    // Read the size first: an array read afterwards has at least that many elements.
     int known = size;
     int found = Arrays.binarySearch(positions, 0, known, bound);
     return found >= 0 ? found + 1 : -found - 1;

@@ -8,19 +8,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A column family of numbered lists of positions. A row holds a block of one list. Its key is the
- * list's number and the <em>place</em> of the block's first position: what the list is searched by.
+ * A column family of numbered posting lists. A row holds one block of a list. Its key is the list
+ * number and the <em>place</em> of the block's first position. The place is the search key: the
+ * version in a source's list, the position in a label's.
  *
- * <p>All logs share one instance; the numbers of their lists differ.
+ * <p>All logs share one instance and use distinct list numbers.
  *
- * <p>The newest stretch of each list, its <em>tail</em>, is in memory until {@link ListTails} has
- * it written. One thread adds; any may read, through {@link ListReads}.
+ * <p>The newest part of each list, its <em>tail</em>, stays in memory until {@link ListTails}
+ * writes it. One thread adds; any thread may read through {@link ListReads}.
  */
 abstract class ListColumn extends Column {
-  /** Replaced, never cleared: a reader keeps the map that goes with the rows it sees. */
+  /** Replaced, never cleared, so that a reader keeps the map that matches its snapshot. */
   private volatile Map<Long, ListBlock> tails = new ConcurrentHashMap<>();
 
-  /** The tails that were begun for an entry, numbered on from those that were written. */
+  /** The tails that a {@link ListEntry} refers to, numbered from {@link #firstNumber}. */
   private final List<ListBlock> numbered = new ArrayList<>();
 
   private long firstNumber;
@@ -34,7 +35,7 @@ abstract class ListColumn extends Column {
   /** The place of one of a block's positions. */
   abstract long place(ListBlock block, int index);
 
-  /** Writes what a row's value must say of the block's first position. */
+  /** Encodes a block's first position into the row's value. */
   abstract void writeFirst(long position, ByteWriter row);
 
   /** Reads the first position of the block that starts at a place. */
@@ -51,7 +52,7 @@ abstract class ListColumn extends Column {
     }
   }
 
-  /** The same, without a search if the list's entry knows the tail. */
+  /** Adds a position to a list's tail, without a map lookup if {@code entry} refers to it. */
   final void add(ListEntry entry, long list, long place, long position) {
     if (entry.tail >= firstNumber) {
       numbered.get((int) (entry.tail - firstNumber)).add(position);
@@ -71,7 +72,7 @@ abstract class ListColumn extends Column {
     return tail;
   }
 
-  /** By list. They may reach beyond the head, into the entry that is being applied. */
+  /** The tails by list number. They may include positions of the entry being applied. */
   final Map<Long, ListBlock> tails() {
     return tails;
   }
@@ -94,7 +95,7 @@ abstract class ListColumn extends Column {
     return tails.keySet().stream().mapToLong(Long::longValue).sorted().toArray();
   }
 
-  /** To be called once that batch is written. */
+  /** Drops the tails, after the batch of {@link #putTails} is written. */
   final void forgetTails() {
     tails = new ConcurrentHashMap<>();
     tailPositions = 0;
@@ -118,7 +119,6 @@ abstract class ListColumn extends Column {
     batch.delete(id(), Keys.of(list, block.start()));
   }
 
-  /** The block in a row. */
   ListBlock decode(byte[] key, byte[] row) {
     ByteReader in = new ByteReader(row);
     long start = Keys.second(key);
@@ -134,7 +134,7 @@ abstract class ListColumn extends Column {
     return new ListBlock(start, positions, size);
   }
 
-  /** Takes the positions above a bound out of a row. */
+  /** Removes the positions above a bound from a row. */
   void cut(Batch batch, byte[] key, byte[] row, long bound) {
     ListBlock block = decode(key, row);
     int staying = block.countUpTo(bound);

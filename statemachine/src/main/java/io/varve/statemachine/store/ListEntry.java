@@ -1,10 +1,10 @@
 package io.varve.statemachine.store;
 
-/** What the writer knows of something that has a list. */
+/** The writer's cache entry for a source or label, each of which has a posting list. */
 abstract class ListEntry extends SecondChanceMap.Value {
   /**
-   * The number that its {@link ListColumn} gave the list's last tail; −1 = none. A reference would
-   * keep a tail in memory after it was written.
+   * The number of the list's latest tail in its {@link ListColumn}; −1 = none. A reference would
+   * keep the tail in memory after it was written.
    */
   long tail = -1;
 }

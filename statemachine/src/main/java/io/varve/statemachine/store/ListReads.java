@@ -6,24 +6,24 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksIterator;
 
 /**
- * Finds blocks of a {@link ListColumn}, in memory or in the store. It sees at least what was there
- * at its creation. Asked for a block close to its last answer, it steps there rather than seek. Not
- * thread-safe; holds native resources until closed.
+ * Finds blocks of a {@link ListColumn}, in the tails or the store. Sees at least the state at its
+ * creation, and steps to nearby blocks instead of seeking. Not thread-safe; holds native resources
+ * until closed.
  */
 class ListReads implements AutoCloseable {
-  /** Over how many positions steps are tried before a seek, which costs about as much. */
+  /** How many positions to step over before falling back to a seek, which costs about as much. */
   private static final int NEAR = 4;
 
   private final ListColumn column;
   private final ReadOptions options;
 
-  /** Taken before any row is read: what is no longer in these has been written by then. */
+  /** Captured before any row is read, so every position is either here or in the rows. */
   private final Map<Long, ListBlock> tails;
 
   private final byte[] key = new byte[2 * Long.BYTES];
   private @Nullable RocksIterator rows;
 
-  // The row that the iterator stands on.
+  // The list of the iterator's current row.
   private long currentList;
   private @Nullable ListBlock current;
 

@@ -8,31 +8,31 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Decides when the tails of all lists go from memory to the store, and recovers from the events
- * those that never got there. For the store's one writer.
+ * Decides when the in-memory index tails are written to the store, and rebuilds unwritten tails
+ * from the events after a crash. Writer thread only.
  *
- * <p>From {@link FormatLevel#BLOCKS} on they gather over many entries, so that one row takes many
- * positions. Below it every entry writes its own, a row for each position.
+ * <p>From {@link FormatLevel#BLOCKS} on, tails accumulate over many entries, so that a row holds
+ * many positions. At lower levels every entry writes one row per position.
  */
 final class ListTails {
-  /** A search decodes a whole row. */
+  /** Limited because a lookup decodes the whole row. */
   private static final int POSITIONS_PER_ROW = 128;
 
   private final LogStore store;
 
-  // These two bound the tails' memory, and how long writing them holds apply.
+  // With {@link #maxPositions}, bounds the tails' memory and how long their write blocks apply.
   private final long maxLists;
   private final long maxPositions;
 
   /** Bounds how much a recovery reads. */
   private final long maxEventBytes;
 
-  /** The logs beside the default one whose lists have tails, and after which position. */
+  /** For each non-default log with tails, the position up to which its rows are complete. */
   private final Map<Integer, Long> unlisted = new TreeMap<>();
 
   private long eventBytes;
 
-  /** Recovers the tails. Their bounds follow the write buffers: 65,536 lists for 64 MiB. */
+  /** Recovers the tails. Their limits scale with the write buffer: 65,536 lists for 64 MiB. */
   ListTails(LogStore store, StoreOptions options) {
     this.store = store;
     this.maxLists = options.writeBufferBytes() / 1_024;
@@ -43,9 +43,9 @@ final class ListTails {
   }
 
   /**
-   * Adds to the tails of a store that was just opened what its rows lack.
+   * Rebuilds the tails of a newly opened store.
    *
-   * @return how many bytes of events that took
+   * @return the bytes of events read
    */
   static long recover(LogStore store) {
     LogColumns first = store.defaultLog();
@@ -80,7 +80,7 @@ final class ListTails {
     return bytes;
   }
 
-  /** A log beside the default one gets events after a position, so its lists get tails. */
+  /** Records that a non-default log has tails after a position. */
   void growsAfter(Batch entry, int log, long position) {
     if (unlisted.putIfAbsent(log, position) == null) {
       store.catalog().putUnlisted(entry, log, position);
@@ -109,7 +109,7 @@ final class ListTails {
     }
   }
 
-  /** The same, if a log's tails reach down to a position: only rows can be changed. */
+  /** Writes the tails if they may hold positions up to this one: only rows can be modified. */
   void writeUpTo(LogColumns log, long position) {
     long listed =
         log.number() == 0

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The keys of one log in a store. Cheap to make, and holds nothing. Thread-safe.
+ * The columns of one log. Cheap to create, holds no resources, and is thread-safe.
  *
- * <p>Sources, labels and origins are numbered within their log, from 1.
+ * <p>Sources, labels and origins are numbered per log, from 1.
  */
 public final class LogColumns {
   private final LogStore store;
@@ -49,36 +49,35 @@ public final class LogColumns {
     return store;
   }
 
-  /** 0 for the default log. */
+  /** The log number; 0 for the default log. */
   int number() {
     return number;
   }
 
-  /** What one of its lists is called in the columns that all logs share. */
+  /** Converts a list number of this log to the store-wide one. */
   long list(long own) {
     return number * KeyRange.LISTS_PER_LOG + own;
   }
 
-  /** Where the log stands. */
   public StoreState state() {
     return meta.state();
   }
 
-  /** What was fixed when the log was founded; empty before. */
+  /** The log's settings; empty until it is founded. */
   public Optional<LogSettings> settings() {
     return meta.settings();
   }
 
   /**
-   * Up to which position the log's appends are forgotten at a head. Those of the default log are
-   * deleted as ranges, and so in long stretches; the others' row by row, with their ids.
+   * The position up to which deduplication records are deleted at a given head. The default log
+   * uses range deletes, and so large steps; other logs delete row by row, along with the ids.
    */
   long idsForgottenUpTo(long head, long window) {
     long stretch = number == 0 ? 65_536 : AppendsColumn.STRETCH;
     return Math.max(0, head - window) / stretch * stretch;
   }
 
-  /** Deletes every row that it has. Its lists must have no tails. */
+  /** Deletes all rows of the log. Its lists must have no tails. */
   void deleteAll(Batch batch) {
     for (Column column :
         List.of(
@@ -138,7 +137,7 @@ public final class LogColumns {
     return landings;
   }
 
-  /** What is gone by now. */
+  /** The current totals of erased and expired events. */
   Gone totals() {
     return gone.totals(store.listReads());
   }
@@ -149,7 +148,7 @@ public final class LogColumns {
     if (record != null) {
       return StoredEvent.at(position, record);
     }
-    // Without a hole, a missing record is damage.
+    // Outside a hole a missing record is an error, for which get() throws.
     return hole(position).isPresent() ? Lookup.Missing.EXPIRED : events.get(position);
   }
 
@@ -160,10 +159,7 @@ public final class LogColumns {
     }
   }
 
-  /**
-   * What an append's answer says of a position; empty if it has expired, and its append is
-   * forgotten.
-   */
+  /** The landing at a position; empty if the event has expired and its append is forgotten. */
   Optional<Landing> landing(long position) {
     return event(position) instanceof StoredEvent event
         ? Optional.of(Landing.of(event))

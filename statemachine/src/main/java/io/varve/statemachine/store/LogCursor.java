@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksIterator;
 
-/** Walks the whole log. The next position is always known: it has an event, or is in a hole. */
+/** A cursor over the whole log. Every position either has an event or lies in a hole. */
 final class LogCursor extends StoreCursor {
 
   private final Direction direction;
@@ -20,10 +20,10 @@ final class LogCursor extends StoreCursor {
 
   private boolean started;
 
-  /** Whether the iterator stands on the event before that. */
+  /** Whether the iterator is on the previous event, so that a step can replace a seek. */
   private boolean adjacent;
 
-  // Opened only in a log that has holes: stepping into one would walk all its deleted rows.
+  // Opened only if the log has holes, to seek past them instead of scanning their tombstones.
   private GoneColumn.@Nullable Holes holes;
   private Optional<Hole> nextHole = Optional.empty();
 
@@ -47,7 +47,7 @@ final class LogCursor extends StoreCursor {
     return Optional.of(event);
   }
 
-  /** Many want one event only, for which an iterator costs several times as much. */
+  /** Uses a point lookup: many callers need one event, and an iterator costs several times more. */
   private StoredEvent readFirst() {
     started = true;
     byte[] record = events().find(position);

@@ -3,7 +3,7 @@ package io.varve.statemachine.store;
 import com.google.protobuf.ByteString;
 
 /**
- * What was fixed when the log was founded.
+ * The settings fixed when a log is founded.
  *
  * @param logIdentity the log identity, 16 bytes
  * @param log the log's name
@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
 public record LogSettings(
     ByteString logIdentity, String log, long dedupWindow, long scopeStepLimit) {
 
-  /** The same for a log of a name, whose identity is the first 16 bytes of SHA-256(seed ‖ name). */
+  /** Derives another log's settings. Its identity is the first 16 bytes of SHA-256(seed ‖ name). */
   LogSettings of(String name, ByteString identitySeed) {
     byte[] input = identitySeed.concat(ByteString.copyFromUtf8(name)).toByteArray();
     byte[] hash = new byte[ChainHash.BYTES];

@@ -50,11 +50,11 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB and its column families.
+ * An open RocksDB database and its column families.
  *
- * <p>It is reference-counted, because a native store must not vanish beneath somebody who reads it:
- * {@link #close} refuses new references, and the last one released closes the native store. Reading
- * is thread-safe under a reference; writing is for one thread.
+ * <p>The store is reference-counted so that native memory is not freed during a read: {@link
+ * #close} refuses new references, and the last release closes the database. Any thread that holds a
+ * reference may read; only one thread may write.
  */
 public final class LogStore implements AutoCloseable {
 
@@ -64,18 +64,18 @@ public final class LogStore implements AutoCloseable {
   private static final long INFO_LOG_BYTES = 4 << 20;
   private static final long SYNC_BYTES = 1 << 20;
 
-  /** Of a store that is only read, files are opened when they are needed, and closed again. */
+  /** A read-only store opens files on demand, and keeps at most this many open. */
   private static final int OPEN_FILES_TO_READ = 1_000;
 
   private static final long READERS_WRITE_BUFFER_BYTES = 1 << 20;
 
-  /** RocksDB's own 4 MiB are written anew at each start, for a few KiB. */
+  /** The manifest's preallocation. RocksDB's default is 4 MiB at each start, for a few KiB. */
   private static final long MANIFEST_BYTES = 64 << 10;
 
   private static final int MOST_OPENING_THREADS = 16;
   private static final int FILES_PER_OPENING_THREAD = 16;
 
-  /** Keeps a checksum of each file that is written, all of it. There is no method that sets it. */
+  /** Enables whole-file checksums, for which the Java API has no setter. */
   private static final Properties FILE_CHECKSUMS = new Properties();
 
   static {
@@ -103,7 +103,7 @@ public final class LogStore implements AutoCloseable {
   private boolean compactionsPaused;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /** References held, the open store's own included; 0 = the native store is closed. */
+  /** The reference count, including one until {@link #close}; 0 = the database is closed. */
   private final AtomicLong references = new AtomicLong(1);
 
   private LogStore(
@@ -130,10 +130,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Opens the store in a directory, creating it when missing.
+   * Opens the store in a directory, creating it if missing.
    *
-   * @throws CorruptStoreException if it is damaged
-   * @throws StoreDiskException if the system refuses it for now, as when it is open already
+   * @throws CorruptStoreException if it is corrupt
+   * @throws StoreDiskException on an I/O error that may be temporary, such as a held lock
    * @throws StoreException if it has an unknown format
    */
   public static LogStore open(Path directory, StoreOptions options) {
@@ -157,11 +157,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Opens a store that nobody writes to, to read what was flushed: a checkpoint, or the store of a
-   * node that is down.
+   * Opens the flushed state of a store without a writer: a checkpoint, or a stopped node's store.
    *
    * @throws EmptyStoreException if nothing was ever flushed to it
-   * @throws StoreException if there is none, it cannot be read, or has an unknown format
+   * @throws StoreException if it is missing, unreadable or of an unknown format
    */
   static LogStore openReadOnly(Path directory) {
     NativeLibrary.load();
@@ -201,10 +200,10 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * The tables of a checkpoint, as they were written. Opens it, so that one is found out that could
-   * not be opened later.
+   * Lists a checkpoint's SST files with the checksums recorded when they were written. This also
+   * verifies that the checkpoint can be opened.
    *
-   * @throws CorruptStoreException if it is damaged, as then is the store that it is of
+   * @throws CorruptStoreException if the checkpoint, and hence its store, is corrupt
    */
   public static List<WholeFile> tables(Path checkpoint) {
     try (StoreContents store = StoreContents.open(checkpoint, row -> {})) {
@@ -225,9 +224,7 @@ public final class LogStore implements AutoCloseable {
     return new StoreDiskException(message, cause);
   }
 
-  /**
-   * Whether the file that leads to all others leads nowhere, which RocksDB takes for an I/O error.
-   */
+  /** Whether CURRENT names a missing manifest, which RocksDB reports as a plain I/O error. */
   private static boolean namesNoManifest(Path directory) {
     try {
       String name = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1);
@@ -237,7 +234,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** One of RocksDB's ways to open. */
+  /** Opens RocksDB, either read-write or read-only. */
   private interface Opening {
     RocksDB open(
         DBOptions options,
@@ -259,7 +256,7 @@ public final class LogStore implements AutoCloseable {
             descriptors.add(
                 new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), columnOptions)));
     List<ColumnFamilyHandle> handles = new ArrayList<>();
-    // Counters only: without histograms, RocksDB need not look at the clock for each operation.
+    // Counters only: without histograms, RocksDB does not read the clock for each operation.
     Statistics counters = natives.keep(new Statistics(EnumSet.allOf(HistogramType.class)));
     counters.setStatsLevel(StatsLevel.EXCEPT_DETAILED_TIMERS);
     RocksDB db =
@@ -308,12 +305,12 @@ public final class LogStore implements AutoCloseable {
         .keep(DBOptions.getDBOptionsFromProps(FILE_CHECKSUMS))
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
-        // Without a write-ahead log, only flushing all column families together keeps them of one
+        // Without a write-ahead log, only atomic flushes keep all column families at one Raft
         // index.
         .setAtomicFlush(true)
         .setAvoidFlushDuringShutdown(true)
         .setDbWriteBufferSize(options.writeBufferBytes())
-        // One thread writes: nothing to gain from letting several at the memtables.
+        // There is only one writer.
         .setAllowConcurrentMemtableWrite(false)
         .setBytesPerSync(SYNC_BYTES)
         .setManifestPreallocationSize(MANIFEST_BYTES)
@@ -325,8 +322,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * How many threads open tables. RocksDB starts them for each column family, however few tables it
-   * has, which for a small store is most of the work of opening it.
+   * The number of threads that open SST files. RocksDB starts that many for every column family,
+   * however small, which dominates the time to open a small store.
    */
   private static int openingThreads(Path directory) {
     String[] tables = directory.toFile().list((parent, name) -> name.endsWith(".sst"));
@@ -347,27 +344,26 @@ public final class LogStore implements AutoCloseable {
     write(batch);
   }
 
-  /** The format level of the log in this store. */
+  /** The store's active format level. */
   public int formatLevel() {
     return defaultLog.meta().formatLevel();
   }
 
-  /** The default log, whose state is also where the store stands. */
+  /** The default log, whose state also holds the store's applied index. */
   public LogColumns defaultLog() {
     return defaultLog;
   }
 
-  /** The log of a number; 0 = the default one. */
+  /** The log with a number; 0 = the default log. */
   public LogColumns log(int number) {
     return number == 0 ? defaultLog : new LogColumns(this, number, families);
   }
 
-  /** How many keys and values were looked at since the store was opened. */
+  /** The number of lookups and iterator moves since the store was opened. */
   long entriesRead() {
     return meter.entriesRead();
   }
 
-  /** What the store takes and is busy with. */
   StoreStatistics statistics() {
     return meter.read();
   }
@@ -397,13 +393,13 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** What the tables of events take. */
+  /** The size of the SST files of {@code events}. */
   public long eventBytes() {
     return reading(
         () -> db.getColumnFamilyMetaData(families.get(EventsColumn.NAME).handle()).size());
   }
 
-  /** What its files should hold. Others may take their place at any time. */
+  /** The live SST files. Compactions may replace them at any time. */
   List<CheckedFile> files() {
     return StoreFiles.of(db);
   }
@@ -420,7 +416,7 @@ public final class LogStore implements AutoCloseable {
     return catalog;
   }
 
-  /** Reads while the native store is kept open. */
+  /** Runs a read while holding a reference to the store. */
   <T> T reading(Supplier<T> read) {
     retain();
     try {
@@ -431,34 +427,34 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * For reading a few rows, which are cached. In a {@link ColumnOptions#listed} column family it
-   * stays within one list.
+   * Options for short reads, which fill the block cache. In a {@link ColumnOptions#listed} column
+   * family an iterator stays within one list.
    */
   ReadOptions listReads() {
     return listReads;
   }
 
-  /** For reading long stretches once; what is read does not drive out what is cached. */
+  /** Options for long scans, which do not fill the block cache. */
   ReadOptions scanReads() {
     return scanReads;
   }
 
-  /** By their names. */
+  /** The column families by name. */
   Map<String, Family> families() {
     return Collections.unmodifiableMap(families);
   }
 
-  /** Held while files are named or the manifest is replaced: CURRENT must lead to the one named. */
+  /** Held while listing files or replacing the manifest, so that CURRENT names the listed one. */
   Object manifestLock() {
     return manifestLock;
   }
 
-  /** For reading whole column families. */
+  /** Options for scans of a whole column family, across lists. */
   ReadOptions wholeReads() {
     return wholeReads;
   }
 
-  /** The state as it is now, until it is {@linkplain #release(Snapshot) released}. */
+  /** Takes a RocksDB snapshot, which the caller must {@linkplain #release(Snapshot) release}. */
   Snapshot snapshot() {
     return db.getSnapshot();
   }
@@ -467,7 +463,7 @@ public final class LogStore implements AutoCloseable {
     db.releaseSnapshot(snapshot);
   }
 
-  /** Applies a batch, all of it or nothing; durable after the next flush. */
+  /** Applies a batch atomically. It is durable after the next flush. */
   void write(Batch batch) {
     try (WriteBatch writes = batch.toWriteBatch()) {
       db.write(writeOptions, writes);
@@ -476,7 +472,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Makes everything written durable, and returns when it is. */
+  /** Blocks until all writes are durable. */
   public void flush() {
     try {
       db.flush(flushOptions, handles);
@@ -486,7 +482,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * The same, from any thread and beside writes.
+   * Flushes from any thread, concurrently with writes.
    *
    * @throws LogClosedException if the store is closed
    */
@@ -511,20 +507,20 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  /** Takes one of the files that make up a store. */
+  /** Receives the files of a store. */
   public interface FileSink {
     /**
-     * Takes one.
+     * Receives one file.
      *
-     * @param bytes how much of the file counts; it may be growing
+     * @param bytes the valid length of the file, which may still be growing
      * @throws IOException if it cannot be copied
      */
     void accept(Path file, long bytes) throws IOException;
   }
 
   /**
-   * Names the files that hold what was flushed, without writing anything to this store, which may
-   * be past writing. They stay until this returns. From any thread.
+   * Visits the files of the flushed state, none of which is deleted until this returns. Writes
+   * nothing, so it also works after a write failure. Thread-safe.
    *
    * @throws LogClosedException if the store is closed
    */
@@ -542,7 +538,7 @@ public final class LogStore implements AutoCloseable {
         RocksDB.LiveFiles live = db.getLiveFiles(false);
         Path directory = Path.of(db.getName());
         for (String name : live.files) {
-          // They are given with a slash before them.
+          // RocksDB returns the names with a leading slash.
           Path file = directory.resolve(name.substring(name.lastIndexOf('/') + 1));
           boolean manifest = name.contains("MANIFEST");
           sink.accept(file, manifest ? live.manifestFileSize : Files.size(file));
@@ -588,8 +584,8 @@ public final class LogStore implements AutoCloseable {
   }
 
   /**
-   * Refuses new references, flushes if asked to at the opening, and closes the native store, or
-   * leaves that to the last reference.
+   * Refuses new references, flushes if the options say so, and closes the database once the last
+   * reference is released.
    */
   @Override
   public void close() {

@@ -2,7 +2,7 @@ package io.varve.statemachine.store;
 
 import java.util.Arrays;
 
-/** Numbers, without boxes. */
+/** A growable list of primitive longs. */
 final class LongList {
 
   private long[] values = new long[4];
@@ -27,13 +27,13 @@ final class LongList {
     return values[size - 1];
   }
 
-  /** Of rising numbers: how many are below a bound. */
+  /** Counts the values below a bound. The list must be ascending. */
   int countBelow(long bound) {
     int found = Arrays.binarySearch(values, 0, size, bound);
     return found >= 0 ? found : -found - 1;
   }
 
-  /** Of rising numbers: whether one is in a range, inclusive. */
+  /** Whether any value is in an inclusive range. The list must be ascending. */
   boolean hasAny(long first, long last) {
     int index = countBelow(first);
     return index < size && values[index] <= last;

@@ -12,20 +12,20 @@ import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 
 /**
- * In {@code meta}: for each consumer group, log that it reads and source, the version that an
- * append to this log has reacted to last.
+ * In {@code meta}: consumer group, consumed log, source → the last version that an append to this
+ * log has reacted to.
  */
 final class MarksColumn extends Column {
   private static final byte MARK = 11;
 
-  /** Follows every key of a group: the length of a log's name never begins with this byte. */
+  /** Sorts after every key of a group: the length of a log name never starts with this byte. */
   private static final byte[] AFTER_ALL = {(byte) 0xFF};
 
   MarksColumn(Family meta, int log) {
     super(meta, KeyRange.prefixed(log));
   }
 
-  /** Whether a key of a log's part is one of these. */
+  /** Whether a log's {@code meta} key belongs to this column. */
   static boolean has(byte[] key) {
     return key.length > 0 && key[0] == MARK;
   }
@@ -40,7 +40,7 @@ final class MarksColumn extends Column {
     return ByteString.copyFrom(key.array(), 0, key.size());
   }
 
-  /** 0 = there is no such mark. */
+  /** The version of a mark; 0 if there is none. */
   long version(ByteString key) {
     return getLong(key.toByteArray());
   }
@@ -50,9 +50,7 @@ final class MarksColumn extends Column {
     batch.value(Long.BYTES).writeLong(version);
   }
 
-  /**
-   * Deletes those of a group, if there are any: a deleted range slows reads until it is compacted.
-   */
+  /** Deletes a group's marks, only if it has any: a range tombstone slows reads until compacted. */
   void deleteGroup(Batch batch, ByteString groupId, ReadOptions options) {
     ByteString first = ByteString.copyFrom(new byte[] {MARK}).concat(groupId);
     try (Rows rows = rows(options)) {

@@ -9,14 +9,14 @@ import java.util.OptionalLong;
 import org.rocksdb.ReadOptions;
 
 /**
- * {@code meta}: the format level, where it stands, what was fixed at the founding, and the chain
- * hash every {@value #CHAIN_INTERVAL} positions.
+ * {@code meta}: the format level, a log's state and settings, and the chain hash every {@value
+ * #CHAIN_INTERVAL} positions.
  */
 final class MetaColumn extends Column {
 
   static final String NAME = "meta";
 
-  /** How far apart the kept chain hashes are, in positions. */
+  /** The number of positions between stored chain hashes. */
   static final int CHAIN_INTERVAL = 1_024;
 
   private static final byte[] FORMAT_KEY = {0};
@@ -29,13 +29,13 @@ final class MetaColumn extends Column {
     super(family, KeyRange.prefixed(log));
   }
 
-  /** The format level of the log in this store; 0 = it is a new one, and has none yet. */
+  /** The store's format level; 0 for a new store. */
   int formatLevel() {
     byte[] level = get(FORMAT_KEY);
     return level == null ? 0 : Byte.toUnsignedInt(level[0]);
   }
 
-  /** Programs that do not know the level refuse the store from then on. */
+  /** Sets the format level. Releases that do not support it then refuse to open the store. */
   void putFormatLevel(Batch batch, int level) {
     put(batch, FORMAT_KEY.length).write(FORMAT_KEY);
     batch.value(1).writeByte(level);
@@ -45,7 +45,7 @@ final class MetaColumn extends Column {
     return findState().orElseGet(StoreState::empty);
   }
 
-  /** Empty in a new store, and of a log that was dropped. */
+  /** The log's state; empty in a new store and for a dropped log. */
   Optional<StoreState> findState() {
     return Optional.ofNullable(get(STATE_KEY)).map(ByteReader::new).map(MetaColumn::readState);
   }
@@ -73,7 +73,7 @@ final class MetaColumn extends Column {
     value.write(state.chainHash());
   }
 
-  /** Up to which position the rows of the lists are complete; empty = always up to the head. */
+  /** The position up to which the index rows are complete; empty = always up to the head. */
   OptionalLong listedUpTo() {
     byte[] value = get(LISTED_KEY);
     return value == null ? OptionalLong.empty() : OptionalLong.of(new ByteReader(value).readLong());
@@ -116,14 +116,14 @@ final class MetaColumn extends Column {
     deleteRange(batch, chainKey(position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
   }
 
-  /** Deletes those kept from one position to another, inclusive. */
+  /** Deletes the chain hashes in an inclusive range of positions. */
   void deleteChainHashes(Batch batch, long first, long last) {
     for (long at = last - last % CHAIN_INTERVAL; at >= first; at -= CHAIN_INTERVAL) {
       delete(batch, chainKey(at));
     }
   }
 
-  /** The chain hash kept at a position, as some options see it. */
+  /** Reads a stored chain hash that must exist. */
   ByteString chainHash(long position, ReadOptions options) {
     byte[] hash = get(options, chainKey(position));
     if (hash == null) {
@@ -139,13 +139,13 @@ final class MetaColumn extends Column {
     return key.toByteArray();
   }
 
-  /** The chain hash kept at a position, if one is kept there. */
+  /** The chain hash stored at a position, if any. */
   Optional<ByteString> chainHash(long position) {
     byte[] hash = get(chainKey(position));
     return hash == null ? Optional.empty() : Optional.of(ByteString.copyFrom(hash));
   }
 
-  /** Whether a key may be here, in a log with this head. */
+  /** Whether a {@code meta} key is valid in a log with this head. */
   static boolean isExpected(byte[] key, long head) {
     if (CatalogColumn.has(key) || GoneColumn.has(key) || MarksColumn.has(key)) {
       return true;

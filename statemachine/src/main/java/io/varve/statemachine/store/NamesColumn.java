@@ -24,7 +24,7 @@ final class NamesColumn extends Column {
     delete(batch, key(label));
   }
 
-  /** A label's number as some options see it; 0 if no event has it. */
+  /** A label's number, read with the given options; 0 if no event has the label. */
   long number(Label label, ReadOptions options) {
     byte[] value = get(options, key(label));
     return value == null ? 0 : new ByteReader(value).readLong();

@@ -12,24 +12,23 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * RocksDB's native library, loaded so that no copy of it stays behind, however the process ends. A
- * distribution has it among its libraries ({@code java.library.path}). Elsewhere it is unpacked,
- * loaded, and deleted at once: loaded, it needs its file no more. RocksDB's own way is to delete it
- * when the process ends, which one that is killed never does.
+ * Loads RocksDB's native library without leaving a copy behind. A distribution has it on {@code
+ * java.library.path}; otherwise it is unpacked, loaded and deleted immediately. RocksDB's own
+ * loader deletes its copy only on exit, so every killed process would leak one.
  */
 final class NativeLibrary {
 
   private static final String INSTALLED = Environment.getJniLibraryName("rocksdb");
   private static final String PACKED = Environment.getJniLibraryFileName("rocksdb");
 
-  /** What {@link RocksDB#loadLibrary(List)} looks for; it adds "jni" once too often. */
+  /** The file name that {@link RocksDB#loadLibrary(List)} expects, which has "jni" twice. */
   private static final String UNPACKED = Environment.getJniLibraryFileName("rocksdbjni");
 
   private static boolean loaded;
 
   private NativeLibrary() {}
 
-  /** The same, unpacking into the temporary directory if need be. */
+  /** Loads the library once per process, unpacking it into the temporary directory if needed. */
   static synchronized void load() {
     if (!loaded && !isInstalled()) {
       unpackInTemporaryDirectory("");
@@ -38,12 +37,11 @@ final class NativeLibrary {
   }
 
   /**
-   * Loads the library, once per process.
+   * Loads the library once per process.
    *
-   * @param directory where it is unpacked if it is not installed; from where nothing may be
-   *     executed, the temporary directory is tried. A kill may leave the file here, for the next
-   *     start to replace
-   * @throws StoreException if it can be loaded from nowhere
+   * @param directory where to unpack it if it is not installed; if that fails, as with noexec, the
+   *     temporary directory is tried. A file left here by a kill is replaced at the next start
+   * @throws StoreException if the library cannot be loaded
    */
   static synchronized void load(Path directory) {
     if (!loaded && !isInstalled()) {
@@ -62,7 +60,7 @@ final class NativeLibrary {
     } catch (UnsatisfiedLinkError e) {
       return false;
     }
-    RocksDB.loadLibrary(); // Finds the same.
+    RocksDB.loadLibrary(); // Finds the library just loaded.
     return true;
   }
 
@@ -98,7 +96,7 @@ final class NativeLibrary {
     }
   }
 
-  /** At once, or, where a library in use cannot be deleted (Windows), as late as possible. */
+  /** Deletes a file now, or on exit where a loaded library cannot be deleted (Windows). */
   private static void delete(Path path) {
     if (!path.toFile().delete()) {
       path.toFile().deleteOnExit();

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.rocksdb.AbstractNativeReference;
 
-/** Native objects that live and die together: closed newest first. */
+/** Native objects with a common lifetime, closed in reverse order of registration. */
 final class NativeResources implements AutoCloseable {
 
   private final Deque<AbstractNativeReference> kept = new ArrayDeque<>();

@@ -5,14 +5,14 @@ import io.varve.statemachine.ByteWriter;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Who writes local-first events: a client's buffer.
+ * Identifies a client's buffer, the writer of local-first events.
  *
  * @param client the client id, 1 to 512 bytes
  * @param buffer the buffer id, 1 to 512 bytes
  */
 record OriginName(String client, String buffer) {
 
-  /** Client and buffer as they stand in {@code origins}: the client behind its length. */
+  /** The key in {@code origins}: the length-prefixed client id, then the buffer id. */
   byte[] key() {
     ByteWriter key = new ByteWriter(128);
     key.writeString(client);
@@ -21,7 +21,7 @@ record OriginName(String client, String buffer) {
     return key.toByteArray();
   }
 
-  /** Client and buffer as they stand in event headers: each behind its length. */
+  /** The encoding in event headers: both ids, length-prefixed. */
   byte[] headerPart() {
     ByteWriter part = new ByteWriter(128);
     part.writeString(client);

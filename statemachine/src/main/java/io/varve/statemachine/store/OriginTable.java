@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The writer's view of all origins: those used lately in memory, the others in the store, and on
- * top what the entry being applied adds. Not thread-safe.
+ * The writer's view of all origins: a cache over the store, including the changes of the entry
+ * being applied. Not thread-safe.
  */
 final class OriginTable {
 
-  /** So many origins stay in memory from entry to entry; names are at most 1 KiB each. */
+  /** The number of origins cached between entries. Each name takes at most 1 KiB. */
   private static final int CACHED = 4_096;
 
   private final OriginsColumn origins;
@@ -27,7 +27,7 @@ final class OriginTable {
     this.count = origins.count();
   }
 
-  /** An origin, of which nothing may have landed. */
+  /** Returns an origin's state, which is empty for an unknown origin. */
   StagedOrigin find(OriginName name) {
     StagedOrigin cached = cache.get(name);
     if (cached != null) {
@@ -45,9 +45,9 @@ final class OriginTable {
   }
 
   /**
-   * The origin's next numbers land.
+   * Stages an origin's next sequence numbers.
    *
-   * @param positions where they stand, in order, at least one; 0 for a void
+   * @param positions their positions, in order, at least one; 0 for a void
    */
   void add(StagedOrigin origin, long[] positions, Batch batch) {
     if (!origin.exists()) {
@@ -63,14 +63,13 @@ final class OriginTable {
     origins.put(batch, origin.name(), origin.number(), origin.last());
   }
 
-  /** What was staged is in the store now. */
+  /** Called after the entry's batch is written. */
   void commit() {
     staged.forEach(StagedOrigin::commit);
     staged.clear();
     cache.trim();
   }
 
-  /** How many it has in memory. */
   int cached() {
     return cache.size();
   }

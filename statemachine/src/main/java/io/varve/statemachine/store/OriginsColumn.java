@@ -5,9 +5,9 @@ import io.varve.statemachine.ByteWriter;
 import java.util.Optional;
 
 /**
- * {@code origins}: client, buffer → the origin's number, and the last of its own numbers that
- * landed; under the empty key, how many origins there are. The client stands behind its length, so
- * that no two pairs have the same key. Numbers keep the names out of {@code by_origin}.
+ * {@code origins}: client, buffer → origin number and last sequence number. The empty key holds the
+ * number of origins. The client id is length-prefixed to keep keys unique. Origin numbers keep the
+ * names out of {@code by_origin}.
  */
 final class OriginsColumn extends Column {
 
@@ -32,12 +32,10 @@ final class OriginsColumn extends Column {
     batch.value(Long.BYTES).writeLong(count);
   }
 
-  /** How many origins there are. */
   long count() {
     return getLong(COUNT_KEY);
   }
 
-  /** What is kept of an origin, if anything is. */
   Optional<Value> find(OriginName name) {
     byte[] value = get(name.key());
     return value == null ? Optional.empty() : Optional.of(decode(value));
@@ -53,10 +51,10 @@ final class OriginsColumn extends Column {
   }
 
   /**
-   * What is kept of an origin.
+   * An origin's stored state.
    *
    * @param number the origin's number, from 1 in log order
-   * @param last the last of its own numbers that landed
+   * @param last the last sequence number that landed
    */
   record Value(long number, long last) {}
 }

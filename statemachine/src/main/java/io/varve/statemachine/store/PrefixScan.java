@@ -2,30 +2,26 @@ package io.varve.statemachine.store;
 
 import java.util.Arrays;
 
-/** The keys that begin with a prefix and are greater than a key already seen, in order. */
+/** A resumable scan over the keys that start with a prefix. */
 final class PrefixScan {
 
   private final byte[] prefix;
   private final byte[] from;
 
-  /**
-   * @param prefix what the keys begin with
-   * @param after only keys greater than this; if it is a beginning of the prefix, or the prefix
-   *     itself, all that begin so are, but for the prefix itself
-   */
+  /** Selects the keys that start with {@code prefix} and are greater than {@code after}. */
   PrefixScan(byte[] prefix, byte[] after) {
     this.prefix = prefix;
-    // The least key that is greater has a zero byte more.
+    // Appending a zero byte gives the next greater key.
     byte[] next = Arrays.copyOf(after, after.length + 1);
     this.from = Arrays.compareUnsigned(next, prefix) > 0 ? next : prefix;
   }
 
-  /** Moves to the first of them. */
+  /** Seeks to the first selected key. */
   void start(Rows rows) {
     rows.seek(from);
   }
 
-  /** Whether the row is one of them. */
+  /** Whether the iterator is still on a selected key. */
   boolean contains(Rows rows) {
     if (!rows.isValid()) {
       return false;

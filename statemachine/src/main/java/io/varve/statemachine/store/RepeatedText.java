@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Arrays;
 
 /**
- * Decodes UTF-8, and gives the same string again for the same bytes as the last time. Events that
- * follow each other often share labels, and a known string has its hash already. Not thread-safe.
+ * A UTF-8 decoder that caches its last result. Consecutive events often share labels, and a reused
+ * string has its hash code cached. Not thread-safe.
  */
 final class RepeatedText {
   private byte[] bytes = new byte[64];

@@ -1,6 +1,6 @@
 package io.varve.statemachine.store;
 
-/** What was asked for cannot be restored from this store; the message says why, for people. */
+/** The requested restore is not possible from this store. The message is meant for the user. */
 public final class RestoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

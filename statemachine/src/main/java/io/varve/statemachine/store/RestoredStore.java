@@ -13,26 +13,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes the copy of a store the beginning of a new log. */
+/** Turns a copy of a store into the initial state of a new cluster. */
 public final class RestoredStore {
 
   private RestoredStore() {}
 
   /**
-   * What was taken over.
+   * The result of restoring one log.
    *
-   * @param logIdentity the identity that the log had, 16 bytes
-   * @param head the newest position that the copy had
-   * @param position the newest position taken over
-   * @param recordedMicros when its event was recorded, in microseconds since 1970
-   * @param chainHash the chain hash there, 32 bytes
+   * @param logIdentity the log's former identity, 16 bytes
+   * @param head the head of the copy
+   * @param position the last restored position
+   * @param recordedMicros its recorded time, in microseconds since 1970
+   * @param chainHash its chain hash, 32 bytes
    * @param idsForgottenUpTo the copy may have lacked the append ids of events up to this position
-   * @param kept how many events were taken over, stubs included and expired ones not
-   * @param cut how many were left out, counted alike
+   * @param kept the number of restored events, including stubs but not expired events
+   * @param cut the number of discarded events, counted the same way
    * @param maySplitAppend see {@link RestoreCut#maySplitAppend}
    * @param firstUnnoticed from this position on, stubs may have lost their notices and need new
    *     ones
-   * @param lackingKeys sources of which a key's value of that time may have expired
+   * @param lackingKeys sources in which a key's value at the restore point may have expired
    */
   public record TakenOver(
       ByteString logIdentity,
@@ -48,13 +48,13 @@ public final class RestoredStore {
       List<String> lackingKeys) {}
 
   /**
-   * Gives the logs in a directory new identities, ends them where asked, and forgets the Raft group
-   * that they were of. If this fails, what is in the directory is of no use any more.
+   * Gives a store's logs new identities, truncates them at the restore point, and resets the
+   * applied Raft index. After a failure the directory is unusable.
    *
-   * @param directory a copy that nobody else uses
-   * @param logIdentity the default log's new identity, 16 bytes; the others' are derived from it
-   * @return by the logs' names, the default one first
-   * @throws RestoreException if the copy does not have what is asked for
+   * @param directory a copy that is not in use
+   * @param logIdentity the default log's new identity, 16 bytes; the others are derived from it
+   * @return the results by log name, the default log first
+   * @throws RestoreException if the copy does not contain the restore point
    * @throws StoreException if it cannot be read or written, or has an unknown format
    */
   public static Map<String, TakenOver> begin(
@@ -91,7 +91,8 @@ public final class RestoredStore {
             other.name(),
             begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
       }
-      // Its older records have expired, so it cannot go back. The node cuts the groups back.
+      // The groups log cannot be rewound, as its older records have expired. The node rewinds the
+      // groups.
       new Catalog(store)
           .find(LogNames.GROUPS)
           .ifPresent(
@@ -133,9 +134,7 @@ public final class RestoredStore {
         remarks.lackingKeys());
   }
 
-  /**
-   * A mark above its source's version would hold back the reactions to that source's next events.
-   */
+  /** Caps marks at their source's version; a higher mark would suppress reactions to new events. */
   private static void lowerMarks(LogStore store) {
     Catalog catalog = new Catalog(store);
     for (LogColumns log : catalog.columns()) {

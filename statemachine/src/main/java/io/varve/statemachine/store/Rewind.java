@@ -14,12 +14,11 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Takes a log back to an earlier position, as if nothing had landed after it. It is written in
- * several batches: what a kill leaves is neither the one log nor the other. The store must not be
- * in use.
+ * Truncates a log at a position, as if nothing had landed after it. Not atomic: a crash leaves the
+ * log inconsistent. The store must not be in use.
  *
- * <p>Voids have no position. Those between the last event of an origin that stays and its first one
- * that goes stay: a number that its client gave up is never used for an event.
+ * <p>Voids have no position. Those between an origin's last kept event and its first discarded one
+ * are kept, since a sequence number that the client gave up is never used for an event.
  */
 final class Rewind {
 
@@ -33,8 +32,8 @@ final class Rewind {
   private final Set<String> lackingKeys = new TreeSet<>();
 
   /**
-   * Where an expired number of an origin stood is not known. If it may have been before the
-   * position it counts as one that stays, and so never lands again.
+   * Whether expired sequence numbers, whose positions are unknown, are kept. They are if they may
+   * precede the cut, so that they never land again.
    */
   private final boolean expiredStay;
 
@@ -49,18 +48,17 @@ final class Rewind {
   }
 
   /**
-   * What going back could not make as it was.
+   * The state that a rewind could not reconstruct.
    *
-   * @param firstUnnoticed the first stub whose notice was cut off; above the position if there is
-   *     none
-   * @param lackingKeys sources of which a key's value of that time may have expired
+   * @param firstUnnoticed the first stub whose notice was cut off; above the position if none
+   * @param lackingKeys sources in which a key's value at the position may have expired
    */
   record Remarks(long firstUnnoticed, List<String> lackingKeys) {}
 
   /**
-   * Takes back a store whose lists are written up to its head.
+   * Rewinds a log whose index tails have been written.
    *
-   * @param position from 0 to the head, and not before the end of a hole
+   * @param position from 0 to the head; within a hole, only its last position
    */
   static Remarks to(LogColumns log, long position) {
     try (VersionReads versions = new VersionReads(log)) {
@@ -81,7 +79,7 @@ final class Rewind {
             : log.hole(position)
                 .map(Hole::recordedMicros)
                 .orElseGet(() -> log.events().get(position).recordedMicros());
-    // Sources are numbered in the order in which they begin in the log.
+    // Sources are numbered in the order of their first events.
     long nextSource =
         firstNew(
             before.nextSource(),
@@ -143,7 +141,7 @@ final class Rewind {
     return highest[0] + 1;
   }
 
-  /** An id that was used again above the position names its earlier append once more. */
+  /** Points ids that were reused after the cut back at their earlier appends. */
   private void appendIds() {
     log.appends()
         .forEachAfter(
@@ -157,10 +155,10 @@ final class Rewind {
   }
 
   /**
-   * The lowest number whose list begins above the position.
+   * The lowest number of a list that starts after the cut.
    *
-   * @param next the number that the next new list gets
-   * @param beginning the first position of the list with a number
+   * @param next the next unused list number
+   * @param beginning maps a list number to its first position
    */
   private long firstNew(long next, LongUnaryOperator beginning) {
     long low = 1;
@@ -176,7 +174,7 @@ final class Rewind {
     return low;
   }
 
-  // ---- what is gone stays so
+  // ---- Erased and expired events
 
   private void gone() {
     Gone gone = log.totals();
@@ -223,11 +221,11 @@ final class Rewind {
     return cutStubs;
   }
 
-  // ---- which number of an origin is the last
+  // ---- Origins
 
   private void origins() {
-    // An origin is numbered when its first event or void lands: up to the last that has an event
-    // that stays, all were there.
+    // Origins are numbered when their first event or void lands, so all up to the last one with a
+    // kept event existed at the cut.
     long[] count = {0};
     forEachOrigin(
         (key, kept) -> {
@@ -306,7 +304,7 @@ final class Rewind {
     return last;
   }
 
-  // ---- the newest event of each key
+  // ---- The newest event of each key
 
   private void latest(long nextSource) {
     // The keys of one source at a time.
@@ -332,7 +330,7 @@ final class Rewind {
     findEarlier(source, name, overwritten);
   }
 
-  /** Goes back through a source's events until all of the keys are found. */
+  /** Scans a source backward from the cut for the newest event of each of the keys. */
   private void findEarlier(long source, String name, Set<String> keys) {
     if (!keys.isEmpty()) {
       long version = versions.version(source, position);
@@ -353,7 +351,7 @@ final class Rewind {
     batch.flushIfLarge(log.store());
   }
 
-  // ---- lists, and the names they are found by
+  // ---- Posting lists and their names
 
   private void cut(ListColumn lists) {
     lists.forEach(
@@ -365,7 +363,7 @@ final class Rewind {
         });
   }
 
-  /** Deletes the names that have certain numbers. */
+  /** Deletes the rows whose numeric value matches the predicate. */
   private void deleteNames(Column names, LongPredicate goes) {
     names.forEach(
         log.store().wholeReads(),

@@ -18,8 +18,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Rewrites a store's tables, so that no file has what was deleted or overwritten before. For one
- * thread, but for {@link #cancel}. Keeps the store open until it is closed.
+ * Compacts a store's SST files so that none contains data deleted or overwritten earlier. Not
+ * thread-safe, except for {@link #cancel}. Keeps the store open until closed.
  */
 public final class Rewriting implements AutoCloseable {
   /** They say when a manifest is replaced. */
@@ -30,7 +30,7 @@ public final class Rewriting implements AutoCloseable {
   private static final String[] USUAL = {Long.toString(1L << 30), "500"};
   private static final String[] AT_EVERY_WRITE = {"1", "0"};
 
-  /** RocksDB's own: 25 tables of 64 MiB. */
+  /** RocksDB's default: 25 tables of 64 MiB. */
   private static final long DEFAULT_COMPACTION_BYTES = 1_600L << 20;
 
   private static final long NARROW_COMPACTION_BYTES = 16L << 20;
@@ -66,7 +66,7 @@ public final class Rewriting implements AutoCloseable {
     return Path.of(db.getName());
   }
 
-  /** Whether a cursor from before this began is open: what it can see would stay in the files. */
+  /** Whether an older cursor is still open. Compaction would keep the data visible to it. */
   public boolean isHeldByReaders() {
     try {
       return db.getLongProperty("rocksdb.num-snapshots") > 0
@@ -76,7 +76,7 @@ public final class Rewriting implements AutoCloseable {
     }
   }
 
-  /** The tables and manifests in its directory that it has no use for, or none yet. */
+  /** The SST files and manifests in the store's directory that are obsolete or not yet live. */
   public Set<Path> unusedFiles() {
     List<Path> files;
     try (Stream<Path> listed = Files.list(directory())) {
@@ -87,7 +87,7 @@ public final class Rewriting implements AutoCloseable {
     Set<Path> unused = new HashSet<>();
     files.stream().filter(file -> file.toString().endsWith(".sst")).forEach(unused::add);
     store.files().forEach(table -> unused.remove(table.path()));
-    // Their numbers have leading zeros, and may outgrow them.
+    // Sort by length first: manifest numbers can outgrow their zero padding.
     files.stream()
         .filter(file -> file.getFileName().toString().startsWith("MANIFEST-"))
         .sorted(
@@ -153,10 +153,7 @@ public final class Rewriting implements AutoCloseable {
     return plan(TableRange.whole(MetaColumn.NAME), Long.MAX_VALUE).bytes();
   }
 
-  /**
-   * Begins a new manifest: the old one has the first and last key of every table that there ever
-   * was.
-   */
+  /** Starts a new manifest, since the old one holds the first and last keys of deleted tables. */
   public void manifest() {
     synchronized (store.manifestLock()) {
       setManifestOptions(AT_EVERY_WRITE);
@@ -191,7 +188,7 @@ public final class Rewriting implements AutoCloseable {
     }
   }
 
-  /** Makes the work under way end soon, with a {@link StoreException}. */
+  /** Aborts the running compaction, which then throws a {@link StoreException}. */
   public synchronized void cancel() {
     if (!closed) {
       options.setCanceled(true);

@@ -3,9 +3,7 @@ package io.varve.statemachine.store;
 import java.util.Arrays;
 import org.rocksdb.RocksIterator;
 
-/**
- * Walks one log's rows of a column family, and no other log's. Holds native resources until closed.
- */
+/** An iterator over one log's rows of a column family. Holds native resources until closed. */
 final class Rows implements AutoCloseable {
   private final RocksIterator rows;
   private final KeyRange range;
@@ -40,7 +38,7 @@ final class Rows implements AutoCloseable {
     rows.prev();
   }
 
-  /** Whether it stands on a row. To be asked after each move. */
+  /** Whether the iterator is on a row. Must be called after each move, as it loads the key. */
   boolean isValid() {
     if (!Column.isValid(rows)) {
       return false;
@@ -49,7 +47,7 @@ final class Rows implements AutoCloseable {
     return range.contains(whole);
   }
 
-  /** Without the log's prefix. */
+  /** The current key, without the log prefix. */
   byte[] key() {
     return range.prefix().length == 0
         ? whole

@@ -7,24 +7,22 @@ import java.util.Arrays;
 
 /**
  * Derives each event's salt from the seed that the leader put into the entry: the first 16 bytes of
- * SHA-256(seed ‖ position as eight bytes, most significant first ‖ the number of a log beside the
- * default one, likewise). Not thread-safe.
+ * SHA-256(seed ‖ position ‖ log number). Both numbers are eight bytes, big-endian; the default log
+ * omits its number. Not thread-safe.
  */
 final class Salts {
 
-  /** How long a salt is. */
   static final int BYTES = StoredEvent.SALT_BYTES;
 
   private final Sha256 sha256 = new Sha256();
   private final byte[] hash = new byte[ChainHash.BYTES];
   private byte[] input = new byte[Salts.BYTES + Long.BYTES];
 
-  /** Derives salts from this seed from now on. */
   void seed(ByteString seed) {
     input = Arrays.copyOf(seed.toByteArray(), seed.size() + Long.BYTES);
   }
 
-  /** Writes the salt of the event at a position of a log; 0 = the default one. */
+  /** Writes the salt of an event. Log 0 is the default log. */
   void write(int log, long position, ByteWriter out) {
     Keys.setLong(input, input.length - Long.BYTES, position);
     sha256.update(input, 0, input.length);

@@ -5,14 +5,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map that forgets what was not used lately, but only when told to: between entries, so that
- * nothing staged is ever forgotten. Not thread-safe.
+ * A cache with second-chance eviction. It evicts only in {@link #trim}, which runs between entries,
+ * so staged changes are never lost. Not thread-safe.
  *
- * <p>A use only marks its value, which then gets a second chance. Keeping the exact order would
- * change references between old objects, and each such change is work for the collector.
+ * <p>A hit only sets a flag. Exact LRU order would update references between old objects, which is
+ * work for the garbage collector.
  */
 final class SecondChanceMap<K, V extends SecondChanceMap.Value> {
-  /** What the map can hold. */
+  /** The base class of cached values. */
   static class Value {
     private boolean used;
   }
@@ -24,7 +24,7 @@ final class SecondChanceMap<K, V extends SecondChanceMap.Value> {
     this.capacity = capacity;
   }
 
-  /** The value of a key, which counts as used; null if there is none. */
+  /** Returns a key's value and marks it as used; null if there is none. */
   @Nullable V get(K key) {
     V value = map.get(key);
     if (value != null) {
@@ -45,7 +45,7 @@ final class SecondChanceMap<K, V extends SecondChanceMap.Value> {
     return map.size();
   }
 
-  /** Forgets down to the capacity. */
+  /** Evicts values until the map is within its capacity. */
   void trim() {
     while (map.size() > capacity) {
       K key = map.keySet().iterator().next();

@@ -5,7 +5,7 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** SHA-256 into arrays that are there already. Not thread-safe. */
+/** Computes SHA-256 into caller-supplied arrays. Not thread-safe. */
 final class Sha256 {
 
   private final MessageDigest digest;
@@ -26,7 +26,7 @@ final class Sha256 {
     digest.update(bytes.toByteArray());
   }
 
-  /** Writes the hash of what was given since the last one to the first 32 bytes of an array. */
+  /** Writes the hash to the first 32 bytes of {@code target}, and resets the digest. */
   void digest(byte[] target) {
     try {
       digest.digest(target, 0, ChainHash.BYTES);

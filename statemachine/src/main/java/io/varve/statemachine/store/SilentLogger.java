@@ -3,7 +3,7 @@ package io.varve.statemachine.store;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Logger;
 
-/** Says nothing, so that RocksDB writes no log file of its own. */
+/** Discards all messages, so that RocksDB creates no log file. */
 final class SilentLogger extends Logger {
 
   SilentLogger() {

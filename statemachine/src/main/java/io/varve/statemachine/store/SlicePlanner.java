@@ -40,7 +40,7 @@ final class SlicePlanner {
     }
   }
 
-  /** A start of the range that fits the budget, or else the cheapest that was found. */
+  /** Plans a prefix of the range that fits the budget, or else the cheapest one found. */
   RewriteSlice plan(TableRange range, long budget) {
     long total = levels.stream().mapToLong(LevelMetaData::size).sum();
     // Rows that pass through a middle level are briefly on disk a third time.

@@ -5,7 +5,7 @@ import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 
-/** Walks one source, version by version. */
+/** A cursor over one source's events, in version order. */
 final class SourceCursor extends StoreCursor {
 
   private final Direction direction;

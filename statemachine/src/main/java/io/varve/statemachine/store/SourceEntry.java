@@ -1,6 +1,6 @@
 package io.varve.statemachine.store;
 
-/** What the writer knows of one source: its number, and its newest event. */
+/** The writer's cache entry for a source: its number and its newest event. */
 final class SourceEntry extends ListEntry {
 
   private final String name;
@@ -14,10 +14,7 @@ final class SourceEntry extends ListEntry {
   /** The first position of the append that last added to it. */
   private long addedBy;
 
-  /**
-   * @param version how many events it has
-   * @param newestPosition the position of the newest of them; 0 = there are none
-   */
+  /** Creates an entry; {@code version} and {@code newestPosition} are 0 without events. */
   SourceEntry(String name, long number, long version, long newestPosition) {
     this.name = name;
     this.number = number;
@@ -34,7 +31,7 @@ final class SourceEntry extends ListEntry {
     return number != 0;
   }
 
-  /** Gives a source that did not exist its number. */
+  /** Assigns a new source its number. */
   void create(long newNumber) {
     number = newNumber;
   }

@@ -6,8 +6,8 @@ import io.varve.statemachine.condition.Walk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writer's view of all sources: those used lately in memory, the others in the store, and on
- * top what the entry being applied adds. Not thread-safe.
+ * The writer's view of all sources: a cache over the store, including the changes of the entry
+ * being applied. Not thread-safe.
  */
 final class SourceTable {
 
@@ -18,7 +18,7 @@ final class SourceTable {
 
   private long nextNumber;
 
-  /** Reads the lists while one entry is applied; opened when first needed. */
+  /** The iterator for the current entry, opened lazily. */
   private @Nullable VersionReads reads;
 
   SourceTable(LogColumns log, int capacity, long nextNumber) {
@@ -29,12 +29,11 @@ final class SourceTable {
     this.nextNumber = nextNumber;
   }
 
-  /** The number that the next new source gets. */
   long nextNumber() {
     return nextNumber;
   }
 
-  /** A source, which may not exist. */
+  /** Returns a source's entry, even if the source does not exist. */
   SourceEntry find(String name) {
     SourceEntry cached = cache.get(name);
     if (cached != null) {
@@ -45,7 +44,6 @@ final class SourceTable {
     return loaded;
   }
 
-  /** The source, given a number if it is new. */
   SourceEntry findOrCreate(String name, Batch batch) {
     SourceEntry source = find(name);
     if (!source.exists()) {
@@ -62,7 +60,7 @@ final class SourceTable {
     return version;
   }
 
-  /** Makes gaps of rising versions in a source's rows. */
+  /** Replaces ascending versions in a source's rows with gaps. */
   void remove(String name, LongList versions, Batch batch) {
     SourceEntry source = find(name);
     if (versions.last() == source.version()) {
@@ -85,14 +83,14 @@ final class SourceTable {
                 : reads().nextKept(source.number(), version, newest, Direction.BACKWARD));
   }
 
-  /** The entry is written. */
+  /** Called after the entry's batch is written. */
   void commit() {
 
     cache.trim();
     close();
   }
 
-  /** Closes what reading opened. */
+  /** Closes the open iterator. */
   void close() {
     if (reads != null) {
       reads.close();
@@ -120,7 +118,6 @@ final class SourceTable {
     return reads;
   }
 
-  /** How many it has in memory. */
   int cached() {
     return cache.size();
   }

@@ -2,7 +2,7 @@ package io.varve.statemachine.store;
 
 import java.util.Arrays;
 
-/** Where the records of the entry being applied stand in its batch, by position. */
+/** Locates the event records of the entry being applied in its batch, by position. */
 final class StagedEvents {
 
   private long committedHead;
@@ -10,7 +10,7 @@ final class StagedEvents {
   private int[] lengths = new int[64];
   private int size;
 
-  /** Starts over behind this head. */
+  /** Resets for an entry whose events follow {@code head}. */
   void clear(long head) {
     committedHead = head;
     size = 0;
@@ -31,7 +31,7 @@ final class StagedEvents {
     return position > committedHead;
   }
 
-  /** The record at a position that this contains. */
+  /** Copies the record at a staged position. */
   byte[] record(long position, Batch batch) {
     int index = (int) (position - committedHead - 1);
     return Arrays.copyOfRange(batch.out().array(), offsets[index], offsets[index] + lengths[index]);

@@ -22,15 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One log as its writer sees it: what is in the store, and on top what the entry being applied
- * adds. That goes into the batch of its {@link StagedStore}. Not thread-safe.
+ * The writer's view of one log: the stored state plus the changes of the entry being applied, which
+ * go into the batch of the {@link StagedStore}. Not thread-safe.
  *
- * <p>What is kept in memory makes decisions faster, never different; it is trimmed to its bounds
- * only between entries.
+ * <p>Caches never affect a decision, and are trimmed only between entries.
  */
 public final class StagedLog implements LogView {
 
-  /** What stands in the header of an event that is not local-first, behind its number. */
+  /** The origin part of the header of an event without an origin. */
   private static final byte[] NOBODY = {};
 
   private final LogColumns log;
@@ -68,18 +67,18 @@ public final class StagedLog implements LogView {
     this.stagedEvents.clear(head);
   }
 
-  /** What was fixed when the log was founded; empty before. */
+  /** The log's settings; empty until it is founded. */
   public Optional<LogSettings> settings() {
     return settings;
   }
 
-  /** Fixes the log's settings. */
+  /** Founds the log with these settings. */
   public void found(LogSettings founded) {
     settings = Optional.of(founded);
     log.meta().putSettings(batch, founded);
   }
 
-  /** What may stand in the log: a {@link FormatLevel}. */
+  /** The number of the active {@link FormatLevel}. */
   public int formatLevel() {
     return staged.formatLevel();
   }
@@ -106,14 +105,13 @@ public final class StagedLog implements LogView {
   }
 
   /**
-   * Appends the later events of an origin's run. Which numbers have landed by that is for {@link
-   * #take} to say.
+   * Appends the new events of an origin's run. The caller records their sequence numbers with
+   * {@link #take}.
    *
    * @param encoded the run's events
-   * @param from the index of the first to append; their number if there is none
+   * @param from the index of the first new event; the event count if there is none
    * @param recorded their recorded time, not before {@link #recordedMicros()}
-   * @param origin who wrote them
-   * @param sequences the origin's number of each event to append
+   * @param sequences the sequence number of each new event
    */
   public Outcome.Appended append(
       EncodedEvents encoded, int from, long recorded, StagedOrigin origin, long[] sequences) {
@@ -210,7 +208,7 @@ public final class StagedLog implements LogView {
     }
   }
 
-  /** Remembers an append with an id, just appended. */
+  /** Stages the deduplication record of an append that has just landed. */
   public void remember(AppendRow row) {
     stagedAppends.add(row);
   }
@@ -221,7 +219,7 @@ public final class StagedLog implements LogView {
     stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
   }
 
-  /** What is remembered of the append whose first event is at a position. */
+  /** The deduplication record of the append that starts at a position. */
   public Optional<AppendRow> remembered(long firstPosition) {
     return stagedEvents.contains(firstPosition)
         ? AppendRow.startingAt(firstPosition, stagedAppends)
@@ -242,15 +240,15 @@ public final class StagedLog implements LogView {
     log.marks().put(batch, key, reaction.getVersion());
   }
 
-  /** An origin, of which nothing may have landed. */
+  /** Returns an origin's state, which is empty for an unknown origin. */
   public StagedOrigin origin(String client, String buffer) {
     return origins.find(new OriginName(client, buffer));
   }
 
   /**
-   * The next numbers of an origin have landed.
+   * Records that an origin's next sequence numbers have landed.
    *
-   * @param positions where they stand, in order, at least one; 0 for a void
+   * @param positions their positions, in order, at least one; 0 for a void
    */
   public void take(StagedOrigin origin, long[] positions) {
     origins.add(origin, positions, batch);
@@ -263,10 +261,7 @@ public final class StagedLog implements LogView {
         : log.events().get(position);
   }
 
-  /**
-   * What an append's answer says of a position; empty if it has expired, and its append is
-   * forgotten.
-   */
+  /** Like {@link LogColumns#landing}, but includes staged events. */
   public Optional<Landing> landing(long position) {
     return stagedEvents.contains(position)
         ? Optional.of(Landing.of(event(position)))
@@ -278,13 +273,13 @@ public final class StagedLog implements LogView {
     return log.totals().newestExpired();
   }
 
-  /** Appends an event of Varve's own, and returns its position. */
+  /** Appends a system event, and returns its position. */
   public long appendOwn(NewEvent event, EncodedEvents encoded, long stampMicros) {
     encoded.encode(List.of(event));
     return append(encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
   }
 
-  /** Has the rows of its lists reach up to a position. As the first thing of an entry. */
+  /** Writes the in-memory index tails up to {@code position}. Must come first in an entry. */
   void listUpTo(long position) {
     staged.tails().writeUpTo(log, position);
   }
@@ -305,7 +300,7 @@ public final class StagedLog implements LogView {
     return labels;
   }
 
-  /** Adds to the batch where the log stands, as of an applied entry, and returns that. */
+  /** Adds the log's state as of a Raft entry to the batch, and returns that state. */
   StoreState stage(long term, long index) {
     StoreState state =
         new StoreState(
@@ -341,17 +336,17 @@ public final class StagedLog implements LogView {
     stagedAppends.forEach(row -> log.appendIds().put(batch, row));
   }
 
-  /** Up to which position appends may be deleted at the head. */
+  /** The position up to which deduplication records may be deleted now. */
   public long idsForgottenUpTo() {
     return log.idsForgottenUpTo(head, settings.orElseThrow().dedupWindow());
   }
 
-  /** The first position of an id's append as the store has it, in a log beside the default one. */
+  /** Looks up an append id of a non-default log in the store; 0 if it is unknown. */
   public long storedFirstPosition(long idHigh, long idLow) {
     return log.appendIds().find(idHigh, idLow);
   }
 
-  /** 0 for the default log. */
+  /** The log number; 0 for the default log. */
   int number() {
     return log.number();
   }
@@ -361,12 +356,12 @@ public final class StagedLog implements LogView {
     return writtenHead;
   }
 
-  /** How many sources, labels and origins it has in memory. */
+  /** The number of cached sources, labels and origins. */
   public int cached() {
     return sources.cached() + labels.cached() + origins.cached();
   }
 
-  /** The batch is in the store. */
+  /** Called after the entry's batch is written. */
   void written() {
     sources.commit();
     labels.commit();
@@ -377,7 +372,7 @@ public final class StagedLog implements LogView {
     stagedMarks.clear();
   }
 
-  /** Closes what reading opened. */
+  /** Closes the open iterators. */
   void close() {
     sources.close();
     labels.close();

@@ -3,12 +3,12 @@ package io.varve.statemachine.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the writer knows of one origin: which of its numbers have landed and where, those that the
- * entry being applied adds included. Not thread-safe.
+ * The writer's view of one origin: its sequence numbers and their positions, including those of the
+ * entry being applied. Not thread-safe.
  */
 public final class StagedOrigin extends SecondChanceMap.Value {
 
-  /** Stands for the position of a number whose event has expired. */
+  /** The position reported for a sequence number whose event has expired. */
   public static final long EXPIRED = -1;
 
   private final OriginName name;
@@ -18,12 +18,14 @@ public final class StagedOrigin extends SecondChanceMap.Value {
   private long number;
   private long committedLast;
 
-  /** Where the numbers behind the committed ones stand; 0 for a void. */
+  /** The positions of the uncommitted sequence numbers; 0 for a void. */
   private @Nullable LongList staged;
 
   /**
-   * @param number its number; 0 = it has none yet, because nothing of it has landed
-   * @param last the last of its own numbers that is in the store
+   * Creates the view from the stored state.
+   *
+   * @param number the origin's number; 0 if nothing of it has landed
+   * @param last the last stored sequence number
    */
   StagedOrigin(OriginName name, ByOriginColumn byOrigin, long number, long last) {
     this.name = name;
@@ -33,12 +35,12 @@ public final class StagedOrigin extends SecondChanceMap.Value {
     this.committedLast = last;
   }
 
-  /** The last of its numbers that has landed, as an event or as a void; 0 = none has. */
+  /** The last sequence number that has landed, as an event or a void; 0 = none. */
   public long last() {
     return staged == null ? committedLast : committedLast + staged.size();
   }
 
-  /** The position of a number, from 1 to the last; 0 if it is a void, or {@link #EXPIRED}. */
+  /** The position of a sequence number, 1 to {@link #last}; 0 for a void, or {@link #EXPIRED}. */
   public long position(long sequence) {
     return staged != null && sequence > committedLast
         ? staged.get((int) (sequence - committedLast - 1))
@@ -61,12 +63,12 @@ public final class StagedOrigin extends SecondChanceMap.Value {
     return number != 0;
   }
 
-  /** Gives an origin of which nothing has landed its number. */
+  /** Assigns a new origin its number. */
   void create(long newNumber) {
     number = newNumber;
   }
 
-  /** Its next number lands; returns it. */
+  /** Stages the next sequence number, and returns it. */
   long add(long position) {
     if (staged == null) {
       staged = new LongList();
@@ -79,7 +81,7 @@ public final class StagedOrigin extends SecondChanceMap.Value {
     return staged != null;
   }
 
-  /** What was staged is in the store now. */
+  /** Called after the entry's batch is written. */
   void commit() {
     committedLast = last();
     staged = null;

@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The store as its one writer sees it: the format level, and the one batch in which the entry being
- * applied is written. Not thread-safe.
+ * The writer's view of the store: the format level, and the single batch that collects the changes
+ * of the entry being applied. Not thread-safe.
  */
 public final class StagedStore implements AutoCloseable {
   private final LogStore store;
@@ -24,7 +24,7 @@ public final class StagedStore implements AutoCloseable {
   private final StoreOptions options;
   private final StagedLog log;
 
-  /** The logs beside the default one that the entry has used. */
+  /** The non-default logs that the current entry has used. */
   private final Set<StagedLog> used = new LinkedHashSet<>();
 
   private int formatLevel;
@@ -41,20 +41,20 @@ public final class StagedStore implements AutoCloseable {
     return log;
   }
 
-  /** Loads where another log stands. The caller has at most one of each, and tells its uses. */
+  /** Loads a non-default log. Keep at most one instance per log, and report each {@link #use}. */
   public StagedLog wake(LogEntry entry) {
     return new StagedLog(this, store.log(entry.number()), options);
   }
 
-  /** The entry that is being applied uses such a log. */
+  /** Includes a non-default log in the current entry's commit. */
   public void use(StagedLog other) {
     used.add(other);
   }
 
   /**
-   * Makes the logs whose names are free, with the default log's settings.
+   * Creates the logs whose names are valid and unused, with the default log's settings.
    *
-   * @return their names
+   * @return the names of the created logs
    */
   public List<String> create(List<String> names, long createdMicros, ByteString identitySeed) {
     LogSettings like = log.settings().orElseThrow();
@@ -79,7 +79,7 @@ public final class StagedStore implements AutoCloseable {
     return made;
   }
 
-  /** Deletes a log, as the first thing of an entry; returns whether there was one. */
+  /** Deletes a log, and returns whether it existed. Must come first in an entry. */
   public boolean drop(String name) {
     Optional<LogEntry> found = store.catalog().find(name).filter(entry -> !entry.dropped());
     found.ifPresent(
@@ -137,7 +137,7 @@ public final class StagedStore implements AutoCloseable {
     salts.seed(seed);
   }
 
-  /** Puts everything into the store, as of an applied entry, and returns where it stands then. */
+  /** Writes the staged changes as of a Raft entry, and returns the default log's new state. */
   public StoreState commit(long term, long index) {
     StoreState state = log.stage(term, index);
     for (StagedLog other : used) {
@@ -154,12 +154,12 @@ public final class StagedStore implements AutoCloseable {
     return state;
   }
 
-  /** Writes what is kept in memory, between entries, so that the next opening recovers nothing. */
+  /** Writes the index tails, so that the next open needs no recovery. Call between entries. */
   public void writeTails() {
     tails.writeNow();
   }
 
-  /** Leaves out what is not committed, and closes what reading it opened. */
+  /** Discards uncommitted changes and closes the open iterators. */
   @Override
   public void close() {
     log.close();

@@ -22,22 +22,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything a store holds, row by row as it stands on disk: for audits, which must not trust the
- * code that keeps the rows in step. Opened read-only, on a checkpoint or on the store of a node
- * that is down. The lists include their tails, recovered as a node would. Not thread-safe.
+ * Raw access to a store's rows, for audits, which must not trust the code that maintains them.
+ * Opens a checkpoint or a stopped node's store read-only. Lists include their tails, recovered as a
+ * node would. Not thread-safe.
  *
- * <p>A row that cannot be decoded is told to the one who opened this, and left out. What RocksDB
- * itself cannot read is a {@link StoreException}.
+ * <p>Rows that cannot be decoded are reported to a callback and skipped. A RocksDB read error
+ * throws {@link StoreException}.
  */
 public final class StoreContents implements AutoCloseable {
 
-  /** How far apart the chain hashes kept in {@code meta} are, in positions. */
+  /** The number of positions between the chain hashes stored in {@code meta}. */
   public static final int CHAIN_INTERVAL = MetaColumn.CHAIN_INTERVAL;
 
   private final LogColumns log;
   private final Consumer<String> malformed;
 
-  /** Whether the lists' tails are, which all logs of the store share. */
+  /** Whether the index tails, which all logs of the store share, have been recovered. */
   private final AtomicBoolean recovered;
 
   private @Nullable Lists lists;
@@ -53,20 +53,20 @@ public final class StoreContents implements AutoCloseable {
   /**
    * Opens the store in a directory.
    *
-   * @param malformed told of each row that cannot be decoded: its column family and key, and why
-   * @throws StoreException if there is none, it cannot be read, or has an unknown format
+   * @param malformed receives the column family, key and error of each undecodable row
+   * @throws StoreException if the store is missing, unreadable or of an unknown format
    */
   public static StoreContents open(Path directory, Consumer<String> malformed) {
     return new StoreContents(
         LogStore.openReadOnly(directory).defaultLog(), malformed, new AtomicBoolean());
   }
 
-  /** The logs beside the default one. */
+  /** The non-default logs. */
   public List<LogEntry> otherLogs() {
     return new Catalog(log.store()).all();
   }
 
-  /** Tells of rows that belong to no log, as if they could not be decoded. */
+  /** Reports rows that belong to no log as malformed. */
   public void findStrayRows() {
     StrayRows.find(
         log.store(),
@@ -74,7 +74,7 @@ public final class StoreContents implements AutoCloseable {
             malformed.accept(named(family, key) + ": malformed: it belongs to no log"));
   }
 
-  /** The contents of one of them. To be closed before these. */
+  /** Opens the contents of a non-default log. Close them before this object. */
   public StoreContents of(LogEntry other) {
     return new StoreContents(log.store().log(other.number()), malformed, recovered);
   }
@@ -89,17 +89,16 @@ public final class StoreContents implements AutoCloseable {
         : OptionalLong.of(log.appendIds().find(append.idHigh(), append.idLow()));
   }
 
-  /** Where the store stands. */
   public StoreState state() {
     return log.state();
   }
 
-  /** The format it is written in. */
+  /** The store's format level. */
   public int format() {
     return log.store().formatLevel();
   }
 
-  /** Its tables, as they were written; without those of which that is not known. */
+  /** The SST files that have a recorded whole-file checksum. */
   public List<WholeFile> tables() {
     return log.store().files().stream()
         .filter(WholeFile.class::isInstance)
@@ -107,7 +106,7 @@ public final class StoreContents implements AutoCloseable {
         .toList();
   }
 
-  /** What was fixed when the log was founded; empty before. */
+  /** The log's settings; empty until it is founded. */
   public Optional<LogSettings> settings() {
     return log.settings();
   }
@@ -123,7 +122,7 @@ public final class StoreContents implements AutoCloseable {
         action);
   }
 
-  /** {@code appends}, in log order; those of appends forgotten long ago are not there any more. */
+  /** {@code appends}, in log order. Rows well outside the deduplication window are deleted. */
   public void forEachAppend(Consumer<AppendRow> action) {
     forEach(
         AppendsColumn.NAME,
@@ -210,7 +209,7 @@ public final class StoreContents implements AutoCloseable {
         row -> row.ifPresent(action));
   }
 
-  /** {@code by_origin}, by origin number and number. */
+  /** {@code by_origin}, by origin number and sequence number. */
   public void forEachSequence(Consumer<SequenceRow> action) {
     forEach(
         ByOriginColumn.NAME,
@@ -224,9 +223,9 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /**
-   * Rows of {@code meta} that nothing should have written, each as text.
+   * Describes each unexpected row of {@code meta}.
    *
-   * @param head the newest position, above which {@code meta} keeps no chain hash
+   * @param head the newest position, above which no chain hash is expected
    */
   public void forEachStray(long head, Consumer<String> action) {
     log.meta()
@@ -247,7 +246,7 @@ public final class StoreContents implements AutoCloseable {
     try {
       return record == null ? Optional.empty() : Optional.of(EventRow.of(position, record));
     } catch (StoreException e) {
-      return Optional.empty(); // Told when all are visited.
+      return Optional.empty(); // forEachEvent reports it.
     }
   }
 
@@ -261,24 +260,22 @@ public final class StoreContents implements AutoCloseable {
     return log.names().number(new Label(kind, value));
   }
 
-  /** The position of a version of the source with a number; 0 if there is no such version. */
+  /** The position of a source's version; 0 if there is no such version. */
   public long position(long source, long version) {
     return lists().versions().find(source, version);
   }
 
-  /** Whether a position is in the list of the label with a number. */
+  /** Whether a label's list contains a position. */
   public boolean isListed(long label, long position) {
     return lists().labels().floor(label, position) == position;
   }
 
-  /**
-   * The position of the newest event with a key, of the source with a number; 0 if none is kept.
-   */
+  /** The position of a source's newest event with a key; 0 if none is stored. */
   public long latest(long source, String key) {
     return log.latest().find(source, key);
   }
 
-  /** How many origins there are, as their column family says. */
+  /** The stored count of origins. */
   public long originCount() {
     return log.origins().count();
   }
@@ -291,14 +288,14 @@ public final class StoreContents implements AutoCloseable {
         .orElse(0L);
   }
 
-  /** The position that is kept for a number of the origin with a number, if any is. */
+  /** The position stored for an origin's sequence number, if any. */
   public Optional<Long> sequence(long origin, long sequence) {
     return log.byOrigin().contains(origin, sequence)
         ? Optional.of(log.byOrigin().position(origin, sequence))
         : Optional.empty();
   }
 
-  /** What the log has let go of, as {@code meta} sums it up. */
+  /** The totals of erased and expired events stored in {@code meta}. */
   public Gone gone() {
     return log.totals();
   }
@@ -310,7 +307,7 @@ public final class StoreContents implements AutoCloseable {
     }
   }
 
-  /** The chain hash kept at a position, if one is. */
+  /** The chain hash stored at a position, if any. */
   public Optional<ByteString> chainHash(long position) {
     return log.meta().chainHash(position);
   }
@@ -395,12 +392,7 @@ public final class StoreContents implements AutoCloseable {
     return bytes;
   }
 
-  /**
-   * One event record.
-   *
-   * @param position the position its key names
-   * @param event what the record says when decoded
-   */
+  /** A decoded event record, with the position in its key. */
   public record EventRow(long position, StoredEvent event) {
 
     private static EventRow of(long position, byte[] record) {
@@ -408,65 +400,24 @@ public final class StoreContents implements AutoCloseable {
     }
   }
 
-  /**
-   * A source.
-   *
-   * @param source its name
-   * @param number its number
-   */
+  /** A source's name and number. */
   public record SourceRow(String source, long number) {}
 
-  /**
-   * One version of a source.
-   *
-   * @param source the source's number
-   * @param version the version
-   * @param position the position of its event
-   */
+  /** The position of one version of a source, which is given by number. */
   public record VersionRow(long source, long version, long position) {}
 
-  /**
-   * A label.
-   *
-   * @param kind its kind
-   * @param value its value
-   * @param number its number
-   */
+  /** A label and its number. */
   public record LabelRow(LabelKind kind, String value, long number) {}
 
-  /**
-   * One event of a label's list.
-   *
-   * @param label the label's number
-   * @param position the event's position
-   */
+  /** One position in the list of a label, which is given by number. */
   public record PostingRow(long label, long position) {}
 
-  /**
-   * The newest event of a key.
-   *
-   * @param source the source's number
-   * @param key the key
-   * @param position the event's position
-   */
+  /** The position of a key's newest event in a source, which is given by number. */
   public record LatestRow(long source, String key, long position) {}
 
-  /**
-   * An origin.
-   *
-   * @param client its client id
-   * @param buffer its buffer id
-   * @param number its number
-   * @param last the last of its own numbers that landed
-   */
+  /** An origin's ids, its number, and the last sequence number that landed. */
   public record OriginRow(String client, String buffer, long number, long last) {}
 
-  /**
-   * One number of an origin.
-   *
-   * @param origin the origin's number
-   * @param sequence the number
-   * @param position the position of its event; 0 = it is a void
-   */
+  /** The position of an origin's sequence number; 0 for a void. */
   public record SequenceRow(long origin, long sequence, long position) {}
 }

@@ -5,9 +5,8 @@ import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 
 /**
- * A cursor over a store, which it keeps open until it is closed itself.
- *
- * <p>It sees one state: that of a {@link StoreView}, up to the head at its opening.
+ * The base class of cursors. A cursor keeps the store open until it is closed, and reads one {@link
+ * StoreView}, up to the head at the time it was opened.
  */
 abstract class StoreCursor implements EventCursor {
 
@@ -18,7 +17,7 @@ abstract class StoreCursor implements EventCursor {
   private boolean ended;
   private boolean closed;
 
-  /** Over a store that the caller has retained for this cursor. */
+  /** Takes over a reference to the store that the caller has retained. */
   StoreCursor(LogColumns log, long head) {
     this.log = log;
     this.head = head;
@@ -34,10 +33,10 @@ abstract class StoreCursor implements EventCursor {
     return events;
   }
 
-  /** The next event; empty at the end, and then not asked again. */
+  /** Returns the next event, or empty at the end, after which it is not called again. */
   abstract Optional<StoredEvent> advance();
 
-  /** Looks for the next event for a short while; returns whether {@link #advance} is quick now. */
+  /** Does a bounded amount of searching; returns whether {@link #advance} will be quick. */
   boolean search() {
     return true;
   }

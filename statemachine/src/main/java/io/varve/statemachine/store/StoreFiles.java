@@ -9,7 +9,7 @@ import java.util.List;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
 
-/** The tables of an open store: all files that hold what was flushed. */
+/** Lists the live SST files of an open store, for checksum verification. */
 final class StoreFiles {
 
   private StoreFiles() {}

@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
-/** Asks RocksDB what it takes and is busy with. Thread-safe while the store is open. */
+/** Reads RocksDB's resource and activity metrics. Thread-safe while the store is open. */
 final class StoreMeter {
 
   private final RocksDB db;
@@ -24,8 +24,10 @@ final class StoreMeter {
   private final Set<String> mergedWhole;
 
   /**
-   * @param columns the column families, by name, in the order to be told
-   * @param mergedWhole those that merging may write anew as a whole
+   * Creates a meter.
+   *
+   * @param columns the column families by name, in reporting order
+   * @param mergedWhole those that one compaction may rewrite entirely
    */
   StoreMeter(
       RocksDB db,
@@ -43,8 +45,8 @@ final class StoreMeter {
   }
 
   /**
-   * How many keys and values were looked at since the store was opened. What an iterator looked at
-   * counts once it is closed.
+   * The number of lookups and iterator moves since the store was opened. An iterator's moves count
+   * once it is closed.
    */
   long entriesRead() {
     return counters.getTickerCount(TickerType.NUMBER_KEYS_READ)

@@ -6,11 +6,11 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
 /**
- * The store at one moment: its rows, and the tails that go with them. Not thread-safe; holds native
- * resources until closed.
+ * A RocksDB snapshot and the index tails that match it. Not thread-safe; holds native resources
+ * until closed.
  */
 final class StoreView implements AutoCloseable {
-  /** A batch of events takes no further one once it has so many bytes. */
+  /** The soft limit of the bytes that one multi-get returns. */
   private static final long MOST_BYTES = 256 << 10;
 
   private final LogStore store;
@@ -30,7 +30,7 @@ final class StoreView implements AutoCloseable {
       ofSources = store.bySource().tails();
       ofLabels = store.labels().tails();
       taken = store.snapshot();
-      // Tails that were written meanwhile may name events that are gone in the snapshot.
+      // Retry if the tails were written meanwhile: they may list events that the snapshot lacks.
       if (ofSources == store.bySource().tails() && ofLabels == store.labels().tails()) {
         break;
       }
@@ -46,7 +46,7 @@ final class StoreView implements AutoCloseable {
     return reads;
   }
 
-  /** For reading within one list. */
+  /** Options for iterating within one list. */
   ReadOptions listReads() {
     if (listReads == null) {
       listReads = new ReadOptions().setSnapshot(snapshot).setPrefixSameAsStart(true);

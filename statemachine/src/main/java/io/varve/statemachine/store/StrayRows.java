@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.rocksdb.RocksIterator;
 
-/** Finds the rows of a store that lie outside the parts of all its logs. */
+/** Finds rows that lie outside the key ranges of all logs. */
 final class StrayRows {
   private static final Set<String> LISTS =
       Set.of(BySourceColumn.NAME, LabelsColumn.NAME, ByOriginColumn.NAME);
 
   private StrayRows() {}
 
-  /** Tells the first key of each stretch of such rows, with its column family. */
+  /** Reports the column family and first key of each run of stray rows. */
   static void find(LogStore store, BiConsumer<String, byte[]> stray) {
     List<Integer> logs = new ArrayList<>(List.of(0));
     new Catalog(store).all().forEach(log -> logs.add(log.number()));

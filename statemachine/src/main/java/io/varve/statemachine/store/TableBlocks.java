@@ -14,15 +14,15 @@ import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
 /**
- * A table file that an earlier release wrote, which kept no checksum of all its content. Each of
- * its blocks has one, which RocksDB compares when it reads the block. Filters are left out: a
- * damaged one changes no answer.
+ * An SST file from an earlier release, without a whole-file checksum. It is checked by reading
+ * every block, whose checksum RocksDB verifies. Filter blocks are skipped: a corrupt one changes no
+ * result.
  */
 record TableBlocks(Path path) implements CheckedFile {
 
   private static final int READAHEAD_BYTES = 256 << 10;
 
-  /** So many keys are visited between two reports. */
+  /** The number of keys between progress reports. */
   private static final int KEYS = 1_024;
 
   @Override

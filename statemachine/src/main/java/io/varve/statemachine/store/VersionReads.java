@@ -41,7 +41,7 @@ final class VersionReads extends ListReads {
         .filter(gap -> gap.firstVersion() <= version);
   }
 
-  /** The gap of a version that {@link #find} does not find, though the source has had it. */
+  /** The gap of a version that must have expired. */
   Gap requireGap(long source, long version) {
     return gap(source, version)
         .orElseThrow(
@@ -59,8 +59,8 @@ final class VersionReads extends ListReads {
   }
 
   /**
-   * The position of the first event that a walk from a version meets. If it meets none up to the
-   * newest version: 0 backward, {@link Long#MAX_VALUE} forward.
+   * The position of the first unexpired event from a version on, in a direction. If there is none:
+   * 0 backward, {@link Long#MAX_VALUE} forward.
    */
   long nextKept(long source, long version, long newest, Direction direction) {
     long position = find(source, version);
@@ -77,8 +77,8 @@ final class VersionReads extends ListReads {
   /** See {@link LogReader#versionAt}. */
   long versionAt(long source, long position, Direction direction, long head) {
     boolean forward = direction == Direction.FORWARD;
-    long low = 0; // so many lie before the walk's start, or backward at it
-    long high = forward && position <= 1 ? 0 : version(source, head); // no more than these do
+    long low = 0; // Bisects the count of versions below the position (backward: at or below).
+    long high = forward && position <= 1 ? 0 : version(source, head);
     while (low < high) {
       long middle = low + (high - low + 1) / 2;
       long at = find(source, middle);

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What every append must be made of, whatever the limits: the part of validation that is not
- * configurable, and that the state machine checks again because what it decides must make sense.
+ * Checks that an append is well-formed. This part of validation is not configurable, and the state
+ * machine repeats it because its decisions rely on it.
  */
 public final class AppendStructure {
 
@@ -29,12 +29,12 @@ public final class AppendStructure {
   /** The longest client id and buffer id, in bytes of UTF-8. */
   private static final int ORIGIN_NAME_BYTES = 512;
 
-  /** The most numbers of one origin run, as events and as voids. */
+  /** The maximum number of events and voids in one origin run. */
   private static final int RUN_LENGTH = 4_096;
 
   private AppendStructure() {}
 
-  /** Why an append is malformed (INVALID_ARGUMENT, with the first field at fault), if it is. */
+  /** Refuses a malformed append with INVALID_ARGUMENT and the first offending field. */
   public static Optional<Refused> check(Append append) {
     Optional<Refused> refused = Optional.empty();
     if (append.hasOrigin()) {
@@ -58,9 +58,9 @@ public final class AppendStructure {
   }
 
   /**
-   * Why a filter is malformed (INVALID_ARGUMENT, with the first field at fault), if it is.
+   * Refuses a malformed filter with INVALID_ARGUMENT and the first offending field.
    *
-   * @param path the filter's own path in the request
+   * @param path the filter's path in the request
    */
   public static Optional<Refused> check(Filter filter, String path) {
     if (filter.getAnyOfCount() == 0) {
@@ -97,10 +97,7 @@ public final class AppendStructure {
     return Optional.empty();
   }
 
-  /**
-   * Why an append's reaction is malformed, if it is. Apart from the rest, since it counts only from
-   * format level 4 on.
-   */
+  /** Refuses a malformed reaction. This check is separate, as it applies from format level 4 on. */
   public static Optional<Refused> checkReaction(Append append) {
     Reaction reaction = append.getReaction();
     if (append.hasOrigin()) {

@@ -44,10 +44,10 @@ public final class AppendValidator {
     return limits;
   }
 
-  /** Why an append must be refused, if it must. */
+  /** Validates an append; empty if it is valid. */
   public Optional<Refused> check(Append append) {
-    // Not part of the structure, which the state machine checks again: what it decides must not
-    // depend on a field that nodes of an older release do not know.
+    // Not in AppendStructure, which the state machine runs too: its decisions must not depend on a
+    // field that older releases do not know.
     Optional<Refused> refused = checkNarrow(append.getConditionsList());
     if (refused.isEmpty()) {
       refused = AppendStructure.check(append);
@@ -91,9 +91,9 @@ public final class AppendValidator {
   }
 
   /**
-   * Why the filter of a read must be refused, if it must.
+   * Validates the filter of a read; empty if it is valid.
    *
-   * @param path the filter's own path in the request; {@code filter} makes {@code
+   * @param path the filter's path in the request, such as {@code filter} in {@code
    *     filter.any_of[0].types[2]}
    */
   public Optional<Refused> check(Filter filter, String path) {
@@ -155,30 +155,17 @@ public final class AppendValidator {
     return Optional.empty();
   }
 
-  /**
-   * Why the source of a read must be refused, if it must.
-   *
-   * @param path the source's path in the request
-   */
+  /** Validates the source at {@code path} of a read request; empty if it is valid. */
   public Optional<Refused> checkSource(String source, String path) {
     return source.isEmpty() ? refused(path, "a source must not be empty") : name(path, "", source);
   }
 
-  /**
-   * Why a name in the request of a read must be refused, if it must.
-   *
-   * @param path the name's path in the request
-   */
+  /** Validates the name at {@code path} of a read request; empty if it is valid. */
   public Optional<Refused> checkName(String name, String path) {
     return name.isEmpty() ? refused(path, "a name must not be empty") : name(path, "", name);
   }
 
-  /**
-   * Why the beginning of a name in the request of a read must be refused, if it must; an empty one
-   * is none and passes.
-   *
-   * @param path its path in the request
-   */
+  /** Like {@link #checkName}, for a name prefix, which may be empty. */
   public Optional<Refused> checkPrefix(String prefix, String path) {
     return name(path, "", prefix);
   }
@@ -278,7 +265,7 @@ public final class AppendValidator {
             "a position is at most " + Long.MAX_VALUE + ", not " + Long.toUnsignedString(position));
   }
 
-  /** What every reader can take for a time: some know none beyond. */
+  /** Checks the range of a timestamp, since some readers cannot represent times outside it. */
   private static Optional<Refused> time(String path, String field, Timestamp time) {
     boolean valid =
         time.getSeconds() >= FIRST_SECOND

@@ -1,4 +1,4 @@
-/** What appends and filters must be made of, and how large they may be. */
+/** Validates the structure and size of appends and filters. */
 @NullMarked
 package io.varve.statemachine.validation;
 
