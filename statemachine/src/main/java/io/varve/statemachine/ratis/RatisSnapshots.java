@@ -166,7 +166,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
       if (e instanceof UncheckedIOException && !(e.getCause() instanceof FileSystemException)) {
         onDiskFailure.accept("a received snapshot cannot be written", e);
       } else {
-        LOG.debug("received files come and go", e);
+        LOG.debug("cannot sync or clean up incoming snapshot files; will retry", e);
       }
     }
   }
@@ -358,7 +358,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     } catch (CorruptStoreException e) {
       store().damage().damaged("the store", e);
     } catch (RuntimeException e) {
-      LOG.error("cannot complete the snapshot at {}; the next will be tried in time", index, e);
+      LOG.error("cannot complete the snapshot at {}; will retry when the next is due", index, e);
     } finally {
       if (!published) {
         deleteQuietly(checkpoint);

@@ -73,7 +73,7 @@ public final class LiveStore implements AutoCloseable {
     long generation = liveGeneration(directory).orElse(1L);
     for (Path path : FileTrees.children(directory)) {
       if (!path.getFileName().toString().equals(Long.toString(generation))) {
-        LOG.info("deleting {}, which a replacement left", path);
+        LOG.info("deleting {}, left over from a store replacement", path);
         FileTrees.delete(path);
       }
     }

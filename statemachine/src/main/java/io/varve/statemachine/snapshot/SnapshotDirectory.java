@@ -83,7 +83,7 @@ public final class SnapshotDirectory {
             .toList();
     if (!Files.exists(published) && !old.isEmpty()) {
       Path newest = old.get(old.size() - 1);
-      LOG.warn("{} is missing: a replacement was cut; taking {} back", published, newest);
+      LOG.warn("{} is missing after an interrupted installation; restoring {}", published, newest);
       FileTrees.rename(newest, published);
       old = old.subList(0, old.size() - 1);
     }
