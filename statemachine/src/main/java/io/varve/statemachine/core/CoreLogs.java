@@ -7,8 +7,10 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.CommittedLog;
+import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogSettings;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.Published;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -87,14 +89,15 @@ final class CoreLogs implements Logs {
 
   @Override
   public LogReader reader(LogEntry entry) {
-    CommittedLog log = new CommittedLog(store.log(entry.number()));
-    Optional<LogSettings> settings = log.settings();
-    return new CoreReader(
+    LogColumns log = store.log(entry.number());
+    Optional<LogSettings> settings = store.reading(log::settings);
+    return new CommittedLog(
         log,
-        log::firstPosition,
         () ->
             new Published(
-                log.state().orElseThrow(() -> new LogDroppedException(entry.name())),
+                store
+                    .reading(log.meta()::findState)
+                    .orElseThrow(() -> new LogDroppedException(entry.name())),
                 settings,
                 published.get().formatLevel()));
   }

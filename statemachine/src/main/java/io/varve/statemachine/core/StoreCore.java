@@ -29,6 +29,7 @@ import io.varve.statemachine.store.EncodedEvents;
 import io.varve.statemachine.store.Erasing;
 import io.varve.statemachine.store.Expiring;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.Published;
 import io.varve.statemachine.store.RestoredLog;
 import io.varve.statemachine.store.Rewriting;
 import io.varve.statemachine.store.StagedLog;
@@ -84,14 +85,13 @@ public final class StoreCore implements AutoCloseable {
     this.store = store;
     this.knownLevel = options.formatLevel();
     this.staged = new StagedStore(store, options);
-    CommittedLog committed = new CommittedLog(store.defaultLog());
-    IdsInMemory ids = new IdsInMemory(staged.defaultLog(), committed);
+    IdsInMemory ids = new IdsInMemory(staged.defaultLog());
     this.log = new LogCore(staged.defaultLog(), ids, plain);
     this.others = new AwakeLogs(staged, new Catalog(store), plain, options);
     this.published =
         new Published(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
-    this.reader = new CoreReader(committed, ids::find, this::readable);
+    this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable);
     this.logs = new CoreLogs(store, this::readable);
   }
 

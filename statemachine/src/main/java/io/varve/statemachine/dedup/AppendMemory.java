@@ -8,6 +8,7 @@ import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.store.AppendRow;
 import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.OriginalAnswer;
 import io.varve.statemachine.store.StagedLog;
 import java.util.Optional;
 

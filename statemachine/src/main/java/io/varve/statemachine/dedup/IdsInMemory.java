@@ -1,7 +1,6 @@
 package io.varve.statemachine.dedup;
 
 import io.varve.statemachine.store.AppendRow;
-import io.varve.statemachine.store.CommittedLog;
 import io.varve.statemachine.store.StagedLog;
 
 /** The default log's append ids, all kept in memory for fast lookups. */
@@ -12,10 +11,10 @@ public final class IdsInMemory implements AppendIds {
   private long trimmedUpTo;
 
   /** Loads the ids within the deduplication window. */
-  public IdsInMemory(StagedLog log, CommittedLog committed) {
+  public IdsInMemory(StagedLog log) {
     this.log = log;
     if (log.settings().isPresent()) {
-      committed.forEachRemembered(
+      log.forEachRemembered(
           Math.max(0, log.head() - window()),
           row -> index.add(row.idHigh(), row.idLow(), row.firstPosition()));
     }

@@ -8,10 +8,10 @@ import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.LatestPage;
-import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Lookup;
+import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreStatistics;
@@ -20,201 +20,140 @@ import io.varve.statemachine.condition.FilterItems;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Reads a log's committed state, up to a head that the caller passes. Thread-safe. Every method
- * throws {@link LogClosedException} once the store is closed.
+ * Reads one log from the store, up to its published head. A read takes the head before it opens any
+ * iterator, so that it sees all rows up to that head.
  */
-public final class CommittedLog {
-
+public final class CommittedLog implements LogReader {
   private final LogColumns log;
+  private final LongBinaryOperator firstPositions;
+  private final Supplier<Published> published;
 
-  public CommittedLog(LogColumns log) {
+  /**
+   * Creates a reader.
+   *
+   * @param firstPositions maps the two halves of an append id to its first position, or 0
+   */
+  public CommittedLog(
+      LogColumns log, LongBinaryOperator firstPositions, Supplier<Published> published) {
     this.log = log;
+    this.firstPositions = firstPositions;
+    this.published = published;
   }
 
-  /** A source's version at a head, and the position of that event; both 0 if it had none. */
-  public ListedSource newest(String source, long head) {
-    return reading(
-        () -> {
-          try (VersionReads versions = new VersionReads(log)) {
-            long number = log.sources().number(source);
-            long version = versions.version(number, head);
-            return new ListedSource(
-                source, version, version == 0 ? 0 : versions.position(number, version));
-          }
+  /**
+   * Creates a reader that looks up append ids in the store, where only non-default logs have them.
+   */
+  public CommittedLog(LogColumns log, Supplier<Published> published) {
+    this(log, (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)), published);
+  }
+
+  /** Creates a reader of all that is written, for a store to which no entries are being applied. */
+  CommittedLog(LogColumns log) {
+    this(log, () -> new Published(log.state(), log.settings(), log.store().formatLevel()));
+  }
+
+  @Override
+  public long head() {
+    return published.get().head();
+  }
+
+  @Override
+  public long recordedMicros() {
+    return published.get().recordedMicros();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return published.get().appliedIndex();
+  }
+
+  @Override
+  public ByteString logIdentity() {
+    return published.get().settings().map(LogSettings::logIdentity).orElse(ByteString.EMPTY);
+  }
+
+  @Override
+  public int formatLevel() {
+    return published.get().formatLevel();
+  }
+
+  @Override
+  public long dedupWindow() {
+    return published.get().settings().map(LogSettings::dedupWindow).orElse(0L);
+  }
+
+  @Override
+  public long version(String source) {
+    return newest(source).version();
+  }
+
+  @Override
+  public ListedSource newest(String source) {
+    long head = head();
+    return readingVersions(
+        versions -> {
+          long number = log.sources().number(source);
+          long version = versions.version(number, head);
+          return new ListedSource(
+              source, version, version == 0 ? 0 : versions.position(number, version));
         });
   }
 
-  /** The position of a version of a source, as of a head. */
-  public Optional<Long> position(String source, long version, long head) {
-    return reading(
-        () -> {
-          try (VersionReads versions = new VersionReads(log)) {
-            long number = log.sources().number(source);
-            long position = versions.find(number, version);
-            if (position == 0 && versions.gap(number, version).isPresent()) {
-              position = versions.position(number, version);
-            }
-            return position == 0 || position > head
-                ? Optional.<Long>empty()
-                : Optional.of(position);
-          }
-        });
-  }
-
-  /** The event at a position, 1 to the head. */
+  @Override
   public Lookup event(long position) {
-    return reading(() -> log.event(position));
+    return position < 1 || position > head()
+        ? Lookup.Missing.OUTSIDE_THE_LOG
+        : reading(() -> log.event(position));
   }
 
-  /** See {@link LogColumns#landing}. */
-  public Optional<Landing> landing(long position) {
-    return reading(() -> log.landing(position));
+  @Override
+  public Optional<Long> position(String source, long version) {
+    long head = head();
+    return readingVersions(
+        versions -> {
+          long number = log.sources().number(source);
+          long position = versions.find(number, version);
+          if (position == 0 && versions.gap(number, version).isPresent()) {
+            position = versions.position(number, version);
+          }
+          return position == 0 || position > head ? Optional.<Long>empty() : Optional.of(position);
+        });
   }
 
-  public Gone gone() {
-    return reading(log::totals);
-  }
-
-  /** See {@link LogReader#newestExpired}. */
-  public long newestExpired(String sourcePrefix) {
-    return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
-  }
-
-  /** See {@link LogReader#expiredSources}. */
-  public SourcePage expiredSources(
-      String prefix, String afterSource, long fromPosition, int limit, long head) {
+  @Override
+  public Optional<Outcome.Appended> append(UUID id) {
+    long first =
+        firstPositions.applyAsLong(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    // Read after the index, which may hold more than is published but never less.
+    long head = head();
+    if (first == 0 || first > head || first <= head - dedupWindow()) {
+      return Optional.empty();
+    }
     return reading(
         () ->
-            ExpiredSources.page(
-                log, GoneColumn.sourceMarks(prefix, afterSource), fromPosition, limit, head));
+            log.appends()
+                .find(first, log.store().listReads())
+                .map(row -> OriginalAnswer.to(row, log::landing)));
   }
 
-  /** See {@link LogReader#expiredUpToVersion}. */
-  public long expiredUpToVersion(String source) {
-    return reading(
-        () -> {
-          if (log.totals().expired() == 0) {
-            return 0L;
-          }
-          try (VersionReads versions = new VersionReads(log)) {
-            return versions.gap(log.sources().number(source), 1).map(Gap::lastVersion).orElse(0L);
-          }
-        });
-  }
-
-  /** See {@link LogReader#versionAt}. */
-  public long versionAt(String source, long position, Direction direction, long head) {
-    return reading(
-        () -> {
-          try (VersionReads versions = new VersionReads(log)) {
-            return versions.versionAt(log.sources().number(source), position, direction, head);
-          }
-        });
-  }
-
-  /** See {@link LogReader#kept}. */
-  public List<ListedSource> kept(String source, long fromVersion, int most, long head) {
-    return reading(
-        () -> {
-          long number = log.sources().number(source);
-          List<ListedSource> kept = new ArrayList<>();
-          try (VersionReads versions = new VersionReads(log)) {
-            for (long version = Math.max(1, fromVersion);
-                number != 0 && kept.size() < most;
-                version++) {
-              ListBlock block = versions.atOrAfter(log.list(number), version);
-              if (block == null) {
-                break;
-              }
-              version = Math.max(version, block.start());
-              long position = block.get((int) (version - block.start()));
-              if (position > head) {
-                break;
-              }
-              if (block.gap() == null) {
-                kept.add(new ListedSource(source, version, position));
-              }
-            }
-          }
-          return kept;
-        });
-  }
-
-  /** See {@link LogReader#mark}. */
-  public long mark(Reaction reaction) {
-    return reading(() -> log.marks().version(MarksColumn.key(reaction)));
-  }
-
-  /** See {@link LogReader#newestOfKey}. */
-  public long newestOfKey(String source, String key) {
-    return reading(() -> log.latest().find(log.sources().number(source), key));
-  }
-
-  /** See {@link LogReader#stretches}. */
-  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
-    return reading(
-        () -> {
-          try (ChainWalk chain = new ChainWalk(log)) {
-            return chain.stretches(positions, mostBytes);
-          }
-        });
-  }
-
-  /** The log's state; empty if it was dropped. */
-  public Optional<StoreState> state() {
-    return reading(log.meta()::findState);
-  }
-
-  public Optional<LogSettings> settings() {
-    return reading(log::settings);
-  }
-
-  /** The first position of an id's append in a non-default log; 0 if the id is unknown. */
-  public long firstPosition(long idHigh, long idLow) {
-    return reading(() -> log.appendIds().find(idHigh, idLow));
-  }
-
-  /** The deduplication record of the append that starts at a position. */
-  public Optional<AppendRow> remembered(long firstPosition) {
-    return reading(() -> log.appends().find(firstPosition, log.store().listReads()));
-  }
-
-  /** Visits the deduplication records of appends that start above a position, in log order. */
-  public void forEachRemembered(long after, Consumer<AppendRow> action) {
-    reading(
-        () -> {
-          log.appends().forEachAfter(after, log.store().scanReads(), action);
-          return true;
-        });
-  }
-
-  /** The Raft index up to which everything has been written. */
-  public long appliedIndex() {
-    return reading(() -> log.state().appliedIndex());
-  }
-
-  /** See {@link LogReader#latest}. Not bounded by a head. */
+  @Override
   public LatestPage latest(
       String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
-    return reading(
-        () -> {
-          long number = log.sources().number(source);
-          if (number == 0) {
-            return new LatestPage(List.of(), Optional.empty());
-          }
-          try (Rows rows = log.latest().rows(log.store().listReads())) {
-            return new LatestReads(rows, log, number, keyPrefix)
-                .page(afterKey, mostEvents, mostBytes);
-          }
-        });
+    requirePositive("mostEvents", mostEvents);
+    return readingUnbounded(
+        () -> LatestReads.page(log, source, keyPrefix, afterKey, mostEvents, mostBytes));
   }
 
-  /** See {@link LogReader#sources}. */
-  public SourcePage sources(String prefix, String afterSource, int most, long head) {
+  @Override
+  public SourcePage sources(String prefix, String afterSource, int most) {
+    requirePositive("most", most);
+    long head = head();
     return reading(
         () -> {
           List<ListedSource> sources = new ArrayList<>();
@@ -243,8 +182,27 @@ public final class CommittedLog {
         });
   }
 
+  @Override
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit) {
+    requirePositive("limit", limit);
+    long head = head();
+    return reading(
+        () ->
+            ExpiredSources.page(
+                log, GoneColumn.sourceMarks(prefix, afterSource), fromPosition, limit, head));
+  }
+
+  @Override
+  public long positionAt(long recordedMicros) {
+    Published now = published.get();
+    return recordedMicros >= now.recordedMicros()
+        ? now.head()
+        : positionAt(recordedMicros, now.head());
+  }
+
   /** The newest position up to a head that was recorded at or before a time; 0 = there is none. */
-  public long positionAt(long recordedMicros, long head) {
+  long positionAt(long recordedMicros, long head) {
     return reading(
         () -> {
           // The answer is in [low, high]: recorded times never run backwards.
@@ -271,14 +229,9 @@ public final class CommittedLog {
         });
   }
 
-  /** Whether the mark of a reaction is at or above its version. */
-  public boolean hasReacted(Reaction reaction) {
-    return reading(() -> log.marks().version(MarksColumn.key(reaction))) >= reaction.getVersion();
-  }
-
-  /** See {@link LogReader#lastSequence}. */
+  @Override
   public long lastSequence(String clientId, String bufferId) {
-    return reading(
+    return readingUnbounded(
         () ->
             log.origins()
                 .find(new OriginName(clientId, bufferId))
@@ -286,7 +239,7 @@ public final class CommittedLog {
                 .orElse(0L));
   }
 
-  /** See {@link LogReader#lostEvents}. */
+  @Override
   public long lostEvents(String clientId, String bufferId) {
     return reading(
         () ->
@@ -296,8 +249,25 @@ public final class CommittedLog {
                 .orElse(0L));
   }
 
-  /** See {@link LogReader#chainHash}. The position must not be above the head. */
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    return mark(reaction) >= reaction.getVersion();
+  }
+
+  @Override
+  public long mark(Reaction reaction) {
+    return readingUnbounded(() -> log.marks().version(MarksColumn.key(reaction)));
+  }
+
+  @Override
   public Optional<ByteString> chainHash(long position) {
+    Published now = published.get();
+    if (position < 0 || position > now.head()) {
+      return Optional.empty();
+    }
+    if (position == now.head()) {
+      return Optional.of(now.state().chainHash());
+    }
     return reading(
         () -> {
           try (ChainWalk chain = new ChainWalk(log)) {
@@ -306,37 +276,106 @@ public final class CommittedLog {
         });
   }
 
+  @Override
+  public Gone gone() {
+    return reading(log::totals);
+  }
+
+  @Override
+  public long newestExpired(String sourcePrefix) {
+    return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
+  }
+
+  @Override
+  public long expiredUpToVersion(String source) {
+    if (gone().expired() == 0) {
+      return 0;
+    }
+    return readingVersions(
+        versions -> versions.gap(log.sources().number(source), 1).map(Gap::lastVersion).orElse(0L));
+  }
+
+  @Override
+  public long versionAt(String source, long position, Direction direction) {
+    long head = head();
+    return readingVersions(
+        versions -> versions.versionAt(log.sources().number(source), position, direction, head));
+  }
+
+  @Override
+  public List<ListedSource> kept(String source, long fromVersion, int most) {
+    long head = head();
+    return readingVersions(versions -> versions.kept(source, fromVersion, most, head));
+  }
+
+  @Override
+  public long newestOfKey(String source, String key) {
+    return reading(() -> log.latest().find(log.sources().number(source), key));
+  }
+
+  @Override
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return reading(
+        () -> {
+          try (ChainWalk chain = new ChainWalk(log)) {
+            return chain.stretches(positions, mostBytes);
+          }
+        });
+  }
+
+  @Override
   public StoreStatistics statistics() {
     return reading(log.store()::statistics);
   }
 
-  /** See {@link LogReader#files}. */
+  @Override
   public List<CheckedFile> files() {
     return reading(log.store()::files);
   }
 
-  /** Every event up to a head, from a position on. */
-  public EventCursor log(long fromPosition, Direction direction, long head) {
+  @Override
+  public EventCursor log(long fromPosition, Direction direction) {
+    long head = head();
     return opening(() -> new LogCursor(log, head, fromPosition, direction));
   }
 
-  /** A source's events up to a head, from a version on. */
-  public EventCursor source(String source, long fromVersion, Direction direction, long head) {
+  @Override
+  public EventCursor source(String source, long fromVersion, Direction direction) {
+    long head = head();
     return opening(() -> new SourceCursor(log, head, source, fromVersion, direction));
   }
 
-  /**
-   * The events a filter matches up to a head, from a position on.
-   *
-   * @throws IllegalArgumentException if the filter has no item, or an item names no label
-   */
-  public EventCursor filter(Filter filter, long fromPosition, Direction direction, long head) {
+  @Override
+  public EventCursor filter(Filter filter, long fromPosition, Direction direction) {
+    long head = head();
     FilterItems.requireSelective(filter);
     return opening(() -> new FilterCursor(log, head, filter, fromPosition, direction));
   }
 
   private <T> T reading(Supplier<T> read) {
     return log.store().reading(read);
+  }
+
+  private <T> T readingVersions(Function<VersionReads, T> read) {
+    return reading(
+        () -> {
+          try (VersionReads versions = new VersionReads(log)) {
+            return read.apply(versions);
+          }
+        });
+  }
+
+  /**
+   * Runs a read that no head bounds, then spins until the last write is published, which follows it
+   * immediately. Otherwise a later read could see an older state.
+   */
+  private <T> T readingUnbounded(Supplier<T> read) {
+    T result = reading(read);
+    long written = reading(log::state).appliedIndex();
+    while (published.get().appliedIndex() < written) {
+      Thread.onSpinWait();
+    }
+    return result;
   }
 
   /** Retains the store and opens a cursor, which takes over that reference. */
@@ -351,6 +390,12 @@ public final class CommittedLog {
       if (!opened) {
         log.store().release();
       }
+    }
+  }
+
+  private static void requirePositive(String name, int value) {
+    if (value < 1) {
+      throw new IllegalArgumentException(name + " must be at least 1, not " + value);
     }
   }
 }

@@ -121,7 +121,7 @@ public final class LogColumns {
     return byOrigin;
   }
 
-  MetaColumn meta() {
+  public MetaColumn meta() {
     return meta;
   }
 

@@ -417,7 +417,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Runs a read while holding a reference to the store. */
-  <T> T reading(Supplier<T> read) {
+  public <T> T reading(Supplier<T> read) {
     retain();
     try {
       return read.get();

@@ -12,7 +12,7 @@ import org.rocksdb.ReadOptions;
  * {@code meta}: the format level, a log's state and settings, and the chain hash every {@value
  * #CHAIN_INTERVAL} positions.
  */
-final class MetaColumn extends Column {
+public final class MetaColumn extends Column {
 
   static final String NAME = "meta";
 
@@ -46,7 +46,7 @@ final class MetaColumn extends Column {
   }
 
   /** The log's state; empty in a new store and for a dropped log. */
-  Optional<StoreState> findState() {
+  public Optional<StoreState> findState() {
     return Optional.ofNullable(get(STATE_KEY)).map(ByteReader::new).map(MetaColumn::readState);
   }
 

@@ -14,7 +14,7 @@ public final class RestoredLog {
   private final Batch batch = new Batch();
 
   public RestoredLog(LogStore store, int number) {
-    this.log = number == 0 ? store.defaultLog() : store.log(number);
+    this.log = store.log(number);
   }
 
   public RestoreCut cut() {
@@ -64,8 +64,7 @@ public final class RestoredLog {
    */
   public void repairKeys(String source) {
     long number = log.sources().number(source);
-    try (EventCursor events =
-        new CommittedLog(log).source(source, 1, Direction.FORWARD, log.state().head())) {
+    try (EventCursor events = new CommittedLog(log).source(source, 1, Direction.FORWARD)) {
       events.forEachRemaining(
           event -> {
             if (!event.key().isEmpty()

@@ -148,12 +148,7 @@ public final class RestoredStore {
                         ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
                         : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
                 long version =
-                    read.map(
-                            of ->
-                                new CommittedLog(of)
-                                    .newest(mark.getSource(), of.state().head())
-                                    .version())
-                        .orElse(0L);
+                    read.map(of -> new CommittedLog(of).version(mark.getSource())).orElse(0L);
                 if (version < mark.getVersion()) {
                   log.marks().put(batch, MarksColumn.key(mark), version);
                 }

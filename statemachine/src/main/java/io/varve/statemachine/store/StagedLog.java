@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The writer's view of one log: the stored state plus the changes of the entry being applied, which
@@ -224,6 +225,11 @@ public final class StagedLog implements LogView {
     return stagedEvents.contains(firstPosition)
         ? AppendRow.startingAt(firstPosition, stagedAppends)
         : log.appends().find(firstPosition, log.store().listReads());
+  }
+
+  /** Visits the stored deduplication records of appends that start above a position, in order. */
+  public void forEachRemembered(long after, Consumer<AppendRow> action) {
+    log.appends().forEachAfter(after, log.store().scanReads(), action);
   }
 
   /** Whether a reaction to this event, or to a later one of its source, has landed. */

@@ -2,7 +2,10 @@ package io.varve.statemachine.store;
 
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** Finds versions and their positions in the lists of sources. */
@@ -93,5 +96,26 @@ final class VersionReads extends ListReads {
       }
     }
     return forward ? low + 1 : low;
+  }
+
+  /** See {@link LogReader#kept}. */
+  List<ListedSource> kept(String source, long fromVersion, int most, long head) {
+    long number = log.sources().number(source);
+    List<ListedSource> kept = new ArrayList<>();
+    for (long version = Math.max(1, fromVersion); number != 0 && kept.size() < most; version++) {
+      ListBlock block = atOrAfter(log.list(number), version);
+      if (block == null) {
+        break;
+      }
+      version = Math.max(version, block.start());
+      long position = block.get((int) (version - block.start()));
+      if (position > head) {
+        break;
+      }
+      if (block.gap() == null) {
+        kept.add(new ListedSource(source, version, position));
+      }
+    }
+    return kept;
   }
 }

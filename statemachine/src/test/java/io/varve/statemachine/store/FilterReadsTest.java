@@ -71,15 +71,13 @@ class FilterReadsTest {
       }
     }
     try (LogStore store = LogStore.open(directory, StoreOptions.defaults())) {
-      long whole = touched(store, EVENTS, log -> log.log(1, Direction.FORWARD, EVENTS));
+      long whole = touched(store, EVENTS, log -> log.log(1, Direction.FORWARD));
       assertThat(whole).as("the count counts").isGreaterThanOrEqualTo(EVENTS);
 
-      long forward =
-          touched(store, MATCHES, log -> log.filter(FILTER, 1, Direction.FORWARD, EVENTS));
+      long forward = touched(store, MATCHES, log -> log.filter(FILTER, 1, Direction.FORWARD));
       long backward =
-          touched(store, MATCHES, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD, EVENTS));
-      long newest =
-          touched(store, 3, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD, EVENTS));
+          touched(store, MATCHES, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD));
+      long newest = touched(store, 3, log -> log.filter(FILTER, EVENTS, Direction.BACKWARD));
       // A few looks into each of four lists for a match, and the match itself.
       assertThat(forward).isLessThan(MATCHES * 20);
       assertThat(backward).isLessThan(MATCHES * 20);

@@ -1,11 +1,9 @@
-package io.varve.statemachine.core;
+package io.varve.statemachine.store;
 
-import io.varve.statemachine.store.LogSettings;
-import io.varve.statemachine.store.StoreState;
 import java.util.Optional;
 
 /** The state visible to readers, as of one applied entry. */
-record Published(StoreState state, Optional<LogSettings> settings, int formatLevel) {
+public record Published(StoreState state, Optional<LogSettings> settings, int formatLevel) {
 
   long head() {
     return state.head();
@@ -15,7 +13,7 @@ record Published(StoreState state, Optional<LogSettings> settings, int formatLev
     return state.recordedMicros();
   }
 
-  long appliedIndex() {
+  public long appliedIndex() {
     return state.appliedIndex();
   }
 }

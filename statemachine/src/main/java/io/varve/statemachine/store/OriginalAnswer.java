@@ -1,9 +1,7 @@
-package io.varve.statemachine.dedup;
+package io.varve.statemachine.store;
 
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.SourceVersion;
-import io.varve.statemachine.store.AppendRow;
-import io.varve.statemachine.store.Landing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
