@@ -112,12 +112,6 @@ public final class ByteReader {
     at += length;
   }
 
-  public void copyTo(ByteWriter target, int length) {
-    require(length);
-    target.write(bytes, at, length);
-    at += length;
-  }
-
   /** Reads a varint length, and checks that it does not exceed the remaining bytes. */
   public int readLength() {
     long length = readVarint();

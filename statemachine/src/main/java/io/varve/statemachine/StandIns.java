@@ -1,11 +1,8 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.varve.sources.OwnType;
 import io.varve.statemachine.LogReader.Direction;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -83,22 +80,16 @@ public final class StandIns {
       ByteString rest) {
     // Source type, stream type, stream id, tags, key, content type, id, metadata, origin.
     byte[] notSet = new byte[9];
-    ByteString.Output bytes = ByteString.newOutput();
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes, 128);
-    try {
-      out.write((byte) format);
-      out.writeUInt64NoTag(position);
-      out.writeUInt64NoTag(version);
-      out.writeUInt64NoTag(recordedMicros);
-      out.write((byte) 0);
-      out.writeStringNoTag(source);
-      out.writeStringNoTag(type.type());
-      out.writeRawBytes(notSet);
-      out.writeRawBytes(rest);
-      out.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteString().toByteArray();
+    ByteWriter out = new ByteWriter(128);
+    out.writeByte(format);
+    out.writeVarint(position);
+    out.writeVarint(version);
+    out.writeVarint(recordedMicros);
+    out.writeByte(0);
+    out.writeString(source);
+    out.writeString(type.type());
+    out.write(notSet);
+    out.write(rest);
+    return out.toByteArray();
   }
 }

@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -185,11 +184,14 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   private SnapshotDirectory directory() {
-    SnapshotDirectory opened = directory;
-    if (opened == null) {
+    return initialized(directory);
+  }
+
+  private static <T> T initialized(@Nullable T field) {
+    if (field == null) {
       throw new IllegalStateException("not initialized");
     }
-    return opened;
+    return field;
   }
 
   /** The last snapshot taken or installed. */
@@ -258,11 +260,8 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   /** Asks Ratis to take a snapshot on its apply thread. Thread-safe. */
   public void request() {
     requested = true;
-    RaftServer raftServer = server;
-    RaftGroupId group = groupId;
-    if (raftServer == null || group == null) {
-      throw new IllegalStateException("not initialized");
-    }
+    RaftServer raftServer = initialized(server);
+    RaftGroupId group = initialized(groupId);
     try {
       // Not on the caller's thread: Ratis takes its server lock.
       worker.execute(
@@ -380,11 +379,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   private LiveStore store() {
-    LiveStore live = store;
-    if (live == null) {
-      throw new IllegalStateException("not initialized");
-    }
-    return live;
+    return initialized(store);
   }
 
   /**
@@ -506,14 +501,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   public void close() {
     closed = true;
     worker.shutdown();
-    boolean interrupted = false;
     try {
       // A snapshot that is still incomplete is deleted at the next start.
       worker.awaitTermination(10, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
-      interrupted = true;
-    }
-    if (interrupted) {
+
       Thread.currentThread().interrupt();
     }
   }
@@ -527,12 +519,9 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     Published(Snapshot snapshot) {
       this.snapshot = snapshot;
       this.termIndex = TermIndex.valueOf(snapshot.term(), snapshot.index());
-      List<FileInfo> all = new ArrayList<>();
-      for (Path path : SnapshotDirectory.paths(snapshot)) {
-        // Without a digest, Ratis computes one while it sends the file.
-        all.add(new FileInfo(path, null));
-      }
-      this.files = List.copyOf(all);
+      // Without a digest, Ratis computes one while it sends the file.
+      this.files =
+          SnapshotDirectory.paths(snapshot).stream().map(path -> new FileInfo(path, null)).toList();
     }
 
     @Override

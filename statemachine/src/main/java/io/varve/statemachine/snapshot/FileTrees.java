@@ -57,32 +57,8 @@ public final class FileTrees {
 
   /** Deletes a file or a whole tree; does nothing when it does not exist. */
   public static void delete(Path root) {
-    if (!Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    try {
-      Files.walkFileTree(
-          root,
-          new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-                throws IOException {
-              Files.deleteIfExists(file);
-              return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException e)
-                throws IOException {
-              if (e != null) {
-                throw e;
-              }
-              Files.deleteIfExists(directory);
-              return FileVisitResult.CONTINUE;
-            }
-          });
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+      walk(root, (file, attributes) -> Files.deleteIfExists(file), Files::deleteIfExists);
     }
   }
 
@@ -98,6 +74,26 @@ public final class FileTrees {
    * @param durable each file's length at its last sync; updated by this call
    */
   static void sync(Path root, Map<Path, Long> durable) {
+    walk(
+        root,
+        (file, attributes) -> {
+          if (!Objects.equals(durable.get(file), attributes.size())) {
+            force(file, StandardOpenOption.WRITE, attributes.size(), durable);
+          }
+        },
+        directory -> force(directory, StandardOpenOption.READ, 0, durable));
+  }
+
+  private interface FileAction {
+    void accept(Path file, BasicFileAttributes attributes) throws IOException;
+  }
+
+  private interface DirectoryAction {
+    void accept(Path directory) throws IOException;
+  }
+
+  /** Visits a tree, children before their directory. */
+  private static void walk(Path root, FileAction onFile, DirectoryAction onDirectory) {
     try {
       Files.walkFileTree(
           root,
@@ -105,9 +101,7 @@ public final class FileTrees {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
                 throws IOException {
-              if (!Objects.equals(durable.get(file), attributes.size())) {
-                force(file, StandardOpenOption.WRITE, attributes.size(), durable);
-              }
+              onFile.accept(file, attributes);
               return FileVisitResult.CONTINUE;
             }
 
@@ -117,7 +111,7 @@ public final class FileTrees {
               if (e != null) {
                 throw e;
               }
-              force(directory, StandardOpenOption.READ, 0, durable);
+              onDirectory.accept(directory);
               return FileVisitResult.CONTINUE;
             }
           });

@@ -25,16 +25,16 @@ final class Generations implements AutoCloseable {
   private volatile Generation current;
   private volatile boolean closed;
 
-  Generations(StoreCore core, Runnable afterClose, DamageListener damage) {
+  Generations(StoreCore core, DamageListener damage) {
     this.damage = damage;
-    this.current = new Generation(core, afterClose);
+    this.current = new Generation(core);
   }
 
   /** From now on, reads go to another core. The old one is closed after its last cursor. */
   void switchTo(StoreCore core, Runnable afterClose) {
     Generation old = current;
     old.afterClose = afterClose;
-    current = new Generation(core, () -> {});
+    current = new Generation(core);
     old.release();
   }
 
@@ -106,14 +106,13 @@ final class Generations implements AutoCloseable {
   /** A reference-counted core. Being the current generation counts as one reference. */
   private static final class Generation {
     private final StoreCore core;
-    private volatile Runnable afterClose;
+    private volatile Runnable afterClose = () -> {};
     private volatile boolean givenUp;
     private int users = 1;
     private boolean closed;
 
-    Generation(StoreCore core, Runnable afterClose) {
+    Generation(StoreCore core) {
       this.core = core;
-      this.afterClose = afterClose;
     }
 
     synchronized boolean tryAcquire() {

@@ -58,7 +58,7 @@ public final class LiveStore implements AutoCloseable {
     this.damage = damage;
     this.generation = generation;
     this.core = core;
-    this.generations = new Generations(core, () -> {}, damage);
+    this.generations = new Generations(core, damage);
     this.reader = new SwitchingReader(generations, StoreCore::reader);
   }
 

@@ -381,12 +381,7 @@ public final class SnapshotDirectory {
 
   /** Every file of a snapshot, the list of checksums last. */
   public static List<Path> paths(Snapshot snapshot) {
-    List<Path> paths = new ArrayList<>();
-    for (SnapshotFile file : snapshot.files()) {
-      paths.add(snapshot.directory().resolve(file.name()));
-    }
-    paths.add(snapshot.directory().resolve(ChecksumFile.NAME));
-    return paths;
+    return whole(snapshot).stream().map(WholeFile::path).toList();
   }
 
   static String name(long term, long index) {

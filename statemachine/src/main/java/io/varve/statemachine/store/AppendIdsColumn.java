@@ -10,8 +10,7 @@ final class AppendIdsColumn extends Column {
   }
 
   void put(Batch batch, AppendRow append) {
-    put(batch, 2 * Long.BYTES).write(Keys.of(append.idHigh(), append.idLow()));
-    batch.value(Long.BYTES).writeLong(append.firstPosition());
+    putLong(batch, Keys.of(append.idHigh(), append.idLow()), append.firstPosition());
   }
 
   /** The first position of an id's append; 0 if it has none. */

@@ -83,12 +83,11 @@ final class CatalogColumn extends Column {
 
   /** Records that a log's index rows are complete only up to {@code listedUpTo}. */
   void putUnlisted(Batch batch, int log, long listedUpTo) {
-    put(batch, 1 + Long.BYTES).write(unlistedKey(log));
-    batch.value(Long.BYTES).writeLong(listedUpTo);
+    putLong(batch, Keys.tagged(UNLISTED, log), listedUpTo);
   }
 
   void deleteUnlisted(Batch batch, int log) {
-    delete(batch, unlistedKey(log));
+    delete(batch, Keys.tagged(UNLISTED, log));
   }
 
   /** The positions recorded by {@link #putUnlisted}, by log number. */
@@ -101,12 +100,5 @@ final class CatalogColumn extends Column {
       }
     }
     return logs;
-  }
-
-  private static byte[] unlistedKey(int log) {
-    byte[] key = new byte[1 + Long.BYTES];
-    key[0] = UNLISTED;
-    Keys.setLong(key, 1, log);
-    return key;
   }
 }

@@ -42,6 +42,12 @@ abstract class Column {
     return key;
   }
 
+  /** Puts a row with an eight-byte value. */
+  final void putLong(Batch batch, byte[] key, long value) {
+    put(batch, key.length).write(key);
+    batch.value(Long.BYTES).writeLong(value);
+  }
+
   final void delete(Batch batch, byte[] key) {
     batch.delete(id, range.whole(key));
   }
@@ -152,6 +158,20 @@ abstract class Column {
     try {
       iterator.status();
       return false;
+    } catch (RocksDBException e) {
+      throw failed(e);
+    }
+  }
+
+  /** A RocksDB call without a result. */
+  interface Call {
+    void run() throws RocksDBException;
+  }
+
+  /** Runs a call, and translates its failure to a {@link StoreException}. */
+  static void run(Call call) {
+    try {
+      call.run();
     } catch (RocksDBException e) {
       throw failed(e);
     }

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store;
 
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 
 /**
@@ -11,5 +12,9 @@ import org.rocksdb.RocksDB;
 record Family(RocksDB db, ColumnFamilyHandle handle, int id) {
   Family(RocksDB db, ColumnFamilyHandle handle) {
     this(db, handle, handle.getID());
+  }
+
+  void setOptions(MutableColumnFamilyOptions options) {
+    Column.run(() -> db.setOptions(handle, options));
   }
 }

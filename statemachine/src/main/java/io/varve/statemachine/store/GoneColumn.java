@@ -56,7 +56,7 @@ final class GoneColumn extends Column {
   }
 
   void put(Batch batch, Hole hole) {
-    put(batch, 1 + Long.BYTES).write(holeKey(hole.first()));
+    put(batch, 1 + Long.BYTES).write(Keys.tagged(HOLE, hole.first()));
     ByteWriter value = batch.value(2 * Long.BYTES + 2 * ChainHash.BYTES);
     value.writeLong(hole.last());
     value.writeLong(hole.recordedMicros());
@@ -65,7 +65,7 @@ final class GoneColumn extends Column {
   }
 
   void delete(Batch batch, Hole hole) {
-    delete(batch, holeKey(hole.first()));
+    delete(batch, Keys.tagged(HOLE, hole.first()));
   }
 
   Holes holes(ReadOptions options) {
@@ -82,7 +82,7 @@ final class GoneColumn extends Column {
 
     /** The last hole that starts at or before a position. */
     Optional<Hole> atOrBefore(long position) {
-      rows.seekForPrev(holeKey(position));
+      rows.seekForPrev(Keys.tagged(HOLE, position));
       return current();
     }
 
@@ -97,7 +97,7 @@ final class GoneColumn extends Column {
 
     /** The first hole that starts after a position. */
     Optional<Hole> after(long position) {
-      rows.seek(holeKey(position + 1));
+      rows.seek(Keys.tagged(HOLE, position + 1));
       return current();
     }
 
@@ -129,7 +129,7 @@ final class GoneColumn extends Column {
 
   void raiseMark(Batch batch, int kind, String name, long position, ReadOptions options) {
     if (position > mark(kind, name, options)) {
-      putMark(batch, markKey(kind, name), position);
+      putLong(batch, markKey(kind, name), position);
     }
   }
 
@@ -138,16 +138,11 @@ final class GoneColumn extends Column {
     try (Rows rows = rows(store.wholeReads())) {
       for (rows.seek(new byte[] {MARK}); rows.isValid() && rows.key()[0] == MARK; rows.next()) {
         if (Keys.first(rows.value()) > position) {
-          putMark(batch, rows.key(), position);
+          putLong(batch, rows.key(), position);
           batch.flushIfLarge(store);
         }
       }
     }
-  }
-
-  private void putMark(Batch batch, byte[] key, long position) {
-    put(batch, key.length).write(key);
-    batch.value(Long.BYTES).writeLong(position);
   }
 
   /** The newest expired position that a filter may have matched; 0 = none. */
@@ -195,13 +190,6 @@ final class GoneColumn extends Column {
 
   static String markName(byte[] key) {
     return new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
-  }
-
-  private static byte[] holeKey(long first) {
-    byte[] key = new byte[1 + Long.BYTES];
-    key[0] = HOLE;
-    Keys.setLong(key, 1, first);
-    return key;
   }
 
   private static byte[] markKey(int kind, String name) {

@@ -20,17 +20,21 @@ final class Keys {
 
   static byte[] of(long first, long second) {
     byte[] key = new byte[2 * Long.BYTES];
-    set(key, first, second);
+    LONG.set(key, 0, first);
+    LONG.set(key, Long.BYTES, second);
+    return key;
+  }
+
+  /** A key of {@code meta}: one byte for the kind of row, then a number. */
+  static byte[] tagged(int kind, long number) {
+    byte[] key = new byte[1 + Long.BYTES];
+    key[0] = (byte) kind;
+    LONG.set(key, 1, number);
     return key;
   }
 
   static void setLong(byte[] bytes, int offset, long number) {
     LONG.set(bytes, offset, number);
-  }
-
-  static void set(byte[] key, long first, long second) {
-    LONG.set(key, 0, first);
-    LONG.set(key, Long.BYTES, second);
   }
 
   static long first(byte[] key) {

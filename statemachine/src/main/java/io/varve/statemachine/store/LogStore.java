@@ -380,14 +380,13 @@ public final class LogStore implements AutoCloseable {
     try {
       for (StoreStatistics.ColumnFamily family : statistics().columnFamilies()) {
         if (!family.mergedWhole()) {
-          db.setOptions(
-              families.get(family.name()).handle(),
-              MutableColumnFamilyOptions.builder().setDisableAutoCompactions(pause).build());
+          families
+              .get(family.name())
+              .setOptions(
+                  MutableColumnFamilyOptions.builder().setDisableAutoCompactions(pause).build());
         }
       }
       compactionsPaused = pause;
-    } catch (RocksDBException e) {
-      throw Column.failed(e);
     } finally {
       release();
     }
@@ -474,11 +473,7 @@ public final class LogStore implements AutoCloseable {
 
   /** Blocks until all writes are durable. */
   public void flush() {
-    try {
-      db.flush(flushOptions, handles);
-    } catch (RocksDBException e) {
-      throw Column.failed(e);
-    }
+    Column.run(() -> db.flush(flushOptions, handles));
   }
 
   /**

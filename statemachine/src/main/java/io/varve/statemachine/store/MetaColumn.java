@@ -80,8 +80,7 @@ public final class MetaColumn extends Column {
   }
 
   void putListedUpTo(Batch batch, long position) {
-    put(batch, LISTED_KEY.length).write(LISTED_KEY);
-    batch.value(Long.BYTES).writeLong(position);
+    putLong(batch, LISTED_KEY, position);
   }
 
   Optional<LogSettings> settings() {
@@ -105,43 +104,35 @@ public final class MetaColumn extends Column {
   }
 
   void putChainHash(Batch batch, long position, byte[] hash) {
-    ByteWriter key = put(batch, 1 + Long.BYTES);
-    key.writeByte(CHAIN_KEY_PREFIX);
-    key.writeLong(position);
+    put(batch, 1 + Long.BYTES).write(Keys.tagged(CHAIN_KEY_PREFIX, position));
     batch.value(hash.length).write(hash);
   }
 
   /** Deletes the chain hashes kept above a position. */
   void deleteChainHashes(Batch batch, long position) {
-    deleteRange(batch, chainKey(position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
+    deleteRange(
+        batch, Keys.tagged(CHAIN_KEY_PREFIX, position + 1), new byte[] {CHAIN_KEY_PREFIX + 1});
   }
 
   /** Deletes the chain hashes in an inclusive range of positions. */
   void deleteChainHashes(Batch batch, long first, long last) {
     for (long at = last - last % CHAIN_INTERVAL; at >= first; at -= CHAIN_INTERVAL) {
-      delete(batch, chainKey(at));
+      delete(batch, Keys.tagged(CHAIN_KEY_PREFIX, at));
     }
   }
 
   /** Reads a stored chain hash that must exist. */
   ByteString chainHash(long position, ReadOptions options) {
-    byte[] hash = get(options, chainKey(position));
+    byte[] hash = get(options, Keys.tagged(CHAIN_KEY_PREFIX, position));
     if (hash == null) {
       throw new StoreException("no chain hash is kept at position " + position);
     }
     return ByteString.copyFrom(hash);
   }
 
-  private static byte[] chainKey(long position) {
-    ByteWriter key = new ByteWriter(1 + Long.BYTES);
-    key.writeByte(CHAIN_KEY_PREFIX);
-    key.writeLong(position);
-    return key.toByteArray();
-  }
-
   /** The chain hash stored at a position, if any. */
   Optional<ByteString> chainHash(long position) {
-    byte[] hash = get(chainKey(position));
+    byte[] hash = get(Keys.tagged(CHAIN_KEY_PREFIX, position));
     return hash == null ? Optional.empty() : Optional.of(ByteString.copyFrom(hash));
   }
 

@@ -15,9 +15,7 @@ final class NamesColumn extends Column {
   }
 
   void put(Batch batch, Label label, long number) {
-    byte[] key = key(label);
-    put(batch, key.length).write(key);
-    batch.value(Long.BYTES).writeLong(number);
+    putLong(batch, key(label), number);
   }
 
   void delete(Batch batch, Label label) {

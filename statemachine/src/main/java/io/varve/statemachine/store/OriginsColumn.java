@@ -28,8 +28,7 @@ final class OriginsColumn extends Column {
   }
 
   void putCount(Batch batch, long count) {
-    put(batch, COUNT_KEY.length);
-    batch.value(Long.BYTES).writeLong(count);
+    putLong(batch, COUNT_KEY, count);
   }
 
   long count() {

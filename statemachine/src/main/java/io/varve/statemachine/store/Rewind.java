@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
@@ -237,11 +238,7 @@ final class Rewind {
     log.origins().putCount(batch, count[0]);
   }
 
-  private interface OriginAction {
-    void accept(byte[] key, OriginsColumn.Value kept);
-  }
-
-  private void forEachOrigin(OriginAction action) {
+  private void forEachOrigin(BiConsumer<byte[], OriginsColumn.Value> action) {
     log.origins()
         .forEach(
             log.store().wholeReads(),

@@ -139,13 +139,10 @@ public final class Rewriting implements AutoCloseable {
   }
 
   private void limitCompactions(TableRange range, long bytes) {
-    try {
-      db.setOptions(
-          store.families().get(range.family).handle(),
-          MutableColumnFamilyOptions.builder().setMaxCompactionBytes(bytes).build());
-    } catch (RocksDBException e) {
-      throw Column.failed(e);
-    }
+    store
+        .families()
+        .get(range.family)
+        .setOptions(MutableColumnFamilyOptions.builder().setMaxCompactionBytes(bytes).build());
   }
 
   /** The disk space that {@link #manifest} takes. */
@@ -180,12 +177,10 @@ public final class Rewriting implements AutoCloseable {
   }
 
   private void compact(TableRange range) {
-    try {
-      db.compactRange(
-          store.families().get(range.family).handle(), range.first, range.last, options);
-    } catch (RocksDBException e) {
-      throw Column.failed(e);
-    }
+    Column.run(
+        () ->
+            db.compactRange(
+                store.families().get(range.family).handle(), range.first, range.last, options));
   }
 
   /** Aborts the running compaction, which then throws a {@link StoreException}. */

@@ -12,9 +12,7 @@ final class SourcesColumn extends Column {
   }
 
   void put(Batch batch, String source, long number) {
-    byte[] key = key(source);
-    put(batch, key.length).write(key);
-    batch.value(Long.BYTES).writeLong(number);
+    putLong(batch, key(source), number);
   }
 
   /** A source's number; 0 if it does not exist. */

@@ -259,7 +259,7 @@ public final class AppendStructure {
     return "append.events[" + index + "]." + field;
   }
 
-  private static Optional<Refused> refused(String field, String message) {
+  static Optional<Refused> refused(String field, String message) {
     return Optional.of(new Refused(Refusal.INVALID_ARGUMENT, field, field + ": " + message));
   }
 }

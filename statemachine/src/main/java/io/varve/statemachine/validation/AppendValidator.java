@@ -1,5 +1,7 @@
 package io.varve.statemachine.validation;
 
+import static io.varve.statemachine.validation.AppendStructure.refused;
+
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.BroadFilter;
@@ -9,7 +11,6 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.PrefixFilter;
-import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import java.util.HashSet;
 import java.util.List;
@@ -37,11 +38,6 @@ public final class AppendValidator {
 
   public AppendValidator(AppendLimits limits) {
     this.limits = limits;
-  }
-
-  /** The limits this validator checks against. */
-  public AppendLimits limits() {
-    return limits;
   }
 
   /** Validates an append; empty if it is valid. */
@@ -315,9 +311,5 @@ public final class AppendValidator {
       }
     }
     return Optional.empty();
-  }
-
-  private static Optional<Refused> refused(String field, String message) {
-    return Optional.of(new Refused(Refusal.INVALID_ARGUMENT, field, field + ": " + message));
   }
 }
