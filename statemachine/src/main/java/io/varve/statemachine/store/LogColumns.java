@@ -11,47 +11,41 @@ import java.util.Optional;
  * The columns of one log. Cheap to create, holds no resources, and is thread-safe.
  *
  * <p>Sources, labels and origins are numbered per log, from 1.
+ *
+ * @param number the log number; 0 for the default log
  */
-public final class LogColumns {
-  private final LogStore store;
-  private final int number;
-  private final EventsColumn events;
-  private final AppendsColumn appends;
-  private final AppendIdsColumn appendIds;
-  private final SourcesColumn sources;
-  private final NamesColumn names;
-  private final LatestColumn latest;
-  private final OriginsColumn origins;
-  private final ByOriginColumn byOrigin;
-  private final MetaColumn meta;
-  private final GoneColumn gone;
-  private final MarksColumn marks;
-  private final LandingsColumn landings;
+public record LogColumns(
+    LogStore store,
+    int number,
+    EventsColumn events,
+    AppendsColumn appends,
+    AppendIdsColumn appendIds,
+    SourcesColumn sources,
+    NamesColumn names,
+    LatestColumn latest,
+    OriginsColumn origins,
+    ByOriginColumn byOrigin,
+    MetaColumn meta,
+    GoneColumn gone,
+    MarksColumn marks,
+    LandingsColumn landings) {
 
   LogColumns(LogStore store, int number, Map<String, Family> families) {
-    this.store = store;
-    this.number = number;
-    this.events = new EventsColumn(families.get(EventsColumn.NAME), number);
-    this.appends = new AppendsColumn(families.get(AppendsColumn.NAME), number);
-    this.appendIds = new AppendIdsColumn(families.get(NamesColumn.NAME), number);
-    this.sources = new SourcesColumn(families.get(SourcesColumn.NAME), number);
-    this.names = new NamesColumn(families.get(NamesColumn.NAME), number);
-    this.latest = new LatestColumn(families.get(LatestColumn.NAME), number);
-    this.origins = new OriginsColumn(families.get(OriginsColumn.NAME), number);
-    this.byOrigin = new ByOriginColumn(families.get(ByOriginColumn.NAME), number);
-    this.gone = new GoneColumn(families.get(MetaColumn.NAME), number);
-    this.marks = new MarksColumn(families.get(MetaColumn.NAME), number);
-    this.landings = new LandingsColumn(families.get(AppendsColumn.NAME), number);
-    this.meta = new MetaColumn(families.get(MetaColumn.NAME), number);
-  }
-
-  LogStore store() {
-    return store;
-  }
-
-  /** The log number; 0 for the default log. */
-  int number() {
-    return number;
+    this(
+        store,
+        number,
+        new EventsColumn(families.get(EventsColumn.NAME), number),
+        new AppendsColumn(families.get(AppendsColumn.NAME), number),
+        new AppendIdsColumn(families.get(NamesColumn.NAME), number),
+        new SourcesColumn(families.get(SourcesColumn.NAME), number),
+        new NamesColumn(families.get(NamesColumn.NAME), number),
+        new LatestColumn(families.get(LatestColumn.NAME), number),
+        new OriginsColumn(families.get(OriginsColumn.NAME), number),
+        new ByOriginColumn(families.get(ByOriginColumn.NAME), number),
+        new MetaColumn(families.get(MetaColumn.NAME), number),
+        new GoneColumn(families.get(MetaColumn.NAME), number),
+        new MarksColumn(families.get(MetaColumn.NAME), number),
+        new LandingsColumn(families.get(AppendsColumn.NAME), number));
   }
 
   /** Converts a list number of this log to the store-wide one. */
@@ -87,54 +81,6 @@ public final class LogColumns {
     }
     store.bySource().deleteAll(batch, KeyRange.lists(number));
     store.labels().deleteAll(batch, KeyRange.lists(number));
-  }
-
-  EventsColumn events() {
-    return events;
-  }
-
-  AppendsColumn appends() {
-    return appends;
-  }
-
-  AppendIdsColumn appendIds() {
-    return appendIds;
-  }
-
-  SourcesColumn sources() {
-    return sources;
-  }
-
-  NamesColumn names() {
-    return names;
-  }
-
-  LatestColumn latest() {
-    return latest;
-  }
-
-  OriginsColumn origins() {
-    return origins;
-  }
-
-  ByOriginColumn byOrigin() {
-    return byOrigin;
-  }
-
-  public MetaColumn meta() {
-    return meta;
-  }
-
-  GoneColumn gone() {
-    return gone;
-  }
-
-  MarksColumn marks() {
-    return marks;
-  }
-
-  LandingsColumn landings() {
-    return landings;
   }
 
   /** The current totals of erased and expired events. */

@@ -13,36 +13,19 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
-/** Reads RocksDB's resource and activity metrics. Thread-safe while the store is open. */
-final class StoreMeter {
-
-  private final RocksDB db;
-  private final Map<String, ColumnFamilyHandle> columns;
-  private final Cache cache;
-  private final Statistics counters;
-  private final StoreOptions options;
-  private final Set<String> mergedWhole;
-
-  /**
-   * Creates a meter.
-   *
-   * @param columns the column families by name, in reporting order
-   * @param mergedWhole those that one compaction may rewrite entirely
-   */
-  StoreMeter(
-      RocksDB db,
-      Map<String, ColumnFamilyHandle> columns,
-      Cache cache,
-      Statistics counters,
-      StoreOptions options,
-      Set<String> mergedWhole) {
-    this.db = db;
-    this.columns = columns;
-    this.cache = cache;
-    this.counters = counters;
-    this.options = options;
-    this.mergedWhole = mergedWhole;
-  }
+/**
+ * Reads RocksDB's resource and activity metrics. Thread-safe while the store is open.
+ *
+ * @param columns the column families by name, in reporting order
+ * @param mergedWhole those that one compaction may rewrite entirely
+ */
+record StoreMeter(
+    RocksDB db,
+    Map<String, ColumnFamilyHandle> columns,
+    Cache cache,
+    Statistics counters,
+    StoreOptions options,
+    Set<String> mergedWhole) {
 
   /**
    * The number of lookups and iterator moves since the store was opened. An iterator's moves count
