@@ -83,6 +83,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   private final NativeResources natives;
+  private final RocksDbInternals internals;
   private final RocksDB db;
   private final StoreMeter meter;
   private final boolean flushOnClose;
@@ -108,11 +109,13 @@ public final class LogStore implements AutoCloseable {
 
   private LogStore(
       NativeResources natives,
+      RocksDbInternals internals,
       RocksDB db,
       Map<String, ColumnFamilyHandle> columns,
       StoreMeter meter,
       boolean flushOnClose) {
     this.natives = natives;
+    this.internals = internals;
     this.db = db;
     this.meter = meter;
     this.flushOnClose = flushOnClose;
@@ -247,6 +250,7 @@ public final class LogStore implements AutoCloseable {
   private static LogStore open(
       Path directory, StoreOptions options, NativeResources natives, Opening opening)
       throws RocksDBException {
+    RocksDbInternals internals = RocksDbInternals.resolve();
     Cache cache = natives.keep(ColumnOptions.blockCache(options.blockCacheBytes()));
     Map<String, ColumnFamilyOptions> columns =
         columns(new ColumnOptions(natives, cache, options.writeBufferBytes()));
@@ -281,7 +285,7 @@ public final class LogStore implements AutoCloseable {
             .map(Map.Entry::getKey)
             .collect(Collectors.toUnmodifiableSet());
     StoreMeter meter = new StoreMeter(db, metered, cache, counters, options, mergedWhole);
-    return new LogStore(natives, db, opened, meter, options.flushOnClose());
+    return new LogStore(natives, internals, db, opened, meter, options.flushOnClose());
   }
 
   private static Map<String, ColumnFamilyOptions> columns(ColumnOptions options) {
@@ -401,6 +405,10 @@ public final class LogStore implements AutoCloseable {
   /** The live SST files. Compactions may replace them at any time. */
   List<CheckedFile> files() {
     return StoreFiles.of(db);
+  }
+
+  RocksDbInternals internals() {
+    return internals;
   }
 
   BySourceColumn bySource() {

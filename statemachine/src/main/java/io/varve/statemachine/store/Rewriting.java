@@ -3,7 +3,6 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -13,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
-import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -22,14 +20,6 @@ import org.rocksdb.RocksDBException;
  * thread-safe, except for {@link #cancel}. Keeps the store open until closed.
  */
 public final class Rewriting implements AutoCloseable {
-  /** They say when a manifest is replaced. */
-  private static final String[] MANIFEST_OPTIONS = {
-    "max_manifest_file_size", "max_manifest_space_amp_pct"
-  };
-
-  private static final String[] USUAL = {Long.toString(1L << 30), "500"};
-  private static final String[] AT_EVERY_WRITE = {"1", "0"};
-
   /** RocksDB's default: 25 tables of 64 MiB. */
   private static final long DEFAULT_COMPACTION_BYTES = 1_600L << 20;
 
@@ -153,26 +143,12 @@ public final class Rewriting implements AutoCloseable {
   /** Starts a new manifest, since the old one holds the first and last keys of deleted tables. */
   public void manifest() {
     synchronized (store.manifestLock()) {
-      setManifestOptions(AT_EVERY_WRITE);
+      Column.run(() -> db.setDBOptions(store.internals().rollManifest()));
       try {
         compact(TableRange.whole(MetaColumn.NAME));
       } finally {
-        setManifestOptions(USUAL);
+        Column.run(() -> db.setDBOptions(store.internals().keepManifest()));
       }
-    }
-  }
-
-  /** RocksDB's Java classes have no names for these options. */
-  private void setManifestOptions(String[] values) {
-    try {
-      Constructor<MutableDBOptions> named =
-          MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
-      named.setAccessible(true);
-      db.setDBOptions(named.newInstance(MANIFEST_OPTIONS, values));
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this is not the RocksDB that Varve was built for", e);
-    } catch (RocksDBException e) {
-      throw Column.failed(e);
     }
   }
 

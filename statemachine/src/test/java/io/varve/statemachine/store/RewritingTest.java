@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.condition.LabelKind;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -126,5 +127,42 @@ class RewritingTest {
 
     assertThat(slice.bytes()).isBetween(rewrite(slice), 3 * TABLE_BYTES);
     assertThat(store.eventBytes()).isLessThan(EVENTS * EVENT_BYTES * 6L / 10);
+  }
+
+  @Test
+  void newManifestOmitsTheKeysOfDeletedTables() throws IOException {
+    Label label = new Label(LabelKind.TAG, MARKER);
+    Batch batch = new Batch();
+    store.defaultLog().names().put(batch, label, 1);
+    store.write(batch);
+    store.flush();
+    batch.clear();
+    store.defaultLog().names().delete(batch, label);
+    store.write(batch);
+    rewriting.everything();
+    assertThat(manifest()).contains(MARKER);
+
+    rewriting.manifest();
+
+    assertThat(manifest()).doesNotContain(MARKER);
+  }
+
+  private String manifest() throws IOException {
+    String name = Files.readString(directory.resolve("CURRENT")).strip();
+    return Files.readString(directory.resolve(name), StandardCharsets.ISO_8859_1);
+  }
+
+  @Test
+  void onlyOlderSnapshotsHoldBackARewrite() {
+    StoreView older = new StoreView(store);
+    put(1, new byte[1]);
+    StoreView newer = new StoreView(store);
+    try (newer;
+        Rewriting later = new Rewriting(store)) {
+      try (older) {
+        assertThat(later.isHeldByReaders()).isTrue();
+      }
+      assertThat(later.isHeldByReaders()).isFalse();
+    }
   }
 }
