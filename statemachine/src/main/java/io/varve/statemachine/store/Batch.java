@@ -86,16 +86,10 @@ final class Batch {
     return new WriteBatch(out.toByteArray());
   }
 
-  /** Writes this batch and empties it. */
-  void flush(LogStore store) {
-    store.write(this);
-    clear();
-  }
-
-  /** Bounds the memory of offline work, which need not be atomic. */
-  void flushIfLarge(LogStore store) {
-    if (out().size() > LARGE_BYTES) {
-      flush(store);
-    }
+  /**
+   * Whether offline work, which need not be atomic, should write this batch to bound its memory.
+   */
+  boolean isLarge() {
+    return out.size() > LARGE_BYTES;
   }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class ByOriginColumn extends Column {
 
   static final String NAME = "by_origin";
+  static final long EXPIRED = -1;
 
   private static final byte[] LOST = {0, 0, 0, 0, 0, 0, 0, 0, 1};
 
@@ -34,12 +35,12 @@ final class ByOriginColumn extends Column {
   }
 
   /**
-   * The position of a sequence number that has landed; 0 for a void, {@link StagedOrigin#EXPIRED}
-   * if its event has expired.
+   * The position of a sequence number that has landed; 0 for a void, {@link #EXPIRED} if its event
+   * has expired.
    */
   long position(long origin, long number) {
     byte[] value = get(key(origin, number));
-    return value == null ? StagedOrigin.EXPIRED : new ByteReader(value).readLong();
+    return value == null ? EXPIRED : new ByteReader(value).readLong();
   }
 
   void putLost(Batch batch, long origin, long number) {

@@ -10,6 +10,7 @@ import io.varve.statemachine.condition.LabelKind;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -134,12 +135,12 @@ final class GoneColumn extends Column {
   }
 
   /** Caps all marks at a position. A mark above the head would report new events as missing. */
-  void lowerMarks(Batch batch, long position, LogStore store) {
-    try (Rows rows = rows(store.wholeReads())) {
+  void lowerMarks(Batch batch, long position, ReadOptions options, Consumer<Batch> afterPut) {
+    try (Rows rows = rows(options)) {
       for (rows.seek(new byte[] {MARK}); rows.isValid() && rows.key()[0] == MARK; rows.next()) {
         if (Keys.first(rows.value()) > position) {
           putLong(batch, rows.key(), position);
-          batch.flushIfLarge(store);
+          afterPut.accept(batch);
         }
       }
     }

@@ -479,6 +479,18 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
+  void writeAndClear(Batch batch) {
+    write(batch);
+    batch.clear();
+  }
+
+  /** Writes and clears a batch that {@linkplain Batch#isLarge is large}. */
+  void writeIfLarge(Batch batch) {
+    if (batch.isLarge()) {
+      writeAndClear(batch);
+    }
+  }
+
   /** Blocks until all writes are durable. */
   public void flush() {
     Column.run(() -> db.flush(flushOptions, handles));

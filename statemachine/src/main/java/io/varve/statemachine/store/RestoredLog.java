@@ -40,7 +40,7 @@ public final class RestoredLog {
         log.byOrigin().putLost(batch, origin.number(), number);
         lost = true;
       }
-      batch.flushIfLarge(log.store());
+      log.store().writeIfLarge(batch);
     }
     // An earlier erasure of a higher number has marked these.
     numbers.stream()
@@ -48,7 +48,7 @@ public final class RestoredLog {
         .forEach(number -> log.byOrigin().put(batch, origin.number(), number, 0));
     log.origins()
         .put(batch, name, origin.number(), Math.max(origin.last(), erased.getFirstSequence()));
-    batch.flush(log.store());
+    log.store().writeAndClear(batch);
     return lost;
   }
 
@@ -70,10 +70,10 @@ public final class RestoredLog {
             if (!event.key().isEmpty()
                 && log.latest().find(number, event.key()) < event.position()) {
               log.latest().put(batch, number, event.key(), event.position());
-              batch.flushIfLarge(log.store());
+              log.store().writeIfLarge(batch);
             }
           });
     }
-    batch.flush(log.store());
+    log.store().writeAndClear(batch);
   }
 }

@@ -121,7 +121,7 @@ final class Rewind {
             nextLabel,
             chainHash);
     log.meta().putState(batch, after);
-    batch.flush(log.store());
+    log.store().writeAndClear(batch);
     if (log.number() != 0) {
       appendIds();
     }
@@ -150,9 +150,9 @@ final class Rewind {
             log.store().scanReads(),
             append -> {
               log.appendIds().put(batch, append);
-              batch.flushIfLarge(log.store());
+              log.store().writeIfLarge(batch);
             });
-    batch.flush(log.store());
+    log.store().writeAndClear(batch);
   }
 
   /**
@@ -189,7 +189,7 @@ final class Rewind {
           hole = holes.after(hole.get().last())) {
         expired -= hole.get().last() - hole.get().first() + 1;
         log.gone().delete(batch, hole.get());
-        batch.flushIfLarge(log.store());
+        log.store().writeIfLarge(batch);
       }
       long newestExpired = holes.atOrBefore(position).map(Hole::last).orElse(0L);
       log.gone()
@@ -201,7 +201,8 @@ final class Rewind {
                   gone.erased() - cutNotices(),
                   Math.min(position, gone.newestErased()),
                   Math.min(position, gone.newestUnprovable())));
-      log.gone().lowerMarks(batch, newestExpired, log.store());
+      log.gone()
+          .lowerMarks(batch, newestExpired, log.store().wholeReads(), log.store()::writeIfLarge);
     }
   }
 
@@ -253,7 +254,7 @@ final class Rewind {
     for (long number = 1; number <= newest; number++) {
       long at = log.byOrigin().position(origin, number);
       if (at != 0) {
-        return at == StagedOrigin.EXPIRED ? expiredStay : at <= position;
+        return at == ByOriginColumn.EXPIRED ? expiredStay : at <= position;
       }
     }
     return false;
@@ -275,7 +276,7 @@ final class Rewind {
             batch,
             log.byOrigin().key(origin, last + 1),
             log.byOrigin().key(origin, kept.last() + 1));
-    batch.flushIfLarge(log.store());
+    log.store().writeIfLarge(batch);
   }
 
   private long lastThatStays(long origin, long newest) {
@@ -345,7 +346,7 @@ final class Rewind {
       }
       keys.clear();
     }
-    batch.flushIfLarge(log.store());
+    log.store().writeIfLarge(batch);
   }
 
   // ---- Posting lists and their names
@@ -356,7 +357,7 @@ final class Rewind {
         log.store().wholeReads(),
         (key, row) -> {
           lists.cut(batch, key, row, position);
-          batch.flushIfLarge(log.store());
+          log.store().writeIfLarge(batch);
         });
   }
 
@@ -367,7 +368,7 @@ final class Rewind {
         (name, value) -> {
           if (goes.test(Keys.first(value))) {
             names.delete(batch, name);
-            batch.flushIfLarge(log.store());
+            log.store().writeIfLarge(batch);
           }
         });
   }

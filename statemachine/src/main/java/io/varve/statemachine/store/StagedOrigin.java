@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 public final class StagedOrigin extends SecondChanceMap.Value {
 
   /** The position reported for a sequence number whose event has expired. */
-  public static final long EXPIRED = -1;
+  public static final long EXPIRED = ByOriginColumn.EXPIRED;
 
   private final OriginName name;
   private final ByOriginColumn byOrigin;
