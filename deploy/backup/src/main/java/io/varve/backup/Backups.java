@@ -3,7 +3,7 @@ package io.varve.backup;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
-import io.varve.statemachine.store.StoreState;
+import io.varve.statemachine.store.column.StoreState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

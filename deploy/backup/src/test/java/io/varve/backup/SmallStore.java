@@ -13,7 +13,7 @@ import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
-import io.varve.statemachine.store.StoreState;
+import io.varve.statemachine.store.column.StoreState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

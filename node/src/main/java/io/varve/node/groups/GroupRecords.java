@@ -21,7 +21,7 @@ import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Logs;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.store.Expiring;
+import io.varve.statemachine.store.write.Expiring;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -1,7 +1,7 @@
 package io.varve.node.purge;
 
 import io.varve.node.config.DataLayout;
-import io.varve.statemachine.store.Rewriting;
+import io.varve.statemachine.store.compaction.Rewriting;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import io.varve.node.raft.RaftMember;
 import io.varve.node.scheduling.Job;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.store.Rewriting;
+import io.varve.statemachine.store.compaction.Rewriting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

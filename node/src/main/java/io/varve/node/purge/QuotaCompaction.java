@@ -6,7 +6,7 @@ import io.varve.sources.OwnSource;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogEntry;
-import io.varve.statemachine.store.TableRange;
+import io.varve.statemachine.store.compaction.TableRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.varve.node.purge;
 
 import io.varve.node.disk.DiskRoom;
-import io.varve.statemachine.store.RewriteSlice;
-import io.varve.statemachine.store.Rewriting;
-import io.varve.statemachine.store.TableRange;
+import io.varve.statemachine.store.compaction.RewriteSlice;
+import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.TableRange;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collections;

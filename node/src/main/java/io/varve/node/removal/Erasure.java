@@ -17,7 +17,7 @@ import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.Erasures;
-import io.varve.statemachine.store.Erasing;
+import io.varve.statemachine.store.write.Erasing;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;

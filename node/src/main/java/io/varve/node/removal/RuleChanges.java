@@ -21,7 +21,7 @@ import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.store.Expiring;
+import io.varve.statemachine.store.write.Expiring;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.statemachine.condition.LogView;
-import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.validation.AppendStructure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static io.varve.statemachine.command.Fields.sized;
 
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.codec.EncodedEvents;
 import java.util.Arrays;
 
 /** The field offsets of an encoded {@link NewEvent}. Reused between events; not thread-safe. */

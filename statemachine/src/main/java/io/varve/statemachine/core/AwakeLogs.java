@@ -7,7 +7,7 @@ import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInStore;
 import io.varve.statemachine.store.Catalog;
-import io.varve.statemachine.store.StagedStore;
+import io.varve.statemachine.store.write.StagedStore;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

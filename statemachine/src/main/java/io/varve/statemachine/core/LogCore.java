@@ -7,8 +7,8 @@ import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.AppendIds;
 import io.varve.statemachine.dedup.AppendMemory;
 import io.varve.statemachine.dedup.OriginMemory;
-import io.varve.statemachine.store.LogSettings;
-import io.varve.statemachine.store.StagedLog;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.write.StagedLog;
 
 /** Decides the appends of one log, and tracks their ids. Writer thread only. */
 final class LogCore {

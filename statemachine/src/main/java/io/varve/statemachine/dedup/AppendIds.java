@@ -1,6 +1,6 @@
 package io.varve.statemachine.dedup;
 
-import io.varve.statemachine.store.AppendRow;
+import io.varve.statemachine.store.column.AppendRow;
 
 /** The writer's index from append id to first position. */
 public interface AppendIds {

@@ -6,10 +6,10 @@ import io.varve.statemachine.Outcome;
 import io.varve.statemachine.Outcome.Appended;
 import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
-import io.varve.statemachine.store.AppendRow;
-import io.varve.statemachine.store.EncodedEvents;
-import io.varve.statemachine.store.OriginalAnswer;
-import io.varve.statemachine.store.StagedLog;
+import io.varve.statemachine.store.codec.EncodedEvents;
+import io.varve.statemachine.store.column.AppendRow;
+import io.varve.statemachine.store.read.OriginalAnswer;
+import io.varve.statemachine.store.write.StagedLog;
 import java.util.Optional;
 
 /**

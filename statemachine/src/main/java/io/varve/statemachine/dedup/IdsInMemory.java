@@ -1,7 +1,7 @@
 package io.varve.statemachine.dedup;
 
-import io.varve.statemachine.store.AppendRow;
-import io.varve.statemachine.store.StagedLog;
+import io.varve.statemachine.store.column.AppendRow;
+import io.varve.statemachine.store.write.StagedLog;
 
 /** The default log's append ids, all kept in memory for fast lookups. */
 public final class IdsInMemory implements AppendIds {

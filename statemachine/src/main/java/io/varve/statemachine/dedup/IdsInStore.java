@@ -1,7 +1,7 @@
 package io.varve.statemachine.dedup;
 
-import io.varve.statemachine.store.AppendRow;
-import io.varve.statemachine.store.StagedLog;
+import io.varve.statemachine.store.column.AppendRow;
+import io.varve.statemachine.store.write.StagedLog;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;

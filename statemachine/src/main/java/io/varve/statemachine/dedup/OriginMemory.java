@@ -11,9 +11,9 @@ import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.RecordedTime;
-import io.varve.statemachine.store.EncodedEvents;
-import io.varve.statemachine.store.StagedLog;
-import io.varve.statemachine.store.StagedOrigin;
+import io.varve.statemachine.store.codec.EncodedEvents;
+import io.varve.statemachine.store.write.StagedLog;
+import io.varve.statemachine.store.write.StagedOrigin;
 import java.util.ArrayList;
 import java.util.List;
 

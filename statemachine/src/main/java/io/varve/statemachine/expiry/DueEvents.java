@@ -4,7 +4,7 @@ import io.varve.proto.v1.Rule;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.store.Expiring;
+import io.varve.statemachine.store.write.Expiring;
 import java.util.List;
 import java.util.stream.LongStream;
 

@@ -6,7 +6,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.store.Erasing;
+import io.varve.statemachine.store.write.Erasing;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import io.varve.sources.OwnSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.store.Expiring;
+import io.varve.statemachine.store.write.Expiring;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

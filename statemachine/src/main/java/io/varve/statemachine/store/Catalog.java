@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.Logs;
+import io.varve.statemachine.store.column.CatalogColumn;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public final class Catalog {
   }
 
   /** The columns of the default log, followed by those of {@link #all}. */
-  List<LogColumns> columns() {
+  public List<LogColumns> columns() {
     return Stream.concat(
             Stream.of(store.defaultLog()), all().stream().map(log -> store.log(log.number())))
         .toList();

@@ -3,6 +3,11 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.column.EventsColumn;
+import io.varve.statemachine.store.column.Label;
+import io.varve.statemachine.store.index.ListColumn;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Rows;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +19,7 @@ import java.util.TreeMap;
  * <p>From {@link FormatLevel#BLOCKS} on, tails accumulate over many entries, so that a row holds
  * many positions. At lower levels every entry writes one row per position.
  */
-final class ListTails {
+public final class ListTails {
   /** Limited because a lookup decodes the whole row. */
   private static final int POSITIONS_PER_ROW = 128;
 
@@ -33,7 +38,7 @@ final class ListTails {
   private long eventBytes;
 
   /** Recovers the tails. Their limits scale with the write buffer: 65,536 lists for 64 MiB. */
-  ListTails(LogStore store, StoreOptions options) {
+  public ListTails(LogStore store, StoreOptions options) {
     this.store = store;
     this.maxLists = options.writeBufferBytes() / 1_024;
     this.maxPositions = options.writeBufferBytes() / 256;
@@ -81,14 +86,14 @@ final class ListTails {
   }
 
   /** Records that a non-default log has tails after a position. */
-  void growsAfter(Batch entry, int log, long position) {
+  public void growsAfter(Batch entry, int log, long position) {
     if (unlisted.putIfAbsent(log, position) == null) {
       store.catalog().putUnlisted(entry, log, position);
     }
   }
 
   /** Writes an entry's batch, and with it the tails if they are due. */
-  void write(Batch entry, int formatLevel, long head) {
+  public void write(Batch entry, int formatLevel, long head) {
     eventBytes += entry.out().size();
     ListColumn sources = store.bySource();
     ListColumn labels = store.labels();
@@ -103,14 +108,14 @@ final class ListTails {
   }
 
   /** Writes the tails now, between two entries. */
-  void writeNow() {
+  public void writeNow() {
     if (store.bySource().tailPositions() > 0) {
       writeWithTails(new Batch(), store.formatLevel(), store.defaultLog().state().head());
     }
   }
 
   /** Writes the tails if they may hold positions up to this one: only rows can be modified. */
-  void writeUpTo(LogColumns log, long position) {
+  public void writeUpTo(LogColumns log, long position) {
     long listed =
         log.number() == 0
             ? log.meta().listedUpTo().orElse(0)

@@ -3,6 +3,26 @@ package io.varve.statemachine.store;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.Lookup;
 import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.column.AppendIdsColumn;
+import io.varve.statemachine.store.column.AppendsColumn;
+import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.EventsColumn;
+import io.varve.statemachine.store.column.GoneColumn;
+import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.Landing;
+import io.varve.statemachine.store.column.LandingsColumn;
+import io.varve.statemachine.store.column.LatestColumn;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.MarksColumn;
+import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.column.NamesColumn;
+import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.SourcesColumn;
+import io.varve.statemachine.store.column.StoreState;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.rocksdb.Family;
+import io.varve.statemachine.store.rocksdb.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +69,7 @@ public record LogColumns(
   }
 
   /** Converts a list number of this log to the store-wide one. */
-  long list(long own) {
+  public long list(long own) {
     return number * KeyRange.LISTS_PER_LOG + own;
   }
 
@@ -66,13 +86,13 @@ public record LogColumns(
    * The position up to which deduplication records are deleted at a given head. The default log
    * uses range deletes, and so large steps; other logs delete row by row, along with the ids.
    */
-  long idsForgottenUpTo(long head, long window) {
+  public long idsForgottenUpTo(long head, long window) {
     long stretch = number == 0 ? 65_536 : AppendsColumn.STRETCH;
     return Math.max(0, head - window) / stretch * stretch;
   }
 
   /** Deletes all rows of the log. Its lists must have no tails. */
-  void deleteAll(Batch batch) {
+  public void deleteAll(Batch batch) {
     for (Column column :
         List.of(
             events, appends, landings, appendIds, sources, names, latest, origins, byOrigin,
@@ -84,12 +104,12 @@ public record LogColumns(
   }
 
   /** The current totals of erased and expired events. */
-  Gone totals() {
+  public Gone totals() {
     return gone.totals(store.listReads());
   }
 
   /** The event at a position, 1 to the head, unless it has expired. */
-  Lookup event(long position) {
+  public Lookup event(long position) {
     byte[] record = events.find(position);
     if (record != null) {
       return StoredEvent.at(position, record);
@@ -99,14 +119,14 @@ public record LogColumns(
   }
 
   /** The hole that a position is in. */
-  Optional<Hole> hole(long position) {
+  public Optional<Hole> hole(long position) {
     try (GoneColumn.Holes holes = gone.holes(store.listReads())) {
       return holes.holding(position);
     }
   }
 
   /** The landing at a position; empty if the event has expired and its append is forgotten. */
-  Optional<Landing> landing(long position) {
+  public Optional<Landing> landing(long position) {
     return event(position) instanceof StoredEvent event
         ? Optional.of(Landing.of(event))
         : landings.find(position, store.listReads());

@@ -10,6 +10,27 @@ import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.store.column.AppendsColumn;
+import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.CatalogColumn;
+import io.varve.statemachine.store.column.EventsColumn;
+import io.varve.statemachine.store.column.LatestColumn;
+import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.column.NamesColumn;
+import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.SourcesColumn;
+import io.varve.statemachine.store.index.BySourceColumn;
+import io.varve.statemachine.store.index.LabelsColumn;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.rocksdb.ColumnOptions;
+import io.varve.statemachine.store.rocksdb.Family;
+import io.varve.statemachine.store.rocksdb.NativeLibrary;
+import io.varve.statemachine.store.rocksdb.NativeResources;
+import io.varve.statemachine.store.rocksdb.RocksDbInternals;
+import io.varve.statemachine.store.rocksdb.SilentLogger;
+import io.varve.statemachine.store.rocksdb.StoreFiles;
+import io.varve.statemachine.store.rocksdb.StoreMeter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -368,7 +389,7 @@ public final class LogStore implements AutoCloseable {
     return meter.entriesRead();
   }
 
-  StoreStatistics statistics() {
+  public StoreStatistics statistics() {
     return meter.read();
   }
 
@@ -403,23 +424,23 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** The live SST files. Compactions may replace them at any time. */
-  List<CheckedFile> files() {
+  public List<CheckedFile> files() {
     return StoreFiles.of(db);
   }
 
-  RocksDbInternals internals() {
+  public RocksDbInternals internals() {
     return internals;
   }
 
-  BySourceColumn bySource() {
+  public BySourceColumn bySource() {
     return bySource;
   }
 
-  LabelsColumn labels() {
+  public LabelsColumn labels() {
     return labels;
   }
 
-  CatalogColumn catalog() {
+  public CatalogColumn catalog() {
     return catalog;
   }
 
@@ -437,27 +458,27 @@ public final class LogStore implements AutoCloseable {
    * Options for short reads, which fill the block cache. In a {@link ColumnOptions#listed} column
    * family an iterator stays within one list.
    */
-  ReadOptions listReads() {
+  public ReadOptions listReads() {
     return listReads;
   }
 
   /** Options for long scans, which do not fill the block cache. */
-  ReadOptions scanReads() {
+  public ReadOptions scanReads() {
     return scanReads;
   }
 
   /** The column families by name. */
-  Map<String, Family> families() {
+  public Map<String, Family> families() {
     return Collections.unmodifiableMap(families);
   }
 
   /** Held while listing files or replacing the manifest, so that CURRENT names the listed one. */
-  Object manifestLock() {
+  public Object manifestLock() {
     return manifestLock;
   }
 
   /** Options for scans of a whole column family, across lists. */
-  ReadOptions wholeReads() {
+  public ReadOptions wholeReads() {
     return wholeReads;
   }
 
@@ -471,7 +492,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** Applies a batch atomically. It is durable after the next flush. */
-  void write(Batch batch) {
+  public void write(Batch batch) {
     try (WriteBatch writes = batch.toWriteBatch()) {
       db.write(writeOptions, writes);
     } catch (RocksDBException e) {
@@ -479,13 +500,13 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  void writeAndClear(Batch batch) {
+  public void writeAndClear(Batch batch) {
     write(batch);
     batch.clear();
   }
 
   /** Writes and clears a batch that {@linkplain Batch#isLarge is large}. */
-  void writeIfLarge(Batch batch) {
+  public void writeIfLarge(Batch batch) {
     if (batch.isLarge()) {
       writeAndClear(batch);
     }
@@ -575,7 +596,7 @@ public final class LogStore implements AutoCloseable {
    *
    * @throws LogClosedException if it was closed
    */
-  void retain() {
+  public void retain() {
     while (true) {
       long held = references.get();
       if (closed.get() || held == 0) {
@@ -587,7 +608,7 @@ public final class LogStore implements AutoCloseable {
     }
   }
 
-  void release() {
+  public void release() {
     if (references.decrementAndGet() == 0) {
       natives.close();
     }

@@ -1,5 +1,6 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.store.index.ListBlock;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -9,7 +10,7 @@ import org.rocksdb.Snapshot;
  * A RocksDB snapshot and the index tails that match it. Not thread-safe; holds native resources
  * until closed.
  */
-final class StoreView implements AutoCloseable {
+public final class StoreView implements AutoCloseable {
   /** The soft limit of the bytes that one multi-get returns. */
   private static final long MOST_BYTES = 256 << 10;
 
@@ -21,7 +22,7 @@ final class StoreView implements AutoCloseable {
   private @Nullable ReadOptions listReads;
 
   @SuppressWarnings("ReferenceEquality") // tails are replaced when they are written
-  StoreView(LogStore store) {
+  public StoreView(LogStore store) {
     this.store = store;
     Map<Long, ListBlock> ofSources;
     Map<Long, ListBlock> ofLabels;
@@ -42,7 +43,7 @@ final class StoreView implements AutoCloseable {
     this.reads = new ReadOptions().setSnapshot(taken).setValueSizeSoftLimit(MOST_BYTES);
   }
 
-  ReadOptions reads() {
+  public ReadOptions reads() {
     return reads;
   }
 

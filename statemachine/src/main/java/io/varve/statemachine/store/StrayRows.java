@@ -1,5 +1,12 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.store.column.AppendsColumn;
+import io.varve.statemachine.store.column.ByOriginColumn;
+import io.varve.statemachine.store.column.NamesColumn;
+import io.varve.statemachine.store.index.BySourceColumn;
+import io.varve.statemachine.store.index.LabelsColumn;
+import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.rocksdb.KeyRange;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -4,26 +4,29 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreException;
+import io.varve.statemachine.store.index.Gap;
+import io.varve.statemachine.store.index.ListBlock;
+import io.varve.statemachine.store.index.ListReads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Finds versions and their positions in the lists of sources. */
-final class VersionReads extends ListReads {
+public final class VersionReads extends ListReads {
   private final LogColumns log;
 
-  VersionReads(LogColumns log) {
+  public VersionReads(LogColumns log) {
     super(log.store().bySource(), log.store().listReads(), log.store().bySource().tails());
     this.log = log;
   }
 
-  VersionReads(LogColumns log, StoreView view) {
+  public VersionReads(LogColumns log, StoreView view) {
     super(log.store().bySource(), view.listReads(), view.sourceTails());
     this.log = log;
   }
 
   /** How many events a source has had at a head. Source 0 has none. */
-  long version(long source, long head) {
+  public long version(long source, long head) {
     ListBlock block = source == 0 ? null : atOrBefore(log.list(source), Long.MAX_VALUE);
     while (block != null && block.begins() > head) {
       block = atOrBefore(log.list(source), block.start() - 1);
@@ -32,27 +35,27 @@ final class VersionReads extends ListReads {
   }
 
   /** The position of a version; 0 if the source has no such version, or it has expired. */
-  long find(long source, long version) {
+  public long find(long source, long version) {
     ListBlock block = source == 0 || version < 1 ? null : holding(log.list(source), version);
     return block == null || block.gap() != null ? 0 : block.get((int) (version - block.start()));
   }
 
   /** The gap that a version is in. */
-  Optional<Gap> gap(long source, long version) {
+  public Optional<Gap> gap(long source, long version) {
     ListBlock block = source == 0 || version < 1 ? null : atOrAfter(log.list(source), version);
     return Optional.ofNullable(block == null ? null : block.gap())
         .filter(gap -> gap.firstVersion() <= version);
   }
 
   /** The gap of a version that must have expired. */
-  Gap requireGap(long source, long version) {
+  public Gap requireGap(long source, long version) {
     return gap(source, version)
         .orElseThrow(
             () -> new StoreException("source number " + source + " has no version " + version));
   }
 
   /** The position of a version that the source has had: see {@link LogReader#position}. */
-  long position(long source, long version) {
+  public long position(long source, long version) {
     long position = find(source, version);
     if (position != 0) {
       return position;
@@ -65,7 +68,7 @@ final class VersionReads extends ListReads {
    * The position of the first unexpired event from a version on, in a direction. If there is none:
    * 0 backward, {@link Long#MAX_VALUE} forward.
    */
-  long nextKept(long source, long version, long newest, Direction direction) {
+  public long nextKept(long source, long version, long newest, Direction direction) {
     long position = find(source, version);
     if (position != 0) {
       return position;
@@ -78,7 +81,7 @@ final class VersionReads extends ListReads {
   }
 
   /** See {@link LogReader#versionAt}. */
-  long versionAt(long source, long position, Direction direction, long head) {
+  public long versionAt(long source, long position, Direction direction, long head) {
     boolean forward = direction == Direction.FORWARD;
     long low = 0; // Bisects the count of versions below the position (backward: at or below).
     long high = forward && position <= 1 ? 0 : version(source, head);
@@ -99,7 +102,7 @@ final class VersionReads extends ListReads {
   }
 
   /** See {@link LogReader#kept}. */
-  List<ListedSource> kept(String source, long fromVersion, int most, long head) {
+  public List<ListedSource> kept(String source, long fromVersion, int most, long head) {
     long number = log.sources().number(source);
     List<ListedSource> kept = new ArrayList<>();
     for (long version = Math.max(1, fromVersion); number != 0 && kept.size() < most; version++) {

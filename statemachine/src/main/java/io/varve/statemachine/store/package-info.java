@@ -1,12 +1,14 @@
 /**
- * How the log stands on disk: one RocksDB, one class per column family, and nothing outside them
- * knows keys. {@code docs/storage-format.md} specifies every byte.
+ * The open store: one RocksDB database, and each log's columns and indexes in it. {@code
+ * docs/storage-format.md} specifies every byte.
  *
- * <p>The write-ahead log is off, because the Raft log is one: whatever was written since the last
- * flush is lost in a crash and applied again. All column families are flushed together, so that a
- * store always reopens as of one applied index.
+ * <p>This package builds on {@code rocksdb}, {@code codec}, {@code index} and {@code column}. The
+ * packages {@code read}, {@code write}, {@code restore} and {@code compaction} build on it. None of
+ * them is a released API.
  *
- * <p>Internal to the state machine; its public types are for the packages beside it.
+ * <p>RocksDB's write-ahead log is off, because the Raft log serves as one: writes since the last
+ * flush are lost in a crash and applied again. All column families are flushed atomically, so a
+ * store always reopens at one applied index.
  */
 @NullMarked
 package io.varve.statemachine.store;

@@ -16,7 +16,7 @@ import io.varve.statemachine.Outcome.ConflictingEvent;
 import io.varve.statemachine.condition.ConditionCheck;
 import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;
-import io.varve.statemachine.store.EncodedEvents;
+import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.validation.AppendStructure;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -11,6 +11,7 @@ import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.core.TestLog;
+import io.varve.statemachine.store.read.CommittedLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

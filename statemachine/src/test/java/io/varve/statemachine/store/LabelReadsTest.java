@@ -3,6 +3,7 @@ package io.varve.statemachine.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.store.rocksdb.Batch;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.store.rocksdb.Batch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

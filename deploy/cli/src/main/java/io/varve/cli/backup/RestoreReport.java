@@ -10,7 +10,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.store.RestoredStore.TakenOver;
+import io.varve.statemachine.store.restore.RestoredStore.TakenOver;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

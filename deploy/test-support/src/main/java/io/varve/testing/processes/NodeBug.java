@@ -100,8 +100,8 @@ public enum NodeBug {
     @Override
     void install() throws ReflectiveOperationException {
       alter(
-          "io.varve.statemachine.store.StagedStore",
-          "io.varve.statemachine.store.StoreState",
+          "io.varve.statemachine.store.write.StagedStore",
+          "io.varve.statemachine.store.write.SourceEntry",
           type -> type.method(named("formatLevel")).intercept(FixedValue.value(2)));
       alter(
           "io.varve.node.pipeline.EntryBuilder",

@@ -1,0 +1,111 @@
+package io.varve.statemachine.store.column;
+
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.rocksdb.Family;
+import io.varve.statemachine.store.rocksdb.KeyRange;
+import io.varve.statemachine.store.rocksdb.Keys;
+import io.varve.statemachine.store.rocksdb.PrefixScan;
+import io.varve.statemachine.store.rocksdb.Rows;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.rocksdb.ReadOptions;
+
+/** In {@code meta}: the non-default logs, and which of them have unwritten index tails. */
+public final class CatalogColumn extends Column {
+  private static final byte NAME = 5;
+  private static final byte COUNTS = 6;
+  private static final byte UNLISTED = 7;
+
+  /**
+   * Log counters.
+   *
+   * @param made the logs ever created, which is also the number of the newest
+   */
+  public record Counts(int made, int dropped) {}
+
+  public CatalogColumn(Family meta) {
+    super(meta, KeyRange.prefixed(0));
+  }
+
+  /** Whether a {@code meta} key of the default log belongs to the catalog. */
+  static boolean has(byte[] key) {
+    return key.length > 0 && key[0] >= NAME && key[0] <= UNLISTED;
+  }
+
+  public void put(Batch batch, LogEntry log) {
+    byte[] key = key(log.name());
+    put(batch, key.length).write(key);
+    ByteWriter value = batch.value(2 * Long.BYTES + 1);
+    value.writeLong(log.number());
+    value.writeLong(log.createdMicros());
+    value.writeByte(log.dropped() ? 1 : 0);
+  }
+
+  public Optional<LogEntry> find(String name) {
+    return Optional.ofNullable(get(key(name))).map(value -> decode(name, value));
+  }
+
+  public List<LogEntry> list(String prefix, String after, int most, ReadOptions options) {
+    List<LogEntry> logs = new ArrayList<>();
+    PrefixScan scan = new PrefixScan(key(prefix), key(after));
+    try (Rows rows = rows(options)) {
+      for (scan.start(rows); logs.size() < most && scan.contains(rows); rows.next()) {
+        byte[] key = rows.key();
+        LogEntry log =
+            decode(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), rows.value());
+        if (!log.dropped()) {
+          logs.add(log);
+        }
+      }
+    }
+    return logs;
+  }
+
+  private static byte[] key(String name) {
+    return ((char) NAME + name).getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static LogEntry decode(String name, byte[] value) {
+    ByteReader in = new ByteReader(value);
+    return new LogEntry(name, (int) in.readLong(), in.readLong(), in.readByte() != 0);
+  }
+
+  public Counts counts() {
+    long both = getLong(new byte[] {COUNTS});
+    return new Counts((int) (both >>> Integer.SIZE), (int) both);
+  }
+
+  public void put(Batch batch, Counts counts) {
+    put(batch, 1).writeByte(COUNTS);
+    batch.value(Long.BYTES).writeLong((long) counts.made() << Integer.SIZE | counts.dropped());
+  }
+
+  /** Records that a log's index rows are complete only up to {@code listedUpTo}. */
+  public void putUnlisted(Batch batch, int log, long listedUpTo) {
+    putLong(batch, Keys.tagged(UNLISTED, log), listedUpTo);
+  }
+
+  public void deleteUnlisted(Batch batch, int log) {
+    delete(batch, Keys.tagged(UNLISTED, log));
+  }
+
+  /** The positions recorded by {@link #putUnlisted}, by log number. */
+  public Map<Integer, Long> unlisted(ReadOptions options) {
+    Map<Integer, Long> logs = new TreeMap<>();
+    PrefixScan scan = new PrefixScan(new byte[] {UNLISTED}, new byte[0]);
+    try (Rows rows = rows(options)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        logs.put((int) ByteReader.longAt(rows.key(), 1), Keys.first(rows.value()));
+      }
+    }
+    return logs;
+  }
+}

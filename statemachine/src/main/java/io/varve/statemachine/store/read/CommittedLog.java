@@ -1,0 +1,414 @@
+package io.varve.statemachine.store.read;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.Reaction;
+import io.varve.statemachine.CheckedFile;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.Gone;
+import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.Lookup;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.SourcePage;
+import io.varve.statemachine.SourcePage.ListedSource;
+import io.varve.statemachine.StoreStatistics;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.condition.FilterItems;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.VersionReads;
+import io.varve.statemachine.store.column.GoneColumn;
+import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.MarksColumn;
+import io.varve.statemachine.store.column.OriginName;
+import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.SourcesColumn;
+import io.varve.statemachine.store.index.Gap;
+import io.varve.statemachine.store.rocksdb.Keys;
+import io.varve.statemachine.store.rocksdb.PrefixScan;
+import io.varve.statemachine.store.rocksdb.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.LongBinaryOperator;
+import java.util.function.Supplier;
+
+/**
+ * Reads one log from the store, up to its published head. A read takes the head before it opens any
+ * iterator, so that it sees all rows up to that head.
+ */
+public final class CommittedLog implements LogReader {
+  private final LogColumns log;
+  private final LongBinaryOperator firstPositions;
+  private final Supplier<Published> published;
+
+  /**
+   * Creates a reader.
+   *
+   * @param firstPositions maps the two halves of an append id to its first position, or 0
+   */
+  public CommittedLog(
+      LogColumns log, LongBinaryOperator firstPositions, Supplier<Published> published) {
+    this.log = log;
+    this.firstPositions = firstPositions;
+    this.published = published;
+  }
+
+  /**
+   * Creates a reader that looks up append ids in the store, where only non-default logs have them.
+   */
+  public CommittedLog(LogColumns log, Supplier<Published> published) {
+    this(log, (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)), published);
+  }
+
+  /** Creates a reader of all that is written, for a store to which no entries are being applied. */
+  public CommittedLog(LogColumns log) {
+    this(log, () -> new Published(log.state(), log.settings(), log.store().formatLevel()));
+  }
+
+  @Override
+  public long head() {
+    return published.get().head();
+  }
+
+  @Override
+  public long recordedMicros() {
+    return published.get().recordedMicros();
+  }
+
+  @Override
+  public long appliedIndex() {
+    return published.get().appliedIndex();
+  }
+
+  @Override
+  public ByteString logIdentity() {
+    return published.get().settings().map(LogSettings::logIdentity).orElse(ByteString.EMPTY);
+  }
+
+  @Override
+  public int formatLevel() {
+    return published.get().formatLevel();
+  }
+
+  @Override
+  public long dedupWindow() {
+    return published.get().settings().map(LogSettings::dedupWindow).orElse(0L);
+  }
+
+  @Override
+  public long version(String source) {
+    return newest(source).version();
+  }
+
+  @Override
+  public ListedSource newest(String source) {
+    long head = head();
+    return readingVersions(
+        versions -> {
+          long number = log.sources().number(source);
+          long version = versions.version(number, head);
+          return new ListedSource(
+              source, version, version == 0 ? 0 : versions.position(number, version));
+        });
+  }
+
+  @Override
+  public Lookup event(long position) {
+    return position < 1 || position > head()
+        ? Lookup.Missing.OUTSIDE_THE_LOG
+        : reading(() -> log.event(position));
+  }
+
+  @Override
+  public Optional<Long> position(String source, long version) {
+    long head = head();
+    return readingVersions(
+        versions -> {
+          long number = log.sources().number(source);
+          long position = versions.find(number, version);
+          if (position == 0 && versions.gap(number, version).isPresent()) {
+            position = versions.position(number, version);
+          }
+          return position == 0 || position > head ? Optional.<Long>empty() : Optional.of(position);
+        });
+  }
+
+  @Override
+  public Optional<Outcome.Appended> append(UUID id) {
+    long first =
+        firstPositions.applyAsLong(id.getMostSignificantBits(), id.getLeastSignificantBits());
+    // Read after the index, which may hold more than is published but never less.
+    long head = head();
+    if (first == 0 || first > head || first <= head - dedupWindow()) {
+      return Optional.empty();
+    }
+    return reading(
+        () ->
+            log.appends()
+                .find(first, log.store().listReads())
+                .map(row -> OriginalAnswer.to(row, log::landing)));
+  }
+
+  @Override
+  public LatestPage latest(
+      String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
+    requirePositive("mostEvents", mostEvents);
+    return readingUnbounded(
+        () -> LatestReads.page(log, source, keyPrefix, afterKey, mostEvents, mostBytes));
+  }
+
+  @Override
+  public SourcePage sources(String prefix, String afterSource, int most) {
+    requirePositive("most", most);
+    long head = head();
+    return reading(
+        () -> {
+          List<ListedSource> sources = new ArrayList<>();
+          boolean more = false;
+          PrefixScan scan =
+              new PrefixScan(SourcesColumn.key(prefix), SourcesColumn.key(afterSource));
+          try (Rows names = log.sources().rows(log.store().scanReads());
+              VersionReads versions = new VersionReads(log)) {
+            for (scan.start(names); !more && scan.contains(names); names.next()) {
+              long number = Keys.first(names.value());
+              long version = versions.version(number, head);
+              if (version == 0) {
+                continue; // The source was created after the head.
+              }
+              more = sources.size() == most;
+              if (!more) {
+                sources.add(
+                    new ListedSource(
+                        SourcesColumn.source(names.key()),
+                        version,
+                        versions.position(number, version)));
+              }
+            }
+          }
+          return new SourcePage(sources, more);
+        });
+  }
+
+  @Override
+  public SourcePage expiredSources(
+      String prefix, String afterSource, long fromPosition, int limit) {
+    requirePositive("limit", limit);
+    long head = head();
+    return reading(
+        () ->
+            ExpiredSources.page(
+                log, GoneColumn.sourceMarks(prefix, afterSource), fromPosition, limit, head));
+  }
+
+  @Override
+  public long positionAt(long recordedMicros) {
+    Published now = published.get();
+    return recordedMicros >= now.recordedMicros()
+        ? now.head()
+        : positionAt(recordedMicros, now.head());
+  }
+
+  /** The newest position up to a head that was recorded at or before a time; 0 = there is none. */
+  public long positionAt(long recordedMicros, long head) {
+    return reading(
+        () -> {
+          // The answer is in [low, high]: recorded times never run backwards.
+          long low = 0;
+          long high = head;
+          while (low < high) {
+            long middle = low + (high - low + 1) / 2;
+            if (log.event(middle) instanceof StoredEvent event) {
+              if (event.recordedMicros() <= recordedMicros) {
+                low = middle;
+              } else {
+                high = middle - 1;
+              }
+            } else {
+              Hole hole = log.hole(middle).orElseThrow();
+              if (hole.recordedMicros() <= recordedMicros) {
+                low = Math.min(high, hole.last());
+              } else {
+                high = hole.first() - 1;
+              }
+            }
+          }
+          return low;
+        });
+  }
+
+  @Override
+  public long lastSequence(String clientId, String bufferId) {
+    return readingUnbounded(
+        () ->
+            log.origins()
+                .find(new OriginName(clientId, bufferId))
+                .map(OriginsColumn.Value::last)
+                .orElse(0L));
+  }
+
+  @Override
+  public long lostEvents(String clientId, String bufferId) {
+    return reading(
+        () ->
+            log.origins()
+                .find(new OriginName(clientId, bufferId))
+                .map(log.byOrigin()::countLost)
+                .orElse(0L));
+  }
+
+  @Override
+  public boolean hasReacted(Reaction reaction) {
+    return mark(reaction) >= reaction.getVersion();
+  }
+
+  @Override
+  public long mark(Reaction reaction) {
+    return readingUnbounded(() -> log.marks().version(MarksColumn.key(reaction)));
+  }
+
+  @Override
+  public Optional<ByteString> chainHash(long position) {
+    Published now = published.get();
+    if (position < 0 || position > now.head()) {
+      return Optional.empty();
+    }
+    if (position == now.head()) {
+      return Optional.of(now.state().chainHash());
+    }
+    return reading(
+        () -> {
+          try (ChainWalk chain = new ChainWalk(log)) {
+            return chain.hashAt(position);
+          }
+        });
+  }
+
+  @Override
+  public Gone gone() {
+    return reading(log::totals);
+  }
+
+  @Override
+  public long newestExpired(String sourcePrefix) {
+    return reading(() -> log.gone().markUnder(sourcePrefix, log.store().listReads()));
+  }
+
+  @Override
+  public long expiredUpToVersion(String source) {
+    if (gone().expired() == 0) {
+      return 0;
+    }
+    return readingVersions(
+        versions -> versions.gap(log.sources().number(source), 1).map(Gap::lastVersion).orElse(0L));
+  }
+
+  @Override
+  public long versionAt(String source, long position, Direction direction) {
+    long head = head();
+    return readingVersions(
+        versions -> versions.versionAt(log.sources().number(source), position, direction, head));
+  }
+
+  @Override
+  public List<ListedSource> kept(String source, long fromVersion, int most) {
+    long head = head();
+    return readingVersions(versions -> versions.kept(source, fromVersion, most, head));
+  }
+
+  @Override
+  public long newestOfKey(String source, String key) {
+    return reading(() -> log.latest().find(log.sources().number(source), key));
+  }
+
+  @Override
+  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+    return reading(
+        () -> {
+          try (ChainWalk chain = new ChainWalk(log)) {
+            return chain.stretches(positions, mostBytes);
+          }
+        });
+  }
+
+  @Override
+  public StoreStatistics statistics() {
+    return reading(log.store()::statistics);
+  }
+
+  @Override
+  public List<CheckedFile> files() {
+    return reading(log.store()::files);
+  }
+
+  @Override
+  public EventCursor log(long fromPosition, Direction direction) {
+    long head = head();
+    return opening(() -> new LogCursor(log, head, fromPosition, direction));
+  }
+
+  @Override
+  public EventCursor source(String source, long fromVersion, Direction direction) {
+    long head = head();
+    return opening(() -> new SourceCursor(log, head, source, fromVersion, direction));
+  }
+
+  @Override
+  public EventCursor filter(Filter filter, long fromPosition, Direction direction) {
+    long head = head();
+    FilterItems.requireSelective(filter);
+    return opening(() -> new FilterCursor(log, head, filter, fromPosition, direction));
+  }
+
+  private <T> T reading(Supplier<T> read) {
+    return log.store().reading(read);
+  }
+
+  private <T> T readingVersions(Function<VersionReads, T> read) {
+    return reading(
+        () -> {
+          try (VersionReads versions = new VersionReads(log)) {
+            return read.apply(versions);
+          }
+        });
+  }
+
+  /**
+   * Runs a read that no head bounds, then spins until the last write is published, which follows it
+   * immediately. Otherwise a later read could see an older state.
+   */
+  private <T> T readingUnbounded(Supplier<T> read) {
+    T result = reading(read);
+    long written = reading(log::state).appliedIndex();
+    while (published.get().appliedIndex() < written) {
+      Thread.onSpinWait();
+    }
+    return result;
+  }
+
+  /** Retains the store and opens a cursor, which takes over that reference. */
+  private EventCursor opening(Supplier<EventCursor> open) {
+    log.store().retain();
+    boolean opened = false;
+    try {
+      EventCursor cursor = open.get();
+      opened = true;
+      return cursor;
+    } finally {
+      if (!opened) {
+        log.store().release();
+      }
+    }
+  }
+
+  private static void requirePositive(String name, int value) {
+    if (value < 1) {
+      throw new IllegalArgumentException(name + " must be at least 1, not " + value);
+    }
+  }
+}

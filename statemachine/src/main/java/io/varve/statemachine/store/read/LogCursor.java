@@ -1,0 +1,114 @@
+package io.varve.statemachine.store.read;
+
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.column.EventsColumn;
+import io.varve.statemachine.store.column.GoneColumn;
+import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.rocksdb.Column;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksIterator;
+
+/** A cursor over the whole log. Every position either has an event or lies in a hole. */
+final class LogCursor extends StoreCursor {
+
+  private final Direction direction;
+  private final LogColumns log;
+  private @Nullable RocksIterator rows;
+
+  /** The position of the event that comes next. */
+  private long position;
+
+  private boolean started;
+
+  /** Whether the iterator is on the previous event, so that a step can replace a seek. */
+  private boolean adjacent;
+
+  // Opened only if the log has holes, to seek past them instead of scanning their tombstones.
+  private GoneColumn.@Nullable Holes holes;
+  private Optional<Hole> nextHole = Optional.empty();
+
+  LogCursor(LogColumns log, long head, long fromPosition, Direction direction) {
+    super(log, head);
+    this.direction = direction;
+    this.log = log;
+    this.position =
+        direction == Direction.FORWARD
+            ? Math.max(1, fromPosition)
+            : Math.max(0, Math.min(head, fromPosition));
+  }
+
+  @Override
+  Optional<StoredEvent> advance() {
+    if (position < 1 || position > head()) {
+      return Optional.empty();
+    }
+    StoredEvent event = started ? read() : readFirst();
+    position = event.position() + (direction == Direction.FORWARD ? 1 : -1);
+    return Optional.of(event);
+  }
+
+  /** Uses a point lookup: many callers need one event, and an iterator costs several times more. */
+  private StoredEvent readFirst() {
+    started = true;
+    byte[] record = events().find(position);
+    return record == null ? read() : StoredEvent.at(position, record);
+  }
+
+  private StoredEvent read() {
+    if (rows == null) {
+      rows = events().scan();
+      if (log.gone().totals(view().reads()).expired() > 0) {
+        holes = log.gone().holes(view().reads());
+        findHole(position);
+      }
+    }
+    if (nextHole.isPresent()
+        && nextHole.get().first() <= position
+        && position <= nextHole.get().last()) {
+      return pass(nextHole.get());
+    }
+    if (!adjacent) {
+      rows.seek(log.events().range().whole(EventsColumn.key(position)));
+      adjacent = true;
+    } else if (direction == Direction.FORWARD) {
+      rows.next();
+    } else {
+      rows.prev();
+    }
+    if (!Column.isValid(rows)) {
+      throw new StoreException("there is no event at position " + position);
+    }
+    return StoredEvent.at(position, rows.value());
+  }
+
+  private StoredEvent pass(Hole hole) {
+    adjacent = false;
+    if (direction == Direction.FORWARD) {
+      findHole(hole.last() + 1);
+      return StandIns.ofPositions(position, Math.min(head(), hole.last()), direction);
+    }
+    findHole(hole.first() - 1);
+    return StandIns.ofPositions(hole.first(), position, direction);
+  }
+
+  private void findHole(long from) {
+    if (holes != null) {
+      nextHole = direction == Direction.FORWARD ? holes.atOrAfter(from) : holes.atOrBefore(from);
+    }
+  }
+
+  @Override
+  void closeReads() {
+    if (rows != null) {
+      rows.close();
+    }
+    if (holes != null) {
+      holes.close();
+    }
+  }
+}

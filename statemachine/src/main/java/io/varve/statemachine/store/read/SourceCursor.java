@@ -1,0 +1,74 @@
+package io.varve.statemachine.store.read;
+
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StandIns;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.VersionReads;
+import io.varve.statemachine.store.index.Gap;
+import java.util.Optional;
+
+/** A cursor over one source's events, in version order. */
+final class SourceCursor extends StoreCursor {
+
+  private final Direction direction;
+  private final VersionReads versions;
+  private final String name;
+  private final long source;
+
+  /** The version that comes next. */
+  private long version;
+
+  /** The version at the head; negative until the first step. */
+  private long newest = -1;
+
+  SourceCursor(LogColumns log, long head, String name, long fromVersion, Direction direction) {
+    super(log, head);
+    this.name = name;
+    this.direction = direction;
+    this.versions = new VersionReads(log, view());
+    this.source = log.sources().number(name);
+    this.version = fromVersion;
+  }
+
+  @Override
+  Optional<StoredEvent> advance() {
+    return events().next(this::nextPosition).or(this::passGap);
+  }
+
+  private Optional<StoredEvent> passGap() {
+    if (version < 1 || version > newest) {
+      return Optional.empty();
+    }
+    Gap gap = versions.requireGap(source, version);
+    StoredEvent missing =
+        direction == Direction.FORWARD
+            ? StandIns.ofVersions(
+                name, Math.min(head(), gap.lastPosition()), version, gap.lastVersion(), direction)
+            : StandIns.ofVersions(
+                name, gap.firstPosition(), gap.firstVersion(), version, direction);
+    version = missing.version() + (direction == Direction.FORWARD ? 1 : -1);
+    return Optional.of(missing);
+  }
+
+  private long nextPosition() {
+    boolean forward = direction == Direction.FORWARD;
+    if (newest < 0) {
+      newest = versions.version(source, head());
+      version = forward ? Math.max(1, version) : Math.min(version, newest);
+    }
+    if (version < 1 || version > newest) {
+      return 0;
+    }
+    long position = versions.find(source, version);
+    if (position != 0) {
+      version += forward ? 1 : -1;
+    }
+    return position;
+  }
+
+  @Override
+  void closeReads() {
+    versions.close();
+  }
+}

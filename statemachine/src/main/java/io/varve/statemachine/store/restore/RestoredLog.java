@@ -1,0 +1,85 @@
+package io.varve.statemachine.store.restore;
+
+import io.varve.proto.v1.Origin;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.column.OriginName;
+import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.read.CommittedLog;
+import io.varve.statemachine.store.rocksdb.Batch;
+import java.util.Set;
+
+/**
+ * One log in the copy of a backup. Its repairs write to the store directly, so they come after the
+ * last command that is applied to this log. Not thread-safe.
+ */
+public final class RestoredLog {
+  private final LogColumns log;
+  private final Batch batch = new Batch();
+
+  public RestoredLog(LogStore store, int number) {
+    this.log = store.log(number);
+  }
+
+  public RestoreCut cut() {
+    return new RestoreCut(log);
+  }
+
+  /**
+   * Keeps a device from resending erased events: all its numbers up to the highest erased one
+   * become voids. Those that nobody erased are marked as lost, which the device reports.
+   *
+   * @param erased a buffer's erased numbers as its voids, and the highest as its first
+   * @return whether a number was marked as lost, which needs format level 5
+   */
+  public boolean voidErasedNumbers(Origin erased) {
+    OriginName name = new OriginName(erased.getClientId(), erased.getBufferId());
+    OriginsColumn.Value origin = log.origins().find(name).orElseGet(this::newOrigin);
+    Set<Long> numbers = Set.copyOf(erased.getVoidsList());
+    boolean lost = false;
+    for (long number = origin.last() + 1; number <= erased.getFirstSequence(); number++) {
+      if (numbers.contains(number)) {
+        log.byOrigin().put(batch, origin.number(), number, 0);
+      } else {
+        log.byOrigin().putLost(batch, origin.number(), number);
+        lost = true;
+      }
+      log.store().writeIfLarge(batch);
+    }
+    // An earlier erasure of a higher number has marked these.
+    numbers.stream()
+        .filter(number -> log.byOrigin().isLost(origin.number(), number))
+        .forEach(number -> log.byOrigin().put(batch, origin.number(), number, 0));
+    log.origins()
+        .put(batch, name, origin.number(), Math.max(origin.last(), erased.getFirstSequence()));
+    log.store().writeAndClear(batch);
+    return lost;
+  }
+
+  private OriginsColumn.Value newOrigin() {
+    long number = log.origins().count() + 1;
+    log.origins().putCount(batch, number);
+    return new OriginsColumn.Value(number, 0);
+  }
+
+  /**
+   * Points each key of a source at its newest event that is left. An event that was superseded when
+   * it was erased may be its key's newest in the backup.
+   */
+  public void repairKeys(String source) {
+    long number = log.sources().number(source);
+    try (EventCursor events = new CommittedLog(log).source(source, 1, Direction.FORWARD)) {
+      events.forEachRemaining(
+          event -> {
+            if (!event.key().isEmpty()
+                && log.latest().find(number, event.key()) < event.position()) {
+              log.latest().put(batch, number, event.key(), event.position());
+              log.store().writeIfLarge(batch);
+            }
+          });
+    }
+    log.store().writeAndClear(batch);
+  }
+}

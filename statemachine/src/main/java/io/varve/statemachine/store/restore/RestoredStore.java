@@ -1,0 +1,175 @@
+package io.varve.statemachine.store.restore;
+
+import com.google.protobuf.ByteString;
+import io.varve.sources.Intents;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.store.Catalog;
+import io.varve.statemachine.store.ListTails;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.MarksColumn;
+import io.varve.statemachine.store.column.StoreState;
+import io.varve.statemachine.store.read.CommittedLog;
+import io.varve.statemachine.store.rocksdb.Batch;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Turns a copy of a store into the initial state of a new cluster. */
+public final class RestoredStore {
+
+  private RestoredStore() {}
+
+  /**
+   * The result of restoring one log.
+   *
+   * @param logIdentity the log's former identity, 16 bytes
+   * @param head the head of the copy
+   * @param position the last restored position
+   * @param recordedMicros its recorded time, in microseconds since 1970
+   * @param chainHash its chain hash, 32 bytes
+   * @param idsForgottenUpTo the copy may have lacked the append ids of events up to this position
+   * @param kept the number of restored events, including stubs but not expired events
+   * @param cut the number of discarded events, counted the same way
+   * @param maySplitAppend see {@link RestoreCut#maySplitAppend}
+   * @param firstUnnoticed from this position on, stubs may have lost their notices and need new
+   *     ones
+   * @param lackingKeys sources in which a key's value at the restore point may have expired
+   */
+  public record TakenOver(
+      ByteString logIdentity,
+      long head,
+      long position,
+      long recordedMicros,
+      ByteString chainHash,
+      long idsForgottenUpTo,
+      long kept,
+      long cut,
+      boolean maySplitAppend,
+      long firstUnnoticed,
+      List<String> lackingKeys) {}
+
+  /**
+   * Gives a store's logs new identities, truncates them at the restore point, and resets the
+   * applied Raft index. After a failure the directory is unusable.
+   *
+   * @param directory a copy that is not in use
+   * @param logIdentity the default log's new identity, 16 bytes; the others are derived from it
+   * @return the results by log name, the default log first
+   * @throws RestoreException if the copy does not contain the restore point
+   * @throws StoreException if it cannot be read or written, or has an unknown format
+   */
+  public static Map<String, TakenOver> begin(
+      Path directory, StoreOptions options, RestorePoint until, ByteString logIdentity) {
+    try (LogStore store = LogStore.open(directory, options)) {
+      LogColumns first = store.defaultLog();
+      LogSettings settings =
+          first
+              .settings()
+              .orElseThrow(() -> new RestoreException("there is no log in this backup"));
+      List<LogEntry> others =
+          new Catalog(store).all().stream().filter(log -> !LogNames.isOwn(log.name())).toList();
+      if (!others.isEmpty() && until.position() != Long.MAX_VALUE) {
+        throw new RestoreException(
+            "this backup has "
+                + (others.size() + 1)
+                + " logs, and a position is one log's: name a time");
+      }
+      requireAnyEvent(
+          Stream.concat(Stream.of(first), others.stream().map(log -> store.log(log.number())))
+              .toList(),
+          until);
+      new ListTails(store, options).writeNow();
+      Map<String, TakenOver> taken = new LinkedHashMap<>();
+      taken.put(
+          LogNames.DEFAULT,
+          begin(
+              first,
+              until,
+              new LogSettings(
+                  logIdentity, settings.log(), settings.dedupWindow(), settings.scopeStepLimit())));
+      for (LogEntry other : others) {
+        taken.put(
+            other.name(),
+            begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
+      }
+      // The groups log cannot be rewound, as its older records have expired. The node rewinds the
+      // groups.
+      new Catalog(store)
+          .find(LogNames.GROUPS)
+          .ifPresent(
+              own ->
+                  begin(
+                      store.log(own.number()),
+                      RestorePoint.NEWEST,
+                      settings.of(own.name(), logIdentity)));
+      lowerMarks(store);
+      return taken;
+    }
+  }
+
+  private static TakenOver begin(LogColumns log, RestorePoint until, LogSettings settings) {
+    ByteString formerIdentity = log.settings().orElseThrow().logIdentity();
+    long head = log.state().head();
+    long retained = head - log.totals().expired();
+    RestoreCut cut = new RestoreCut(log);
+    long position = cut.position(until);
+    boolean maySplitAppend = cut.maySplitAppend(position);
+    Rewind.Remarks remarks = Rewind.to(log, position);
+    long kept = position - log.totals().expired();
+    StoreState state = log.state();
+    Batch batch = new Batch();
+    log.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
+    log.meta().putSettings(batch, settings);
+    log.store().write(batch);
+    return new TakenOver(
+        formerIdentity,
+        head,
+        position,
+        state.recordedMicros(),
+        state.chainHash(),
+        log.idsForgottenUpTo(head, settings.dedupWindow()),
+        kept,
+        retained - kept,
+        maySplitAppend,
+        remarks.firstUnnoticed(),
+        remarks.lackingKeys());
+  }
+
+  /** Caps marks at their source's version; a higher mark would suppress reactions to new events. */
+  private static void lowerMarks(LogStore store) {
+    Catalog catalog = new Catalog(store);
+    for (LogColumns log : catalog.columns()) {
+      Batch batch = new Batch();
+      log.marks()
+          .forEachMark(
+              store.wholeReads(),
+              mark -> {
+                Optional<LogColumns> read =
+                    LogNames.isDefault(mark.getLog())
+                        ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
+                        : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
+                long version =
+                    read.map(of -> new CommittedLog(of).version(mark.getSource())).orElse(0L);
+                if (version < mark.getVersion()) {
+                  log.marks().put(batch, MarksColumn.key(mark), version);
+                }
+              });
+      store.write(batch);
+    }
+  }
+
+  private static void requireAnyEvent(List<LogColumns> logs, RestorePoint until) {
+    if (logs.stream().anyMatch(log -> log.state().head() > 0)
+        && logs.stream().allMatch(log -> new RestoreCut(log).position(until) == 0)) {
+      throw new RestoreException("no event of this backup is that old");
+    }
+  }
+}

@@ -1,0 +1,131 @@
+package io.varve.statemachine.store.write;
+
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.condition.VersionWalk;
+import io.varve.statemachine.condition.Walk;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.VersionReads;
+import io.varve.statemachine.store.column.SourcesColumn;
+import io.varve.statemachine.store.index.BySourceColumn;
+import io.varve.statemachine.store.index.LongList;
+import io.varve.statemachine.store.index.SecondChanceMap;
+import io.varve.statemachine.store.rocksdb.Batch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writer's view of all sources: a cache over the store, including the changes of the entry
+ * being applied. Not thread-safe.
+ */
+final class SourceTable {
+
+  private final SourcesColumn sources;
+  private final BySourceColumn bySource;
+  private final LogColumns log;
+  private final SecondChanceMap<String, SourceEntry> cache;
+
+  private long nextNumber;
+
+  /** The iterator for the current entry, opened lazily. */
+  private @Nullable VersionReads reads;
+
+  SourceTable(LogColumns log, int capacity, long nextNumber) {
+    this.log = log;
+    this.sources = log.sources();
+    this.bySource = log.store().bySource();
+    this.cache = new SecondChanceMap<>(capacity);
+    this.nextNumber = nextNumber;
+  }
+
+  long nextNumber() {
+    return nextNumber;
+  }
+
+  /** Returns a source's entry, even if the source does not exist. */
+  SourceEntry find(String name) {
+    SourceEntry cached = cache.get(name);
+    if (cached != null) {
+      return cached;
+    }
+    SourceEntry loaded = load(name);
+    cache.put(name, loaded);
+    return loaded;
+  }
+
+  SourceEntry findOrCreate(String name, Batch batch) {
+    SourceEntry source = find(name);
+    if (!source.exists()) {
+      source.create(nextNumber++);
+      sources.put(batch, name, source.number());
+    }
+    return source;
+  }
+
+  /** Adds an event to a source; returns its version. */
+  long add(SourceEntry source, long position) {
+    long version = source.add(position);
+    bySource.add(source, log.list(source.number()), version, position);
+    return version;
+  }
+
+  /** Replaces ascending versions in a source's rows with gaps. */
+  void remove(String name, LongList versions, Batch batch) {
+    SourceEntry source = find(name);
+    if (versions.last() == source.version()) {
+      source.expireNewest();
+    }
+    new GapWriter(log, source.number(), reads(), batch).remove(versions);
+  }
+
+  /** Walks a source's events backward. Valid while this entry is applied. */
+  Walk backward(String name) {
+    SourceEntry source = find(name);
+    long newest = source.version();
+    long newestPosition = source.newestPosition();
+    return new VersionWalk(
+        Direction.BACKWARD,
+        newest,
+        version ->
+            version == newest && !source.hasNewestExpired()
+                ? newestPosition
+                : reads().nextKept(source.number(), version, newest, Direction.BACKWARD));
+  }
+
+  /** Called after the entry's batch is written. */
+  void commit() {
+
+    cache.trim();
+    close();
+  }
+
+  /** Closes the open iterator. */
+  void close() {
+    if (reads != null) {
+      reads.close();
+      reads = null;
+    }
+  }
+
+  private SourceEntry load(String name) {
+    long number = sources.number(name);
+    if (number == 0) {
+      return SourceEntry.missing(name);
+    }
+    long version = reads().version(number, Long.MAX_VALUE);
+    SourceEntry source = new SourceEntry(name, number, version, reads().position(number, version));
+    if (reads().find(number, version) == 0) {
+      source.expireNewest();
+    }
+    return source;
+  }
+
+  private VersionReads reads() {
+    if (reads == null) {
+      reads = new VersionReads(log);
+    }
+    return reads;
+  }
+
+  int cached() {
+    return cache.size();
+  }
+}

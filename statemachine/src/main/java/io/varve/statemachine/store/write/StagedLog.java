@@ -1,0 +1,442 @@
+package io.varve.statemachine.store.write;
+
+import com.google.protobuf.ByteString;
+import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.Reaction;
+import io.varve.sources.OwnType;
+import io.varve.statemachine.ByteWriter;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.Outcome;
+import io.varve.statemachine.Outcome.ConflictingEvent;
+import io.varve.statemachine.Outcome.SourceVersion;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.condition.LabelKind;
+import io.varve.statemachine.condition.LogIndex;
+import io.varve.statemachine.condition.LogView;
+import io.varve.statemachine.condition.Walk;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.EncodedEvents;
+import io.varve.statemachine.store.codec.EventCodec;
+import io.varve.statemachine.store.codec.EventNames;
+import io.varve.statemachine.store.codec.Salts;
+import io.varve.statemachine.store.column.AppendRow;
+import io.varve.statemachine.store.column.Landing;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.MarksColumn;
+import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.column.OriginName;
+import io.varve.statemachine.store.column.StoreState;
+import io.varve.statemachine.store.rocksdb.Batch;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The writer's view of one log: the stored state plus the changes of the entry being applied, which
+ * go into the batch of the {@link StagedStore}. Not thread-safe.
+ *
+ * <p>Caches never affect a decision, and are trimmed only between entries.
+ */
+public final class StagedLog implements LogView {
+
+  /** The origin part of the header of an event without an origin. */
+  private static final byte[] NOBODY = {};
+
+  private final LogColumns log;
+  private final SourceTable sources;
+  private final LabelTable labels;
+  private final OriginTable origins;
+  private final StagedStore staged;
+  private final ChainHash chain;
+  private final Salts salts;
+  private final Batch batch;
+  private final StagedEvents stagedEvents = new StagedEvents();
+  private final List<AppendRow> stagedAppends = new ArrayList<>();
+  private final Map<ByteString, Long> stagedMarks = new HashMap<>();
+  private final LogIndex backward = new BackwardIndex();
+
+  private Optional<LogSettings> settings;
+  private long head;
+  private long writtenHead;
+  private long recordedMicros;
+
+  StagedLog(StagedStore staged, LogColumns log, StoreOptions options) {
+    this.staged = staged;
+    this.batch = staged.batch();
+    this.salts = staged.salts();
+    this.log = log;
+    StoreState committed = log.state();
+    this.writtenHead = committed.head();
+    this.settings = log.settings();
+    this.head = committed.head();
+    this.recordedMicros = committed.recordedMicros();
+    this.sources = new SourceTable(log, options.cachedSources(), committed.nextSource());
+    this.labels = new LabelTable(log, options.cachedLabels(), committed.nextLabel());
+    this.origins = new OriginTable(log);
+    this.chain = new ChainHash(committed.chainHash());
+    this.stagedEvents.clear(head);
+  }
+
+  /** The log's settings; empty until it is founded. */
+  public Optional<LogSettings> settings() {
+    return settings;
+  }
+
+  /** Founds the log with these settings. */
+  public void found(LogSettings founded) {
+    settings = Optional.of(founded);
+    log.meta().putSettings(batch, founded);
+  }
+
+  /** The number of the active {@link FormatLevel}. */
+  public int formatLevel() {
+    return staged.formatLevel();
+  }
+
+  /** The recorded time of the event at the head, microseconds since the epoch. */
+  public long recordedMicros() {
+    return recordedMicros;
+  }
+
+  /**
+   * Appends events.
+   *
+   * @param encoded the events, at least one
+   * @param recorded their recorded time, not before {@link #recordedMicros()}
+   */
+  public Outcome.Appended append(EncodedEvents encoded, long recorded) {
+    long first = head + 1;
+    recordedMicros = recorded;
+    List<SourceEntry> touched = new ArrayList<>(1);
+    for (int i = 0; i < encoded.count(); i++) {
+      append(encoded, i, StoredEvent.NO_ORIGIN, NOBODY, first, touched);
+    }
+    return appended(first, touched);
+  }
+
+  /**
+   * Appends the new events of an origin's run. The caller records their sequence numbers with
+   * {@link #take}.
+   *
+   * @param encoded the run's events
+   * @param from the index of the first new event; the event count if there is none
+   * @param recorded their recorded time, not before {@link #recordedMicros()}
+   * @param sequences the sequence number of each new event
+   */
+  public Outcome.Appended append(
+      EncodedEvents encoded, int from, long recorded, StagedOrigin origin, long[] sequences) {
+    if (from == encoded.count()) {
+      return new Outcome.Appended(0, 0, List.of(), recorded, false);
+    }
+    long first = head + 1;
+    recordedMicros = recorded;
+    List<SourceEntry> touched = new ArrayList<>(1);
+    for (int i = from; i < encoded.count(); i++) {
+      append(encoded, i, sequences[i - from], origin.headerPart(), first, touched);
+    }
+    return appended(first, touched);
+  }
+
+  private Outcome.Appended appended(long first, List<SourceEntry> touched) {
+    List<SourceVersion> versions = new ArrayList<>(touched.size());
+    for (SourceEntry source : touched) {
+      versions.add(new SourceVersion(source.name(), source.version()));
+    }
+    return new Outcome.Appended(first, head, versions, recordedMicros, false);
+  }
+
+  private void append(
+      EncodedEvents encoded,
+      int index,
+      long clientSequence,
+      byte[] origin,
+      long first,
+      List<SourceEntry> touched) {
+    long position = ++head;
+    EventNames names = encoded.names(index);
+    SourceEntry source = sources.findOrCreate(names.source(), batch);
+    long version = sources.add(source, position);
+    // The record has the type first, but new labels are numbered in the order of their kinds.
+    String type = names.label(LabelKind.EVENT_TYPE);
+    labels.add(LabelKind.SOURCE_TYPE, names.label(LabelKind.SOURCE_TYPE), position, batch);
+    labels.add(LabelKind.STREAM_TYPE, names.label(LabelKind.STREAM_TYPE), position, batch);
+    labels.add(LabelKind.STREAM_ID, names.label(LabelKind.STREAM_ID), position, batch);
+    labels.add(LabelKind.EVENT_TYPE, type, position, batch);
+    for (int tags = names.tagCount(); tags > 0; tags--) {
+      labels.add(LabelKind.TAG, names.label(LabelKind.TAG), position, batch);
+    }
+    String key = names.key();
+    if (!key.isEmpty()) {
+      log.latest().put(batch, source.number(), key, position);
+    }
+    writeRecord(encoded, index, position, version, clientSequence, origin);
+    if (source.isFirstOf(first)) {
+      touched.add(source);
+    }
+  }
+
+  private void writeRecord(
+      EncodedEvents encoded,
+      int index,
+      long position,
+      long version,
+      long clientSequence,
+      byte[] origin) {
+    int headerLength =
+        EventCodec.headerLength(
+            encoded, index, position, version, recordedMicros, clientSequence, origin);
+    int recordLength = headerLength + Salts.BYTES + encoded.payloadLength(index);
+    ByteWriter out = log.events().put(batch, position, recordLength);
+    int offset = out.size();
+    boolean erasable = FormatLevel.LOGS.isIn(formatLevel());
+    EventCodec.writeHeader(
+        erasable ? StoredEvent.ERASABLE_FORMAT : StoredEvent.FORMAT,
+        encoded,
+        index,
+        position,
+        version,
+        recordedMicros,
+        clientSequence,
+        origin,
+        out);
+    salts.write(log.number(), position, out);
+    encoded.writePayload(index, out);
+    stagedEvents.add(offset, recordLength);
+    if (erasable) {
+      chain.appendErasable(
+          out.array(),
+          offset,
+          EventCodec.lengthBeforeFlags(position, version, recordedMicros),
+          recordLength,
+          encoded,
+          index);
+    } else {
+      chain.append(out.array(), offset, headerLength, recordLength);
+    }
+    if (position % MetaColumn.CHAIN_INTERVAL == 0) {
+      log.meta().putChainHash(batch, position, chain.array());
+    }
+  }
+
+  /** Stages the deduplication record of an append that has just landed. */
+  public void remember(AppendRow row) {
+    stagedAppends.add(row);
+  }
+
+  /** Forgets the appends of positions above {@code after}, up to {@code upTo} inclusive. */
+  public void forget(long after, long upTo) {
+    log.appends().trim(batch, after, upTo);
+    stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
+  }
+
+  /** The deduplication record of the append that starts at a position. */
+  public Optional<AppendRow> remembered(long firstPosition) {
+    return stagedEvents.contains(firstPosition)
+        ? AppendRow.startingAt(firstPosition, stagedAppends)
+        : log.appends().find(firstPosition, log.store().listReads());
+  }
+
+  /** Visits the stored deduplication records of appends that start above a position, in order. */
+  public void forEachRemembered(long after, Consumer<AppendRow> action) {
+    log.appends().forEachAfter(after, log.store().scanReads(), action);
+  }
+
+  /** Whether a reaction to this event, or to a later one of its source, has landed. */
+  public boolean hasReacted(Reaction reaction) {
+    ByteString key = MarksColumn.key(reaction);
+    Long mark = stagedMarks.get(key);
+    return (mark == null ? log.marks().version(key) : mark) >= reaction.getVersion();
+  }
+
+  /** Advances the mark of a reaction that has just landed. */
+  public void reacted(Reaction reaction) {
+    ByteString key = MarksColumn.key(reaction);
+    stagedMarks.put(key, reaction.getVersion());
+    log.marks().put(batch, key, reaction.getVersion());
+  }
+
+  /** Returns an origin's state, which is empty for an unknown origin. */
+  public StagedOrigin origin(String client, String buffer) {
+    return origins.find(new OriginName(client, buffer));
+  }
+
+  /**
+   * Records that an origin's next sequence numbers have landed.
+   *
+   * @param positions their positions, in order, at least one; 0 for a void
+   */
+  public void take(StagedOrigin origin, long[] positions) {
+    origins.add(origin, positions, batch);
+  }
+
+  /** The event at a position, 1 to the head, that has not expired. */
+  public StoredEvent event(long position) {
+    return stagedEvents.contains(position)
+        ? StoredEvent.at(position, stagedEvents.record(position, batch))
+        : log.events().get(position);
+  }
+
+  /** Like {@link LogColumns#landing}, but includes staged events. */
+  public Optional<Landing> landing(long position) {
+    return stagedEvents.contains(position)
+        ? Optional.of(Landing.of(event(position)))
+        : log.landing(position);
+  }
+
+  /** The highest position that has expired; 0 = none. */
+  public long newestExpired() {
+    return log.totals().newestExpired();
+  }
+
+  /** Appends a system event, and returns its position. */
+  public long appendOwn(NewEvent event, EncodedEvents encoded, long stampMicros) {
+    encoded.encode(List.of(event));
+    return append(encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
+  }
+
+  /** Writes the in-memory index tails up to {@code position}. Must come first in an entry. */
+  void listUpTo(long position) {
+    staged.tails().writeUpTo(log, position);
+  }
+
+  LogColumns columns() {
+    return log;
+  }
+
+  Batch batch() {
+    return batch;
+  }
+
+  SourceTable sources() {
+    return sources;
+  }
+
+  LabelTable labels() {
+    return labels;
+  }
+
+  /** Adds the log's state as of a Raft entry to the batch, and returns that state. */
+  StoreState stage(long term, long index) {
+    StoreState state =
+        new StoreState(
+            term,
+            index,
+            head,
+            recordedMicros,
+            sources.nextNumber(),
+            labels.nextNumber(),
+            chain.current());
+    log.meta().putState(batch, state);
+    if (log.number() != 0) {
+      stageAppendIds();
+    }
+    log.appends().put(batch, stagedAppends, FormatLevel.BLOCKS.isIn(formatLevel()));
+    return state;
+  }
+
+  /** Forgets the ids that have left the window since the last entry, and adds the new ones. */
+  private void stageAppendIds() {
+    long after = log.idsForgottenUpTo(writtenHead, settings.orElseThrow().dedupWindow());
+    long upTo = idsForgottenUpTo();
+    if (upTo > after) {
+      log.appends()
+          .remove(
+              batch,
+              after,
+              upTo,
+              log.store().listReads(),
+              row -> log.appendIds().forget(batch, row));
+      stagedAppends.removeIf(row -> row.firstPosition() <= upTo);
+    }
+    stagedAppends.forEach(row -> log.appendIds().put(batch, row));
+  }
+
+  /** The position up to which deduplication records may be deleted now. */
+  public long idsForgottenUpTo() {
+    return log.idsForgottenUpTo(head, settings.orElseThrow().dedupWindow());
+  }
+
+  /** Looks up an append id of a non-default log in the store; 0 if it is unknown. */
+  public long storedFirstPosition(long idHigh, long idLow) {
+    return log.appendIds().find(idHigh, idLow);
+  }
+
+  /** The log number; 0 for the default log. */
+  int number() {
+    return log.number();
+  }
+
+  /** The head before the entry that is being applied. */
+  long writtenHead() {
+    return writtenHead;
+  }
+
+  /** The number of cached sources, labels and origins. */
+  public int cached() {
+    return sources.cached() + labels.cached() + origins.cached();
+  }
+
+  /** Called after the entry's batch is written. */
+  void written() {
+    sources.commit();
+    labels.commit();
+    origins.commit();
+    writtenHead = head;
+    stagedEvents.clear(head);
+    stagedAppends.clear();
+    stagedMarks.clear();
+  }
+
+  /** Closes the open iterators. */
+  void close() {
+    sources.close();
+    labels.close();
+  }
+
+  @Override
+  public long head() {
+    return head;
+  }
+
+  @Override
+  public long version(String source) {
+    return sources.find(source).version();
+  }
+
+  @Override
+  public ConflictingEvent describeNewest(String name) {
+    SourceEntry source = sources.find(name);
+    return source.hasNewestExpired()
+        ? new ConflictingEvent(source.newestPosition(), name, OwnType.MISSING.type())
+        : describe(source.newestPosition());
+  }
+
+  @Override
+  public ConflictingEvent describe(long position) {
+    StoredEvent event = event(position);
+    return new ConflictingEvent(position, event.source(), event.type());
+  }
+
+  @Override
+  public LogIndex backward() {
+    return backward;
+  }
+
+  private final class BackwardIndex implements LogIndex {
+
+    @Override
+    public Walk label(LabelKind kind, String value) {
+      return labels.backward(kind, value);
+    }
+
+    @Override
+    public Walk source(String name) {
+      return sources.backward(name);
+    }
+  }
+}

@@ -1,0 +1,178 @@
+package io.varve.statemachine.store.write;
+
+import com.google.protobuf.ByteString;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.store.Catalog;
+import io.varve.statemachine.store.ListTails;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.codec.Salts;
+import io.varve.statemachine.store.column.CatalogColumn;
+import io.varve.statemachine.store.column.LogSettings;
+import io.varve.statemachine.store.column.MetaColumn;
+import io.varve.statemachine.store.column.StoreState;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.validation.AppendStructure;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The writer's view of the store: the format level, and the single batch that collects the changes
+ * of the entry being applied. Not thread-safe.
+ */
+public final class StagedStore implements AutoCloseable {
+  private final LogStore store;
+  private final Batch batch = new Batch();
+  private final Salts salts = new Salts();
+  private final ListTails tails;
+  private final StoreOptions options;
+  private final StagedLog log;
+
+  /** The non-default logs that the current entry has used. */
+  private final Set<StagedLog> used = new LinkedHashSet<>();
+
+  private int formatLevel;
+
+  public StagedStore(LogStore store, StoreOptions options) {
+    this.store = store;
+    this.formatLevel = store.formatLevel();
+    this.tails = new ListTails(store, options);
+    this.log = new StagedLog(this, store.defaultLog(), options);
+    this.options = options;
+  }
+
+  public StagedLog defaultLog() {
+    return log;
+  }
+
+  /** Loads a non-default log. Keep at most one instance per log, and report each {@link #use}. */
+  public StagedLog wake(LogEntry entry) {
+    return new StagedLog(this, store.log(entry.number()), options);
+  }
+
+  /** Includes a non-default log in the current entry's commit. */
+  public void use(StagedLog other) {
+    used.add(other);
+  }
+
+  /**
+   * Creates the logs whose names are valid and unused, with the default log's settings.
+   *
+   * @return the names of the created logs
+   */
+  public List<String> create(List<String> names, long createdMicros, ByteString identitySeed) {
+    LogSettings like = log.settings().orElseThrow();
+    CatalogColumn.Counts counts = store.catalog().counts();
+    List<String> made = new ArrayList<>();
+    for (String name : new LinkedHashSet<>(names)) {
+      int number = counts.made() + made.size() + 1;
+      if (LogNames.isName(name)
+          && !LogNames.isDefault(name)
+          && number <= LogEntry.MOST
+          && store.catalog().find(name).isEmpty()) {
+        store.catalog().put(batch, new LogEntry(name, number, createdMicros, false));
+        MetaColumn meta = store.log(number).meta();
+        meta.putState(batch, StoreState.empty());
+        meta.putSettings(batch, like.of(name, identitySeed));
+        made.add(name);
+      }
+    }
+    store
+        .catalog()
+        .put(batch, new CatalogColumn.Counts(counts.made() + made.size(), counts.dropped()));
+    return made;
+  }
+
+  /** Deletes a log, and returns whether it existed. Must come first in an entry. */
+  public boolean drop(String name) {
+    Optional<LogEntry> found = store.catalog().find(name).filter(entry -> !entry.dropped());
+    found.ifPresent(
+        entry -> {
+          tails.writeNow();
+          store.log(entry.number()).deleteAll(batch);
+          store
+              .catalog()
+              .put(batch, new LogEntry(name, entry.number(), entry.createdMicros(), true));
+          CatalogColumn.Counts counts = store.catalog().counts();
+          store.catalog().put(batch, new CatalogColumn.Counts(counts.made(), counts.dropped() + 1));
+        });
+    return found.isPresent();
+  }
+
+  /** Deletes a consumer group's marks in all logs. */
+  public void removeMarks(ByteString groupId) {
+    if (groupId.size() == AppendStructure.ID_BYTES) {
+      for (LogColumns one : new Catalog(store).columns()) {
+        one.marks().deleteGroup(batch, groupId, store.scanReads());
+      }
+    }
+  }
+
+  Batch batch() {
+    return batch;
+  }
+
+  ListTails tails() {
+    return tails;
+  }
+
+  Salts salts() {
+    return salts;
+  }
+
+  /** The number of the active {@link FormatLevel}. */
+  public int formatLevel() {
+    return formatLevel;
+  }
+
+  /** Raises the format level; a lower one changes nothing. */
+  public void activate(int level) {
+    if (level > formatLevel) {
+      if (!FormatLevel.BLOCKS.isIn(formatLevel) && FormatLevel.BLOCKS.isIn(level)) {
+        store.defaultLog().meta().putListedUpTo(batch, log.head());
+      }
+      formatLevel = level;
+      store.defaultLog().meta().putFormatLevel(batch, level);
+    }
+  }
+
+  /** Derives the salts of events appended from now on from this seed. */
+  public void seedSalts(ByteString seed) {
+    salts.seed(seed);
+  }
+
+  /** Writes the staged changes as of a Raft entry, and returns the default log's new state. */
+  public StoreState commit(long term, long index) {
+    StoreState state = log.stage(term, index);
+    for (StagedLog other : used) {
+      if (other.head() > other.writtenHead()) {
+        tails.growsAfter(batch, other.number(), other.writtenHead());
+      }
+      StoreState unused = other.stage(term, index);
+    }
+    tails.write(batch, formatLevel, log.head());
+    batch.clear();
+    log.written();
+    used.forEach(StagedLog::written);
+    used.clear();
+    return state;
+  }
+
+  /** Writes the index tails, so that the next open needs no recovery. Call between entries. */
+  public void writeTails() {
+    tails.writeNow();
+  }
+
+  /** Discards uncommitted changes and closes the open iterators. */
+  @Override
+  public void close() {
+    log.close();
+    used.forEach(StagedLog::close);
+  }
+}
