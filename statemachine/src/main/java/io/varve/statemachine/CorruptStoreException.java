@@ -1,8 +1,5 @@
 package io.varve.statemachine;
 
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-
 /**
  * Data on this node's disk is corrupt or unreadable: a flipped bit, a bad sector, a truncated file.
  * Other replicas are unaffected, so they can supply a fresh copy.
@@ -19,15 +16,5 @@ public class CorruptStoreException extends StoreException {
 
   public CorruptStoreException(String message, Throwable cause) {
     super(message, cause);
-  }
-
-  /** Finds an exception of this type in a chain of causes. */
-  public static Optional<CorruptStoreException> in(@Nullable Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CorruptStoreException damage) {
-        return Optional.of(damage);
-      }
-    }
-    return Optional.empty();
   }
 }

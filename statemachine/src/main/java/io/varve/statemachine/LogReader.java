@@ -36,7 +36,9 @@ public interface LogReader {
   int formatLevel();
 
   /** The source's version; 0 = it does not exist. */
-  long version(String source);
+  default long version(String source) {
+    return newest(source).version();
+  }
 
   /**
    * The source's version with the position of that event, in one lookup; both 0 if it does not
@@ -107,7 +109,9 @@ public interface LogReader {
   long lostEvents(String clientId, String bufferId);
 
   /** Whether a reaction to that event, or to a later one of its source, has landed. */
-  boolean hasReacted(Reaction reaction);
+  default boolean hasReacted(Reaction reaction) {
+    return mark(reaction) >= reaction.getVersion();
+  }
 
   /**
    * The 32-byte chain hash at a position; at 0, the initial hash. Empty beyond the head, and inside
@@ -173,6 +177,11 @@ public interface LogReader {
     /** Oldest first. */
     FORWARD,
     /** Newest first. */
-    BACKWARD
+    BACKWARD;
+
+    /** Whether a walk in this direction reaches one position before another. */
+    public boolean comesBefore(long position, long other) {
+      return this == FORWARD ? position < other : position > other;
+    }
   }
 }

@@ -4,7 +4,6 @@ import io.varve.sources.OwnSource;
 import io.varve.statemachine.Gone;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
-import io.varve.statemachine.audit.Numbering.Origin;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import io.varve.statemachine.store.StoreContents.LatestRow;
@@ -103,7 +102,7 @@ final class IndexAudit {
   void labels(Lists lists, long next) {
     Numbers numbers = new Numbers("names");
     contents.forEachLabel(
-        row -> numbers.next(row.kind() + " \"" + row.value() + "\"", row.number()));
+        row -> numbers.next(row.label().kind() + " \"" + row.label().value() + "\"", row.number()));
     if (lists.sparse) {
       numbers.endSparse(lists.count(), next);
     } else {
@@ -164,7 +163,7 @@ final class IndexAudit {
                     ? Stub.of(event).sequence() == row.sequence()
                         && Stub.of(event).origin() == row.origin()
                     : event.clientSequence() == row.sequence()
-                        && numbering.of(Origin.of(event)) == row.origin())) {
+                        && numbering.originOf(event) == row.origin())) {
       problems.add(
           at + row.sequence() + ": no event at " + row.position() + " has this origin and number");
     }

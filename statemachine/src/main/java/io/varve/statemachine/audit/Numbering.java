@@ -3,32 +3,25 @@ package io.varve.statemachine.audit;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.StoreContents;
+import io.varve.statemachine.store.column.Label;
+import io.varve.statemachine.store.column.OriginName;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 
 /** Looks up and caches the stored numbers of sources, labels and origins. */
 final class Numbering {
 
-  record Label(LabelKind kind, String value) {}
-
-  record Origin(String client, String buffer) {
-
-    static Origin of(StoredEvent event) {
-      return new Origin(event.clientId(), event.bufferId());
-    }
-  }
-
   private final Recent<String> sources;
   private final Recent<Label> labels;
-  private final Recent<Origin> origins;
+  private final Recent<OriginName> origins;
 
   Numbering(StoreContents contents) {
     this.sources = new Recent<>(contents::sourceNumber);
-    this.labels = new Recent<>(label -> contents.labelNumber(label.kind(), label.value()));
-    this.origins = new Recent<>(origin -> contents.originNumber(origin.client(), origin.buffer()));
+    this.labels = new Recent<>(contents::labelNumber);
+    this.origins = new Recent<>(contents::originNumber);
   }
 
   /** A source's number; 0 if it has none. */
@@ -41,9 +34,9 @@ final class Numbering {
     return labels.of(label);
   }
 
-  /** An origin's number; 0 if it has none. */
-  long of(Origin origin) {
-    return origins.of(origin);
+  /** The number of an event's origin; 0 if it has none. */
+  long originOf(StoredEvent event) {
+    return origins.of(new OriginName(event.clientId(), event.bufferId()));
   }
 
   /** The labels of an event, each once. */
@@ -62,7 +55,7 @@ final class Numbering {
   private static final class Recent<K> {
     private static final int BOUND = 65_536;
 
-    private final ToLongFunction<K> lookup;
+    private final Function<K, Long> lookup;
     private final Map<K, Long> numbers =
         new LinkedHashMap<>(16, 0.75f, true) {
           @Override
@@ -71,17 +64,12 @@ final class Numbering {
           }
         };
 
-    Recent(ToLongFunction<K> lookup) {
+    Recent(Function<K, Long> lookup) {
       this.lookup = lookup;
     }
 
     long of(K name) {
-      Long known = numbers.get(name);
-      if (known == null) {
-        known = lookup.applyAsLong(name);
-        numbers.put(name, known);
-      }
-      return known;
+      return numbers.computeIfAbsent(name, lookup);
     }
   }
 }

@@ -5,11 +5,10 @@ import io.varve.statemachine.Gone;
 import io.varve.statemachine.Notice;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
-import io.varve.statemachine.audit.Numbering.Label;
-import io.varve.statemachine.audit.Numbering.Origin;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.StoreContents.EventRow;
 import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.Label;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -196,7 +195,7 @@ final class RecordAudit {
   }
 
   private void auditOrigin(long position, StoredEvent event) {
-    long origin = numbering.of(Origin.of(event));
+    long origin = numbering.originOf(event);
     if (origin == 0) {
       problems.add(
           String.format(

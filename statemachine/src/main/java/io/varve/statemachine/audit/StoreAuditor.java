@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>Memory is bounded by one bit per source, label and origin, and by the events of one append.
  */
-public final class StoreAuditor {
+final class StoreAuditor {
 
   private static final int LOG_IDENTITY_BYTES = 16;
 
@@ -38,7 +38,7 @@ public final class StoreAuditor {
   }
 
   /** See {@link StoreAudit#run(Path, long)}. */
-  public static StoreAudit.Report run(
+  static StoreAudit.Report run(
       Path directory, String reported, long chainPosition, StoreAudit.Listener listener) {
     Problems problems = new Problems();
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {

@@ -27,7 +27,7 @@ public final class UnionWalk implements Walk {
     long nearest = NONE;
     for (int i = 0; i < members.length; i++) {
       long stop = seek(i, position);
-      if (stop != NONE && (nearest == NONE || comesBefore(stop, nearest))) {
+      if (stop != NONE && (nearest == NONE || direction.comesBefore(stop, nearest))) {
         nearest = stop;
       }
     }
@@ -46,15 +46,11 @@ public final class UnionWalk implements Walk {
   /** Seeks one member, unless its last result is already at or past the position. */
   private long seek(int member, long position) {
     long stop = stops[member];
-    if (!asked[member] || (stop != NONE && comesBefore(stop, position))) {
+    if (!asked[member] || (stop != NONE && direction.comesBefore(stop, position))) {
       asked[member] = true;
       stop = members[member].seek(position);
       stops[member] = stop;
     }
     return stop;
-  }
-
-  private boolean comesBefore(long position, long other) {
-    return direction == Direction.FORWARD ? position < other : position > other;
   }
 }

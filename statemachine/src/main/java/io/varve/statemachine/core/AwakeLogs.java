@@ -1,12 +1,12 @@
 package io.varve.statemachine.core;
 
 import io.varve.sources.LogNames;
+import io.varve.statemachine.Logs;
 import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInStore;
-import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.write.StagedStore;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -34,7 +34,7 @@ final class AwakeLogs {
   }
 
   private final StagedStore staged;
-  private final Catalog catalog;
+  private final Logs catalog;
   private final PlainAppend plain;
   private final long mostWeight;
   private final Map<String, Awake> awake = new LinkedHashMap<>(16, 0.75f, true);
@@ -44,7 +44,7 @@ final class AwakeLogs {
 
   private long weight;
 
-  AwakeLogs(StagedStore staged, Catalog catalog, PlainAppend plain, StoreOptions options) {
+  AwakeLogs(StagedStore staged, Logs catalog, PlainAppend plain, StoreOptions options) {
     this.staged = staged;
     this.catalog = catalog;
     this.plain = plain;

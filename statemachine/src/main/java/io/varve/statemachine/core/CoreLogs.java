@@ -5,9 +5,9 @@ import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Logs;
-import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
+import io.varve.statemachine.store.column.CatalogColumn;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.read.CommittedLog;
 import io.varve.statemachine.store.read.Published;
@@ -28,7 +28,6 @@ final class CoreLogs implements Logs {
   private record Change(long index, Set<String> names) {}
 
   private final LogStore store;
-  private final Catalog catalog;
   private final Supplier<Published> published;
 
   // Guarded by this.
@@ -37,7 +36,6 @@ final class CoreLogs implements Logs {
 
   CoreLogs(LogStore store, Supplier<Published> published) {
     this.store = store;
-    this.catalog = new Catalog(store);
     this.published = published;
     this.forgottenUpTo = published.get().appliedIndex();
   }
@@ -66,12 +64,15 @@ final class CoreLogs implements Logs {
 
   @Override
   public Optional<LogEntry> find(String name) {
-    return catalog.find(name);
+    return store.reading(() -> store.catalog().find(name));
   }
 
   @Override
   public List<LogEntry> list(String prefix, String after, int most) {
-    return catalog.list(prefix, after, most == Integer.MAX_VALUE ? most : most + 1).stream()
+    int limit = most == Integer.MAX_VALUE ? most : most + 1;
+    return store
+        .reading(() -> store.catalog().list(prefix, after, limit, store.scanReads()))
+        .stream()
         .filter(log -> !LogNames.isOwn(log.name()))
         .limit(most)
         .toList();
@@ -79,12 +80,14 @@ final class CoreLogs implements Logs {
 
   @Override
   public long count() {
-    return catalog.count();
+    CatalogColumn.Counts counts = store.reading(store.catalog()::counts);
+    int system = find(LogNames.GROUPS).isPresent() ? 1 : 0;
+    return (long) counts.made() - counts.dropped() - system;
   }
 
   @Override
   public long bytes(LogEntry log) {
-    return catalog.bytes(log);
+    return store.reading(store.log(log.number()).events()::approximateBytes);
   }
 
   @Override

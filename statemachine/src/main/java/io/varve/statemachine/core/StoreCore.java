@@ -23,7 +23,6 @@ import io.varve.statemachine.UnknownCommandException;
 import io.varve.statemachine.command.BatchBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.IdsInMemory;
-import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.StoreState;
@@ -87,12 +86,12 @@ public final class StoreCore implements AutoCloseable {
     this.staged = new StagedStore(store, options);
     IdsInMemory ids = new IdsInMemory(staged.defaultLog());
     this.log = new LogCore(staged.defaultLog(), ids, plain);
-    this.others = new AwakeLogs(staged, new Catalog(store), plain, options);
     this.published =
         new Published(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
     this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable);
     this.logs = new CoreLogs(store, this::readable);
+    this.others = new AwakeLogs(staged, logs, plain, options);
   }
 
   /**

@@ -8,7 +8,6 @@ import io.varve.statemachine.Outcome.Refusal;
 import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.AppendRow;
-import io.varve.statemachine.store.read.OriginalAnswer;
 import io.varve.statemachine.store.write.StagedLog;
 import java.util.Optional;
 
@@ -107,7 +106,7 @@ public final class AppendMemory {
           "append.append_id.id",
           "this append id was used at position " + row.firstPosition() + " for other events");
     }
-    return OriginalAnswer.to(row, log::landing);
+    return row.originalAnswer(log::landing);
   }
 
   private static long high(ByteString id) {

@@ -62,17 +62,11 @@ record ChecksumFile(Path directory) implements CheckedFile {
   }
 
   private static String text(long term, long index, List<SnapshotFile> files) {
-    StringBuilder text = new StringBuilder(64 + files.size() * 48);
-    text.append(MAGIC).append(' ').append(term).append(' ').append(index).append('\n');
+    StringBuilder text = new StringBuilder(MAGIC + " " + term + " " + index + "\n");
     for (SnapshotFile file : files) {
-      text.append(Long.toHexString(file.crc32c()))
-          .append(' ')
-          .append(file.bytes())
-          .append(' ')
-          .append(file.name())
-          .append('\n');
+      text.append(Long.toHexString(file.crc32c()) + " " + file.bytes() + " " + file.name() + "\n");
     }
-    return text.append("end ").append(files.size()).append('\n').toString();
+    return text + "end " + files.size() + "\n";
   }
 
   static void write(Path directory, long term, long index, List<SnapshotFile> files) {

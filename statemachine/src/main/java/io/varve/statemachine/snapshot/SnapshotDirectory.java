@@ -175,10 +175,7 @@ public final class SnapshotDirectory {
 
   /** The snapshot with the highest index. */
   public Optional<Snapshot> latest() {
-    List<Snapshot> snapshots = list();
-    return snapshots.isEmpty()
-        ? Optional.empty()
-        : Optional.of(snapshots.get(snapshots.size() - 1));
+    return list().stream().reduce((older, newer) -> newer);
   }
 
   /** A path for the files of a snapshot that is about to be taken. Nothing exists there. */

@@ -59,11 +59,6 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public long version(String source) {
-    return read(reader -> reader.version(source));
-  }
-
-  @Override
   public SourcePage.ListedSource newest(String source) {
     return read(reader -> reader.newest(source));
   }
@@ -117,11 +112,6 @@ final class SwitchingReader implements LogReader {
   @Override
   public long lastSequence(String clientId, String bufferId) {
     return read(reader -> reader.lastSequence(clientId, bufferId));
-  }
-
-  @Override
-  public boolean hasReacted(Reaction reaction) {
-    return read(reader -> reader.hasReacted(reaction));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.EmptyStoreException;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
@@ -49,6 +50,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rocksdb.Cache;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -95,13 +97,6 @@ public final class LogStore implements AutoCloseable {
 
   private static final int MOST_OPENING_THREADS = 16;
   private static final int FILES_PER_OPENING_THREAD = 16;
-
-  /** Enables whole-file checksums, for which the Java API has no setter. */
-  private static final Properties FILE_CHECKSUMS = new Properties();
-
-  static {
-    FILE_CHECKSUMS.put("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
-  }
 
   private final NativeResources natives;
   private final RocksDbInternals internals;
@@ -326,8 +321,11 @@ public final class LogStore implements AutoCloseable {
   }
 
   private static DBOptions databaseOptions(StoreOptions options, NativeResources natives) {
+    // The Java API has no setter for whole-file checksums.
+    Properties checksums = new Properties();
+    checksums.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
     return natives
-        .keep(DBOptions.getDBOptionsFromProps(FILE_CHECKSUMS))
+        .keep(DBOptions.getDBOptionsFromProps(checksums))
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
         // Without a write-ahead log, only atomic flushes keep all column families at one Raft
@@ -382,6 +380,17 @@ public final class LogStore implements AutoCloseable {
   /** The log with a number; 0 = the default log. */
   public LogColumns log(int number) {
     return number == 0 ? defaultLog : new LogColumns(this, number, families);
+  }
+
+  /** The non-default logs that are not dropped, in name order. */
+  public List<LogEntry> otherLogs() {
+    return catalog.list("", "", Integer.MAX_VALUE, scanReads);
+  }
+
+  /** The default log, followed by the {@link #otherLogs}. */
+  public List<LogColumns> allLogs() {
+    return Stream.concat(Stream.of(defaultLog), otherLogs().stream().map(log -> log(log.number())))
+        .toList();
   }
 
   /** The number of lookups and iterator moves since the store was opened. */

@@ -5,7 +5,6 @@ import io.varve.statemachine.Gone;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.scrub.WholeFile;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.AppendsColumn;
@@ -86,7 +85,7 @@ public final class StoreContents implements AutoCloseable {
 
   /** The non-default logs. */
   public List<LogEntry> otherLogs() {
-    return new Catalog(log.store()).all();
+    return log.store().otherLogs();
   }
 
   /** Reports rows that belong to no log as malformed. */
@@ -185,10 +184,7 @@ public final class StoreContents implements AutoCloseable {
     forEach(
         NamesColumn.NAME,
         log.names(),
-        (key, value) -> {
-          Label label = NamesColumn.label(key);
-          return new LabelRow(label.kind(), label.value(), number(value));
-        },
+        (key, value) -> new LabelRow(NamesColumn.label(key), number(value)),
         action);
   }
 
@@ -279,8 +275,8 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** A label's number; 0 if it has none. */
-  public long labelNumber(LabelKind kind, String value) {
-    return log.names().number(new Label(kind, value));
+  public long labelNumber(Label label) {
+    return log.names().number(label);
   }
 
   /** The position of a source's version; 0 if there is no such version. */
@@ -304,11 +300,8 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** An origin's number; 0 if it has none. */
-  public long originNumber(String client, String buffer) {
-    return log.origins()
-        .find(new OriginName(client, buffer))
-        .map(OriginsColumn.Value::number)
-        .orElse(0L);
+  public long originNumber(OriginName name) {
+    return log.origins().find(name).number();
   }
 
   /** The position stored for an origin's sequence number, if any. */
@@ -430,7 +423,7 @@ public final class StoreContents implements AutoCloseable {
   public record VersionRow(long source, long version, long position) {}
 
   /** A label and its number. */
-  public record LabelRow(LabelKind kind, String value, long number) {}
+  public record LabelRow(Label label, long number) {}
 
   /** One position in the list of a label, which is given by number. */
   public record PostingRow(long label, long position) {}

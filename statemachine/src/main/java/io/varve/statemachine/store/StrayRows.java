@@ -25,8 +25,7 @@ final class StrayRows {
 
   /** Reports the column family and first key of each run of stray rows. */
   static void find(LogStore store, BiConsumer<String, byte[]> stray) {
-    List<Integer> logs = new ArrayList<>(List.of(0));
-    new Catalog(store).all().forEach(log -> logs.add(log.number()));
+    List<Integer> logs = store.allLogs().stream().map(LogColumns::number).toList();
     new TreeMap<>(store.families())
         .forEach(
             (name, family) -> {

@@ -12,6 +12,7 @@ import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.PrefixFilter;
 import io.varve.statemachine.Outcome.Refused;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -289,18 +290,7 @@ public final class AppendValidator {
   }
 
   private static int utf8Length(String name) {
-    int length = 0;
-    for (int i = 0; i < name.length(); i++) {
-      char c = name.charAt(i);
-      if (c < 0x80) {
-        length++;
-      } else if (c < 0x800 || Character.isSurrogate(c)) {
-        length += 2; // A surrogate pair takes four bytes.
-      } else {
-        length += 3;
-      }
-    }
-    return length;
+    return name.getBytes(StandardCharsets.UTF_8).length;
   }
 
   @SafeVarargs

@@ -1,9 +1,15 @@
 package io.varve.statemachine.store.column;
 
+import io.varve.statemachine.Outcome.Appended;
+import io.varve.statemachine.Outcome.SourceVersion;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongFunction;
 
 /**
  * The deduplication record of an append with an id.
@@ -39,5 +45,26 @@ public record AppendRow(
             new AppendRow(firstPosition, 0, 0, 0, 0, 0),
             Comparator.comparingLong(AppendRow::firstPosition));
     return found < 0 ? Optional.empty() : Optional.of(appends.get(found));
+  }
+
+  /**
+   * Rebuilds the append's response from its events, marked as replayed. Responses are not stored.
+   *
+   * @param landing looks up a position
+   */
+  public Appended originalAnswer(LongFunction<Optional<Landing>> landing) {
+    Map<String, Long> versions = new LinkedHashMap<>();
+    long recordedMicros = 0;
+    for (long i = firstPosition; i <= lastPosition(); i++) {
+      Optional<Landing> appended = landing.apply(i);
+      if (appended.isPresent()) {
+        versions.put(appended.get().source(), appended.get().version());
+        recordedMicros = appended.get().recordedMicros();
+      }
+    }
+    List<SourceVersion> inOrder = new ArrayList<>(versions.size());
+    versions.forEach((source, version) -> inOrder.add(new SourceVersion(source, version)));
+    return new Appended(
+        firstPosition, lastPosition(), inOrder, recordedMicros, true, List.of(), isUncompared());
   }
 }

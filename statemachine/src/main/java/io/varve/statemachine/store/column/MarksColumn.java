@@ -1,11 +1,10 @@
 package io.varve.statemachine.store.column;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import io.varve.proto.v1.Reaction;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
@@ -13,7 +12,6 @@ import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.Rows;
 import io.varve.statemachine.validation.AppendStructure;
-import java.io.IOException;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
 
@@ -72,20 +70,16 @@ public final class MarksColumn extends Column {
   public void forEachMark(ReadOptions options, Consumer<Reaction> mark) {
     try (Rows rows = rows(options)) {
       for (rows.seek(new byte[] {MARK}); rows.isValid() && has(rows.key()); rows.next()) {
-        CodedInputStream in = CodedInputStream.newInstance(rows.key());
-        in.skipRawBytes(1);
+        ByteReader in = new ByteReader(rows.key());
+        in.skip(1);
         mark.accept(
             Reaction.newBuilder()
-                .setGroupId(ByteString.copyFrom(in.readRawBytes(AppendStructure.ID_BYTES)))
+                .setGroupId(in.readBytes(AppendStructure.ID_BYTES))
                 .setLog(in.readString())
-                .setSourceBytes(
-                    ByteString.copyFrom(
-                        in.readRawBytes(rows.key().length - in.getTotalBytesRead())))
+                .setSourceBytes(in.readBytes(in.remaining()))
                 .setVersion(Keys.first(rows.value()))
                 .build());
       }
-    } catch (IOException e) {
-      throw new StoreException("the key of a mark is malformed", e);
     }
   }
 }

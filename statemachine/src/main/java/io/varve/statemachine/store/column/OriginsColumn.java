@@ -6,7 +6,6 @@ import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
-import java.util.Optional;
 
 /**
  * {@code origins}: client, buffer → origin number and last sequence number. The empty key holds the
@@ -39,9 +38,10 @@ public final class OriginsColumn extends Column {
     return getLong(COUNT_KEY);
   }
 
-  public Optional<Value> find(OriginName name) {
+  /** An origin's stored state; both numbers are 0 if nothing of it has landed. */
+  public Value find(OriginName name) {
     byte[] value = get(name.key());
-    return value == null ? Optional.empty() : Optional.of(decode(value));
+    return value == null ? new Value(0, 0) : decode(value);
   }
 
   public static boolean isCount(byte[] key) {

@@ -56,10 +56,6 @@ public final class Rewriting implements AutoCloseable {
                 CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
   }
 
-  private Path directory() {
-    return Path.of(db.getName());
-  }
-
   /** Whether an older cursor is still open. Compaction would keep the data visible to it. */
   public boolean isHeldByReaders() {
     try {
@@ -73,7 +69,7 @@ public final class Rewriting implements AutoCloseable {
   /** The SST files and manifests in the store's directory that are obsolete or not yet live. */
   public Set<Path> unusedFiles() {
     List<Path> files;
-    try (Stream<Path> listed = Files.list(directory())) {
+    try (Stream<Path> listed = Files.list(Path.of(db.getName()))) {
       files = listed.toList();
     } catch (IOException e) {
       throw new StoreDiskException("cannot list the store's files: " + e, e);

@@ -19,18 +19,11 @@ import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.column.MarksColumn;
 import io.varve.statemachine.store.column.OriginName;
-import io.varve.statemachine.store.column.OriginsColumn;
-import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.index.Gap;
-import io.varve.statemachine.store.rocksdb.Keys;
-import io.varve.statemachine.store.rocksdb.PrefixScan;
-import io.varve.statemachine.store.rocksdb.Rows;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -102,11 +95,6 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public long version(String source) {
-    return newest(source).version();
-  }
-
-  @Override
   public ListedSource newest(String source) {
     long head = head();
     return readingVersions(
@@ -152,7 +140,7 @@ public final class CommittedLog implements LogReader {
         () ->
             log.appends()
                 .find(first, log.store().listReads())
-                .map(row -> OriginalAnswer.to(row, log::landing)));
+                .map(row -> row.originalAnswer(log::landing)));
   }
 
   @Override
@@ -160,39 +148,14 @@ public final class CommittedLog implements LogReader {
       String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
     requirePositive("mostEvents", mostEvents);
     return readingUnbounded(
-        () -> LatestReads.page(log, source, keyPrefix, afterKey, mostEvents, mostBytes));
+        () -> PageReads.latest(log, source, keyPrefix, afterKey, mostEvents, mostBytes));
   }
 
   @Override
   public SourcePage sources(String prefix, String afterSource, int most) {
     requirePositive("most", most);
     long head = head();
-    return reading(
-        () -> {
-          List<ListedSource> sources = new ArrayList<>();
-          boolean more = false;
-          PrefixScan scan =
-              new PrefixScan(SourcesColumn.key(prefix), SourcesColumn.key(afterSource));
-          try (Rows names = log.sources().rows(log.store().scanReads());
-              VersionReads versions = new VersionReads(log)) {
-            for (scan.start(names); !more && scan.contains(names); names.next()) {
-              long number = Keys.first(names.value());
-              long version = versions.version(number, head);
-              if (version == 0) {
-                continue; // The source was created after the head.
-              }
-              more = sources.size() == most;
-              if (!more) {
-                sources.add(
-                    new ListedSource(
-                        SourcesColumn.source(names.key()),
-                        version,
-                        versions.position(number, version)));
-              }
-            }
-          }
-          return new SourcePage(sources, more);
-        });
+    return reading(() -> PageReads.sources(log, prefix, afterSource, most, head));
   }
 
   @Override
@@ -201,9 +164,7 @@ public final class CommittedLog implements LogReader {
     requirePositive("limit", limit);
     long head = head();
     return reading(
-        () ->
-            ExpiredSources.page(
-                log, GoneColumn.sourceMarks(prefix, afterSource), fromPosition, limit, head));
+        () -> PageReads.expiredSources(log, prefix, afterSource, fromPosition, limit, head));
   }
 
   @Override
@@ -244,27 +205,13 @@ public final class CommittedLog implements LogReader {
 
   @Override
   public long lastSequence(String clientId, String bufferId) {
-    return readingUnbounded(
-        () ->
-            log.origins()
-                .find(new OriginName(clientId, bufferId))
-                .map(OriginsColumn.Value::last)
-                .orElse(0L));
+    return readingUnbounded(() -> log.origins().find(new OriginName(clientId, bufferId)).last());
   }
 
   @Override
   public long lostEvents(String clientId, String bufferId) {
     return reading(
-        () ->
-            log.origins()
-                .find(new OriginName(clientId, bufferId))
-                .map(log.byOrigin()::countLost)
-                .orElse(0L));
-  }
-
-  @Override
-  public boolean hasReacted(Reaction reaction) {
-    return mark(reaction) >= reaction.getVersion();
+        () -> log.byOrigin().countLost(log.origins().find(new OriginName(clientId, bufferId))));
   }
 
   @Override

@@ -41,10 +41,7 @@ final class FilterCursor extends StoreCursor {
       items.add(FilterItems.walks(item, index, direction));
     }
     this.matches = new FilterWalk(items, direction, STEPS_AT_A_TIME);
-    this.position =
-        direction == Direction.FORWARD
-            ? Math.max(1, fromPosition)
-            : Math.max(0, Math.min(head, fromPosition));
+    this.position = start(fromPosition, direction);
     this.missing = missing(log, Math.min(head, log.gone().mark(filter, view().reads())));
   }
 
@@ -71,10 +68,7 @@ final class FilterCursor extends StoreCursor {
 
   private boolean isMissingNext() {
     return missing.isPresent()
-        && (position < 1
-            || (direction == Direction.FORWARD
-                ? position > missing.get().position()
-                : position < missing.get().position()));
+        && (position < 1 || direction.comesBefore(missing.get().position(), position));
   }
 
   @Override

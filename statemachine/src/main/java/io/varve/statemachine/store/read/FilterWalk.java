@@ -65,11 +65,7 @@ final class FilterWalk {
     if (one == Walk.NONE || other == Walk.NONE) {
       return one == Walk.NONE ? other : one;
     }
-    return comesBefore(one, other) ? one : other;
-  }
-
-  private boolean comesBefore(long one, long other) {
-    return direction == Direction.FORWARD ? one < other : one > other;
+    return direction.comesBefore(one, other) ? one : other;
   }
 
   /** The search state of one filter item. */
@@ -89,7 +85,7 @@ final class FilterWalk {
     }
 
     boolean seek(long from) {
-      if (!begun || (at != Walk.NONE && comesBefore(at, from))) {
+      if (!begun || (at != Walk.NONE && direction.comesBefore(at, from))) {
         begun = true;
         at = from;
         decided = false;

@@ -36,10 +36,7 @@ final class LogCursor extends StoreCursor {
     super(log, head);
     this.direction = direction;
     this.log = log;
-    this.position =
-        direction == Direction.FORWARD
-            ? Math.max(1, fromPosition)
-            : Math.max(0, Math.min(head, fromPosition));
+    this.position = start(fromPosition, direction);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.varve.statemachine.store.read;
 
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.StoreView;
@@ -25,6 +26,11 @@ abstract class StoreCursor implements EventCursor {
     this.head = head;
     this.view = new StoreView(log.store());
     this.events = new EventFetch(log, view);
+  }
+
+  /** Clamps a start position to the end of the log that the cursor comes from. */
+  final long start(long from, Direction direction) {
+    return direction == Direction.FORWARD ? Math.max(1, from) : Math.max(0, Math.min(head, from));
   }
 
   final StoreView view() {

@@ -36,7 +36,8 @@ public final class RestoredLog {
    */
   public boolean voidErasedNumbers(Origin erased) {
     OriginName name = new OriginName(erased.getClientId(), erased.getBufferId());
-    OriginsColumn.Value origin = log.origins().find(name).orElseGet(this::newOrigin);
+    OriginsColumn.Value stored = log.origins().find(name);
+    OriginsColumn.Value origin = stored.number() == 0 ? newOrigin() : stored;
     Set<Long> numbers = Set.copyOf(erased.getVoidsList());
     boolean lost = false;
     for (long number = origin.last() + 1; number <= erased.getFirstSequence(); number++) {

@@ -6,7 +6,6 @@ import io.varve.sources.LogNames;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.ListTails;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
@@ -75,7 +74,7 @@ public final class RestoredStore {
               .settings()
               .orElseThrow(() -> new RestoreException("there is no log in this backup"));
       List<LogEntry> others =
-          new Catalog(store).all().stream().filter(log -> !LogNames.isOwn(log.name())).toList();
+          store.otherLogs().stream().filter(log -> !LogNames.isOwn(log.name())).toList();
       if (!others.isEmpty() && until.position() != Long.MAX_VALUE) {
         throw new RestoreException(
             "this backup has "
@@ -102,7 +101,8 @@ public final class RestoredStore {
       }
       // The groups log cannot be rewound, as its older records have expired. The node rewinds the
       // groups.
-      new Catalog(store)
+      store
+          .catalog()
           .find(LogNames.GROUPS)
           .ifPresent(
               own ->
@@ -145,8 +145,7 @@ public final class RestoredStore {
 
   /** Caps marks at their source's version; a higher mark would suppress reactions to new events. */
   private static void lowerMarks(LogStore store) {
-    Catalog catalog = new Catalog(store);
-    for (LogColumns log : catalog.columns()) {
+    for (LogColumns log : store.allLogs()) {
       Batch batch = new Batch();
       log.marks()
           .forEachMark(
@@ -155,7 +154,10 @@ public final class RestoredStore {
                 Optional<LogColumns> read =
                     LogNames.isDefault(mark.getLog())
                         ? Optional.of(Intents.isVerdict(mark) ? log : store.defaultLog())
-                        : catalog.find(mark.getLog()).map(entry -> store.log(entry.number()));
+                        : store
+                            .catalog()
+                            .find(mark.getLog())
+                            .map(entry -> store.log(entry.number()));
                 long version =
                     read.map(of -> new CommittedLog(of).version(mark.getSource())).orElse(0L);
                 if (version < mark.getVersion()) {

@@ -8,7 +8,6 @@ import io.varve.statemachine.store.index.SecondChanceMap;
 import io.varve.statemachine.store.rocksdb.Batch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The writer's view of all origins: a cache over the store, including the changes of the entry
@@ -39,13 +38,8 @@ final class OriginTable {
     if (cached != null) {
       return cached;
     }
-    Optional<OriginsColumn.Value> kept = origins.find(name);
-    StagedOrigin loaded =
-        new StagedOrigin(
-            name,
-            byOrigin,
-            kept.map(OriginsColumn.Value::number).orElse(0L),
-            kept.map(OriginsColumn.Value::last).orElse(0L));
+    OriginsColumn.Value kept = origins.find(name);
+    StagedOrigin loaded = new StagedOrigin(name, byOrigin, kept.number(), kept.last());
     cache.put(name, loaded);
     return loaded;
   }

@@ -366,11 +366,6 @@ public final class StagedLog implements LogView {
     return log.appendIds().find(idHigh, idLow);
   }
 
-  /** The log number; 0 for the default log. */
-  int number() {
-    return log.number();
-  }
-
   /** The head before the entry that is being applied. */
   long writtenHead() {
     return writtenHead;

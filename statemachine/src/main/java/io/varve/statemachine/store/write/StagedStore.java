@@ -5,7 +5,6 @@ import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreOptions;
-import io.varve.statemachine.store.Catalog;
 import io.varve.statemachine.store.ListTails;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
@@ -108,7 +107,7 @@ public final class StagedStore implements AutoCloseable {
   /** Deletes a consumer group's marks in all logs. */
   public void removeMarks(ByteString groupId) {
     if (groupId.size() == AppendStructure.ID_BYTES) {
-      for (LogColumns one : new Catalog(store).columns()) {
+      for (LogColumns one : store.allLogs()) {
         one.marks().deleteGroup(batch, groupId, store.scanReads());
       }
     }
@@ -152,7 +151,7 @@ public final class StagedStore implements AutoCloseable {
     StoreState state = log.stage(term, index);
     for (StagedLog other : used) {
       if (other.head() > other.writtenHead()) {
-        tails.growsAfter(batch, other.number(), other.writtenHead());
+        tails.growsAfter(batch, other.columns().number(), other.writtenHead());
       }
       StoreState unused = other.stage(term, index);
     }
