@@ -29,7 +29,6 @@ import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.NativeLibrary;
 import io.varve.statemachine.store.rocksdb.NativeResources;
 import io.varve.statemachine.store.rocksdb.RocksDbInternals;
-import io.varve.statemachine.store.rocksdb.SilentLogger;
 import io.varve.statemachine.store.rocksdb.StoreFiles;
 import io.varve.statemachine.store.rocksdb.StoreMeter;
 import java.io.IOException;
@@ -189,7 +188,6 @@ public final class LogStore implements AutoCloseable {
           StoreOptions.defaults()
               .withFlushOnClose(false)
               .withWriteBufferBytes(READERS_WRITE_BUFFER_BYTES);
-      SilentLogger silence = natives.keep(new SilentLogger());
       LogStore store =
           open(
               directory,
@@ -197,10 +195,7 @@ public final class LogStore implements AutoCloseable {
               natives,
               (database, path, columns, handles) ->
                   RocksDB.openReadOnly(
-                      database
-                          .setCreateIfMissing(false)
-                          .setLogger(silence)
-                          .setMaxOpenFiles(OPEN_FILES_TO_READ),
+                      database.setCreateIfMissing(false).setMaxOpenFiles(OPEN_FILES_TO_READ),
                       path,
                       columns,
                       handles));
