@@ -31,8 +31,8 @@ final class ExpiryCompaction {
   /** The part of {@link #pendingBytes} that the running compaction covers. */
   private long compactingBytes;
 
-  /** The store's expired-bytes counter when {@link #pendingBytes} last grew. */
-  private long countedBytes;
+  /** Expired bytes that are too few to be added to {@link #pendingBytes} yet. */
+  private long recentBytes;
 
   private long compactedNanos;
   private long notDueNanos;
@@ -66,10 +66,10 @@ final class ExpiryCompaction {
   }
 
   private void count() {
-    long more = context.core().expiredBytes() - countedBytes;
-    if (more >= MIN_EXPIRED_BYTES) {
-      countedBytes += more;
-      pendingBytes += more;
+    recentBytes += context.core().takeExpiredBytes();
+    if (recentBytes >= MIN_EXPIRED_BYTES) {
+      pendingBytes += recentBytes;
+      recentBytes = 0;
       file.write(pendingBytes);
     }
   }

@@ -311,9 +311,9 @@ public final class StoreCore implements AutoCloseable {
     store.flushBesideWrites();
   }
 
-  /** How many bytes of events have expired since the store was opened. From any thread. */
-  public long expiredBytes() {
-    return expiredBytes.get();
+  /** Returns the size of the events that have expired since the last call. Thread-safe. */
+  public long takeExpiredBytes() {
+    return expiredBytes.getAndSet(0);
   }
 
   /** See {@link LogStore#pauseCompactions}. From any thread. */

@@ -408,7 +408,8 @@ public final class LogStore implements AutoCloseable {
     retain();
     try {
       for (StoreStatistics.ColumnFamily family : statistics().columnFamilies()) {
-        if (!family.mergedWhole()) {
+        // Every snapshot adds a small table to meta.
+        if (!family.mergedWhole() && !family.name().equals(MetaColumn.NAME)) {
           families
               .get(family.name())
               .setOptions(
