@@ -28,7 +28,7 @@ public interface DeliveryStream extends AutoCloseable {
    *     OverloadedException} if a new call may succeed, {@link ClientClosedException} after {@link
    *     #leave} or {@link #close}
    */
-  Optional<News> poll(Duration patience) throws InterruptedException;
+  Optional<News> poll(Duration timeout) throws InterruptedException;
 
   /** Grants credit for more deliveries; at most 4,096 may be unused. Does not block. */
   void grant(int credit);

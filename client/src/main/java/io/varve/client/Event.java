@@ -1,6 +1,6 @@
 package io.varve.client;
 
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -75,7 +75,7 @@ public record Event(
    * version and recorded time.
    */
   public boolean isErased() {
-    return type.equals(OwnType.ERASED.type());
+    return type.equals(SystemType.ERASED.type());
   }
 
   /**
@@ -83,7 +83,7 @@ public record Event(
    * ErasureNotice#of}.
    */
   public boolean isErasureNotice() {
-    return type.equals(OwnType.NOTICE.type());
+    return type.equals(SystemType.NOTICE.type());
   }
 
   /**
@@ -92,7 +92,7 @@ public record Event(
    * resumes after one as after any event.
    */
   public boolean isMissing() {
-    return type.equals(OwnType.MISSING.type());
+    return type.equals(SystemType.MISSING.type());
   }
 
   /** Returns the event as submitted, without the fields that the log assigned. */

@@ -322,7 +322,7 @@ class AppendTest extends ScriptedClusterTest {
     FakeNode node = leader("n1");
     node.script = (n, request) -> n == 1 ? Reaction.STALL : Reaction.ANSWER;
     // Long enough that no stream is given up because it opens slowly.
-    VarveClient client = client(builder(node).connectTimeout(PATIENCE));
+    VarveClient client = client(builder(node).connectTimeout(TIMEOUT));
     client.append(event("s", "warm")).orThrow();
 
     assertThat(failure(client.appendAsync(expiring(event("s", "a")))))
@@ -781,7 +781,7 @@ class AppendTest extends ScriptedClusterTest {
       client
           .appendAsync(event("s", "a"))
           .thenAccept(result -> thread.set(Thread.currentThread().getName()))
-          .get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          .get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
 
       // Unless it was complete before thenAccept, which then runs here.
       assertThat(thread.get()).isIn("callers own", Thread.currentThread().getName());
@@ -840,7 +840,7 @@ class AppendTest extends ScriptedClusterTest {
     caller.start();
     Eventually.holds("sent", () -> node.received.size() == 1);
     caller.interrupt();
-    caller.join(PATIENCE.toMillis());
+    caller.join(TIMEOUT.toMillis());
 
     assertThat(thrown.get()).isInstanceOf(OutcomeUnknownException.class);
   }

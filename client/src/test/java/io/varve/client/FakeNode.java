@@ -237,7 +237,7 @@ final class FakeNode implements AutoCloseable {
       dying.shutdownNow();
       try {
         if (!dying.awaitTermination(
-            ScriptedClusterTest.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            ScriptedClusterTest.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
           throw new AssertionError("the fake node does not die");
         }
       } catch (InterruptedException interrupted) {

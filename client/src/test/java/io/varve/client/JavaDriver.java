@@ -112,7 +112,7 @@ final class JavaDriver implements Scenario.Driver, AutoCloseable {
     while (results.size() < count) {
       SubscriptionItem item =
           Objects.requireNonNull(subscription)
-              .poll(Eventually.PATIENCE)
+              .poll(Eventually.TIMEOUT)
               .orElseThrow(() -> new AssertionError("no event came after " + results));
       if (item instanceof Event event) {
         results.add(Long.toString(event.position()));

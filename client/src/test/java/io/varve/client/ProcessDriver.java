@@ -43,7 +43,7 @@ final class ProcessDriver implements Scenario.Driver, AutoCloseable {
   /** Fails unless the program ends by itself once its input ends. */
   void awaitEnd() throws IOException, InterruptedException {
     process.getOutputStream().close();
-    assertThat(process.waitFor(Eventually.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    assertThat(process.waitFor(Eventually.TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     assertThat(process.exitValue()).as(Files.readString(errors)).isZero();
   }
 

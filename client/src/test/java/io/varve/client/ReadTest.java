@@ -374,7 +374,7 @@ class ReadTest extends ScriptedClusterTest {
   }
 
   private static List<Long> firstThatIsLetIn(VarveClient client) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       try {
         return positions(client.read(ReadOptions.wholeLog()));

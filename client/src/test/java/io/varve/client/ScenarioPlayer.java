@@ -42,8 +42,7 @@ final class ScenarioPlayer {
   static void play(Scenario scenario, Scenario.Driver driver) throws Exception {
     ScenarioPlayer player = new ScenarioPlayer(driver);
     try {
-      player.begin(
-          scenario.timeoutMs() > 0 ? scenario.timeoutMs() : Eventually.PATIENCE.toMillis());
+      player.begin(scenario.timeoutMs() > 0 ? scenario.timeoutMs() : Eventually.TIMEOUT.toMillis());
       for (JsonNode step : scenario.steps()) {
         player.step(step);
       }

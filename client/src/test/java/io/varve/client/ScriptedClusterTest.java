@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 /** What tests against scripted nodes share. */
 abstract class ScriptedClusterTest {
 
-  static final Duration PATIENCE = Eventually.PATIENCE;
+  static final Duration TIMEOUT = Eventually.TIMEOUT;
 
   final FakeLog log = new FakeLog("one");
   private final List<AutoCloseable> toClose = new ArrayList<>();
@@ -38,7 +38,7 @@ abstract class ScriptedClusterTest {
     return closeLater(builder.build());
   }
 
-  /** The deadline is one a busy machine keeps, and ends before {@link #PATIENCE} hides why. */
+  /** The deadline is one a busy machine keeps, and ends before {@link #TIMEOUT} hides why. */
   static VarveClient.Builder builder(FakeNode... nodes) {
     VarveClient.Builder builder = VarveClient.builder().deadline(Duration.ofMinutes(1));
     for (FakeNode node : nodes) {
@@ -69,7 +69,7 @@ abstract class ScriptedClusterTest {
 
   static <T> T get(CompletableFuture<T> future) {
     try {
-      return future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException failed) {
       throw new AssertionError(failed);
     }
@@ -77,7 +77,7 @@ abstract class ScriptedClusterTest {
 
   static Throwable failure(CompletableFuture<?> future) {
     try {
-      Object result = future.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      Object result = future.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       throw new AssertionError("did not fail, but gave " + result);
     } catch (ExecutionException failed) {
       return failed.getCause();

@@ -35,7 +35,7 @@ class SubscribeTest extends ScriptedClusterTest {
     while (positions.size() < events) {
       SubscriptionItem item =
           items
-              .poll(PATIENCE)
+              .poll(TIMEOUT)
               .orElseThrow(() -> new AssertionError("nothing more after " + positions));
       if (item instanceof Event event) {
         positions.add(event.position());
@@ -51,7 +51,7 @@ class SubscribeTest extends ScriptedClusterTest {
 
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 25)).isEqualTo(range(1, 25));
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(25));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(25));
       log.fill("s", 3);
       assertThat(take(items, 3)).isEqualTo(range(26, 28));
     }
@@ -72,7 +72,7 @@ class SubscribeTest extends ScriptedClusterTest {
       assertThat(take(items, 3)).isEqualTo(range(18, 20));
     }
     try (SubscriptionStream items = client.follow(SubscribeOptions.builder().afterHead().build())) {
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(20));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(20));
       log.fill("a", 1);
       assertThat(take(items, 1)).containsExactly(21L);
     }
@@ -150,8 +150,8 @@ class SubscribeTest extends ScriptedClusterTest {
 
     try (SubscriptionStream items =
         client.follow(SubscribeOptions.builder().filter(Filter.types("Nothing like it")).build())) {
-      assertThat(items.poll(PATIENCE)).contains(new Checkpoint(50));
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(50));
+      assertThat(items.poll(TIMEOUT)).contains(new Checkpoint(50));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(50));
       node.kill();
       node.start();
       Eventually.holds("resumed", () -> node.subscribeRequests.size() == 2);
@@ -172,7 +172,7 @@ class SubscribeTest extends ScriptedClusterTest {
       SubscribeRequest request = node.subscribeRequests.get(0);
       assertThat(request.getStartCase()).isEqualTo(SubscribeRequest.StartCase.AFTER_POSITION);
       assertThat(request.getAfterPosition()).isEqualTo(10);
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(10));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(10));
     }
   }
 
@@ -216,7 +216,7 @@ class SubscribeTest extends ScriptedClusterTest {
     VarveClient client = client(builder(cutOff).subscriptionSilence(Duration.ofMillis(500)));
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 5)).isEqualTo(range(1, 5));
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(5));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(5));
       // It stays connected to this client and answers, but learns nothing more.
       cutOff.applied = 5;
       FakeNode leader = leader("n2");
@@ -238,7 +238,7 @@ class SubscribeTest extends ScriptedClusterTest {
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
       assertThat(take(items, 5)).isEqualTo(range(1, 5));
       int asked = node.unaryCalls.get();
-      assertThat(items.poll(PATIENCE)).contains(new CaughtUp(5));
+      assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(5));
       Eventually.holds(
           "made sure several times",
           () -> items.poll(Duration.ofMillis(5)).isEmpty() && node.unaryCalls.get() > asked + 5);
@@ -273,7 +273,7 @@ class SubscribeTest extends ScriptedClusterTest {
 
     try (SubscriptionStream items =
         client.follow(SubscribeOptions.builder().afterPosition(1000).build())) {
-      assertThatThrownBy(() -> items.poll(PATIENCE)).isInstanceOf(OutOfRangeException.class);
+      assertThatThrownBy(() -> items.poll(TIMEOUT)).isInstanceOf(OutOfRangeException.class);
     }
   }
 
@@ -281,7 +281,7 @@ class SubscribeTest extends ScriptedClusterTest {
   void pollingGivesUpInTimeAndClosingWakes() throws Exception {
     VarveClient client = client(leader("n1"));
     SubscriptionStream items = client.follow(SubscribeOptions.wholeLog());
-    assertThat(items.poll(PATIENCE)).contains(new CaughtUp(0));
+    assertThat(items.poll(TIMEOUT)).contains(new CaughtUp(0));
     assertThat(items.poll(Duration.ofMillis(20))).isEmpty();
 
     CompletableFuture<Boolean> more =
@@ -289,7 +289,7 @@ class SubscribeTest extends ScriptedClusterTest {
     items.close();
 
     assertThat(get(more)).isFalse();
-    assertThat(items.poll(PATIENCE)).isEmpty();
+    assertThat(items.poll(TIMEOUT)).isEmpty();
     items.close();
   }
 
@@ -300,7 +300,7 @@ class SubscribeTest extends ScriptedClusterTest {
     VarveClient client = client(builder(node).retry(RetryPolicy.defaults().withMaxAttempts(3)));
 
     try (SubscriptionStream items = client.follow(SubscribeOptions.wholeLog())) {
-      assertThatThrownBy(() -> items.poll(PATIENCE)).isInstanceOf(UnavailableException.class);
+      assertThatThrownBy(() -> items.poll(TIMEOUT)).isInstanceOf(UnavailableException.class);
     }
   }
 

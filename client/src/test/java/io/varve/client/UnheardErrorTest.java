@@ -30,7 +30,7 @@ class UnheardErrorTest {
                   event -> {
                     throw new IllegalStateException("unheard");
                   });
-      assertThat(subscription.done()).failsWithin(Eventually.PATIENCE);
+      assertThat(subscription.done()).failsWithin(Eventually.TIMEOUT);
       assertThat(lines.list)
           .anyMatch(line -> line.getThrowableProxy().getMessage().equals("unheard"));
     } finally {

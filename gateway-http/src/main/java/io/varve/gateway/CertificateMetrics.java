@@ -2,9 +2,9 @@ package io.varve.gateway;
 
 import com.codahale.metrics.MetricRegistry;
 import io.varve.client.TlsOptions;
-import io.varve.tls.Expiry;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.CertificateExpiry;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,11 +15,12 @@ final class CertificateMetrics {
   private CertificateMetrics() {}
 
   static void register(MetricRegistry registry, GatewayConfig config) {
-    List<OwnCertificate> own = new ArrayList<>();
-    List<Trust> trusted = new ArrayList<>();
+    List<ReloadingKeyManager> own = new ArrayList<>();
+    List<ReloadingTrustManager> trusted = new ArrayList<>();
     config
         .tls()
-        .ifPresent(tls -> own.add(new OwnCertificate(tls.certificateChain(), tls.privateKey())));
+        .ifPresent(
+            tls -> own.add(new ReloadingKeyManager(tls.certificateChain(), tls.privateKey())));
     config
         .clusterTls()
         .ifPresent(
@@ -27,16 +28,18 @@ final class CertificateMetrics {
                 tls.certificateChain()
                     .ifPresent(
                         chain ->
-                            own.add(new OwnCertificate(chain, tls.privateKey().orElseThrow()))));
+                            own.add(
+                                new ReloadingKeyManager(chain, tls.privateKey().orElseThrow()))));
     Stream.of(
             config.tls().flatMap(TlsFiles::trustedCertificates),
             config.clusterTls().flatMap(TlsOptions::trustedCertificates))
         .filter(Optional::isPresent)
-        .forEach(file -> trusted.add(Trust.of(file)));
+        .forEach(file -> trusted.add(ReloadingTrustManager.of(file)));
     registry.registerGauge(
-        "varve_gateway_certificate_expiry_time_seconds", () -> Expiry.ofCertificates(own.stream()));
+        "varve_gateway_certificate_expiry_time_seconds",
+        () -> CertificateExpiry.ofCertificates(own.stream()));
     registry.registerGauge(
         "varve_gateway_authority_expiry_time_seconds",
-        () -> Expiry.ofAuthorities(own.stream(), trusted.stream()));
+        () -> CertificateExpiry.ofAuthorities(own.stream(), trusted.stream()));
   }
 }

@@ -13,11 +13,11 @@ import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.http.Routes;
-import io.varve.gateway.web.ResetFloods;
+import io.varve.gateway.web.RapidResetGuard;
 import io.varve.gateway.web.Router;
 import io.varve.sources.LogNames;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,7 +40,7 @@ public final class Gateway implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
   /** Extra time after the drain to flush responses and close connections. */
-  private static final Duration LAST_WORDS = Duration.ofSeconds(1);
+  private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
 
   private final GatewayConfig config;
   private final ServedLogs logs;
@@ -187,10 +187,10 @@ public final class Gateway implements AutoCloseable {
           .port(listen, SessionProtocol.HTTPS)
           .tls(
               new KeyManagerFactoryWrapper(
-                  new OwnCertificate(tls.certificateChain(), tls.privateKey())));
+                  new ReloadingKeyManager(tls.certificateChain(), tls.privateKey())));
       if (tls.trustedCertificates().isPresent()) {
-        Trust clients =
-            Trust.of(tls.trustedCertificates())
+        ReloadingTrustManager clients =
+            ReloadingTrustManager.of(tls.trustedCertificates())
                 .telling(why -> LOG.warn("refused a client: {}", why));
         server.tlsCustomizer(
             context -> context.clientAuth(ClientAuth.REQUIRE).trustManager(clients));
@@ -201,7 +201,7 @@ public final class Gateway implements AutoCloseable {
     server.gracefulShutdown(
         GracefulShutdown.builder()
             .quietPeriod(Duration.ZERO)
-            .timeout(config.drain().plus(LAST_WORDS))
+            .timeout(config.drain().plus(FLUSH_TIMEOUT))
             .build());
     // Armeria flushes response headers and body separately, which costs two packets and two system
     // calls.
@@ -212,7 +212,7 @@ public final class Gateway implements AutoCloseable {
                 null,
                 new FlushConsolidationHandler(
                     FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true)));
-    ResetFloods.allowFor(server, config.streams().maxStreams());
+    RapidResetGuard.allowFor(server, config.streams().maxStreams());
     parts.addTo(server, router);
     // Added last, because static pages are the fallback route.
     routes.addTo(server, config.allowedOrigins());

@@ -236,10 +236,10 @@ public record GatewayConfig(
     }
   }
 
-  private static void requireWithin(Duration time, Duration most, String name) {
-    if (time.isNegative() || time.isZero() || time.compareTo(most) > 0) {
+  private static void requireWithin(Duration time, Duration max, String name) {
+    if (time.isNegative() || time.isZero() || time.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          name + " must be above 0 and at most " + most.toSeconds() + " s: " + time);
+          name + " must be above 0 and at most " + max.toSeconds() + " s: " + time);
     }
   }
 

@@ -103,7 +103,7 @@ public final class TestGateway implements AutoCloseable {
 
   /** Creates a connection pool for one test's HTTP clients. */
   public static ClientFactory clientFactory() {
-    return ClientFactory.builder().connectTimeout(Eventually.PATIENCE).build();
+    return ClientFactory.builder().connectTimeout(Eventually.TIMEOUT).build();
   }
 
   public URI uri() {

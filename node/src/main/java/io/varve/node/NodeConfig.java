@@ -6,14 +6,14 @@ import io.varve.node.config.ConfigException;
 import io.varve.node.config.ConfigKey;
 import io.varve.node.config.FoundingSettings;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.ops.AdminOptions;
 import io.varve.node.pipeline.PipelineOptions;
-import io.varve.node.read.ReadOptions;
+import io.varve.node.read.ReadLimits;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.node.security.Security;
 import io.varve.statemachine.validation.AppendLimits;
@@ -49,12 +49,12 @@ public record NodeConfig(
     HostAndPort listen,
     Optional<HostAndPort> peerListen,
     List<MemberConfig> members,
-    Optional<Joining> joining,
+    Optional<JoinConfig> joining,
     FoundingSettings founding,
     AppendLimits limits,
     PipelineOptions pipeline,
     RoutingOptions routing,
-    ReadOptions reads,
+    ReadLimits reads,
     ApiOptions api,
     AdminOptions admin,
     RaftTuning raft,
@@ -87,7 +87,7 @@ public record NodeConfig(
   }
 
   /** Returns the defaults for a joining node that binds to its advertised addresses. */
-  public static NodeConfig of(Joining joining, Path dataDirectory) {
+  public static NodeConfig of(JoinConfig joining, Path dataDirectory) {
     return of(joining.self(), dataDirectory, List.of(), Optional.of(joining));
   }
 
@@ -95,7 +95,7 @@ public record NodeConfig(
       MemberConfig self,
       Path dataDirectory,
       List<MemberConfig> members,
-      Optional<Joining> joining) {
+      Optional<JoinConfig> joining) {
     return new NodeConfig(
         self.id(),
         dataDirectory,
@@ -107,7 +107,7 @@ public record NodeConfig(
         AppendLimits.defaults(),
         PipelineOptions.defaults(),
         RoutingOptions.defaults(),
-        ReadOptions.defaults(),
+        ReadLimits.defaults(),
         ApiOptions.defaults(),
         AdminOptions.defaults(),
         RaftTuning.defaults(),

@@ -7,16 +7,16 @@ import io.varve.node.config.ConfigKey;
 import io.varve.node.config.ConfigSection;
 import io.varve.node.config.FoundingSettings;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
-import io.varve.node.config.OwnQuota;
+import io.varve.node.config.QuotaOverride;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.memory.MemoryBudget;
 import io.varve.node.ops.AdminOptions;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.pipeline.PipelineOptions;
-import io.varve.node.read.ReadOptions;
+import io.varve.node.read.ReadLimits;
 import io.varve.node.routing.RoutingOptions;
 import io.varve.node.security.GatewayTokens;
 import io.varve.statemachine.StoreOptions;
@@ -52,10 +52,10 @@ final class NodeConfigFile {
   /** Heap bytes required per cached source or label. */
   private static final int HEAP_PER_CACHED = 16 << 10;
 
-  private static final int LEAST_CACHED = 4_096;
+  private static final int MIN_CACHED = 4_096;
 
   /** A minimal configuration. Parsing it looks up every key. */
-  private static final String LEAST =
+  private static final String MINIMAL =
       "nodeId: n\ndataDirectory: d\nmembers: [{id: n, peerAddress: 'h:1', clientAddress: 'h:2'}]";
 
   private NodeConfigFile() {}
@@ -63,7 +63,7 @@ final class NodeConfigFile {
   /** Returns all keys in parsing order, except those inside a member entry. */
   static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
-    NodeConfig unused = read(ConfigSection.recorded(LEAST, keys::add), MemoryBudget.embedded());
+    NodeConfig unused = read(ConfigSection.recorded(MINIMAL, keys::add), MemoryBudget.embedded());
     return keys;
   }
 
@@ -123,7 +123,7 @@ final class NodeConfigFile {
             listen,
             peerListen,
             members,
-            contacts.isEmpty() ? Optional.empty() : Optional.of(new Joining(self, contacts)),
+            contacts.isEmpty() ? Optional.empty() : Optional.of(new JoinConfig(self, contacts)),
             founding,
             limits,
             pipeline(overload, tuning, memory),
@@ -306,7 +306,7 @@ final class NodeConfigFile {
                 1L << 40))
         .withLogQuota(
             new LogQuota(
-                overload.number("logAppendsPerSecond", 0, 0, OwnQuota.MOST_APPENDS_PER_SECOND),
+                overload.number("logAppendsPerSecond", 0, 0, QuotaOverride.MAX_APPENDS_PER_SECOND),
                 overload.bytes("logBytes", 0, 0, 1L << 40)))
         .withMaxInFlight(tuning.number("entriesInFlight", defaults.maxInFlight(), 1, 16));
   }
@@ -324,8 +324,8 @@ final class NodeConfigFile {
         defaults.tick());
   }
 
-  private static ReadOptions reads(ConfigSection overload, ConfigSection tuning) {
-    ReadOptions defaults = ReadOptions.defaults();
+  private static ReadLimits reads(ConfigSection overload, ConfigSection tuning) {
+    ReadLimits defaults = ReadLimits.defaults();
     return defaults
         .withMaxStreams(overload.number("streams", defaults.maxStreams(), 1, 1_000_000))
         .withWorkers(tuning.number("readWorkers", defaults.workers(), 1, 256));
@@ -445,8 +445,8 @@ final class NodeConfigFile {
                     tuning.bytes(
                         "writeBufferBytes", memory.writeBuffers(), BY_MEMORY, MIB, 1L << 40))
                 .withCachedSources(
-                    (int) memory.ofHeap(HEAP_PER_CACHED, LEAST_CACHED, store.cachedSources()))
+                    (int) memory.ofHeap(HEAP_PER_CACHED, MIN_CACHED, store.cachedSources()))
                 .withCachedLabels(
-                    (int) memory.ofHeap(HEAP_PER_CACHED, LEAST_CACHED, store.cachedLabels())));
+                    (int) memory.ofHeap(HEAP_PER_CACHED, MIN_CACHED, store.cachedLabels())));
   }
 }

@@ -3,8 +3,8 @@ package io.varve.node;
 import io.varve.node.config.ConfigSection;
 import io.varve.node.security.NodeTls;
 import io.varve.node.security.Security;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,14 +48,15 @@ final class SecuritySettings {
     String chain = section.text("certificateChain");
     String key = section.text("privateKey");
     String trusted = section.text("trustedCertificates");
-    Trust trust =
-        section.taken("trustedCertificates", () -> Trust.of(Optional.of(Path.of(trusted))));
+    ReloadingTrustManager trust =
+        section.taken(
+            "trustedCertificates", () -> ReloadingTrustManager.of(Optional.of(Path.of(trusted))));
     return Optional.of(
         section.taken(
             "certificateChain",
             () ->
                 new NodeTls(
-                    new OwnCertificate(Path.of(chain), Path.of(key)),
+                    new ReloadingKeyManager(Path.of(chain), Path.of(key)),
                     trust,
                     names,
                     clients.equals("required"))));

@@ -1,25 +1,25 @@
 package io.varve.node;
 
 import io.grpc.ManagedChannel;
-import io.varve.node.api.Admission;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
+import io.varve.node.api.AuthInterceptor;
 import io.varve.node.api.BackupService;
 import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.ClusterHeaders;
 import io.varve.node.api.LogGates;
-import io.varve.node.backup.BackupLog;
+import io.varve.node.backup.BackupRecords;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.cluster.DataFiles;
 import io.varve.node.config.HostAndPort;
+import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRecords;
-import io.varve.node.groups.Groups;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.NodeChannels;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.operations.ClusterAdministration;
-import io.varve.node.operations.Handlers;
+import io.varve.node.operations.RpcHandlers;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.ops.LogMetrics;
 import io.varve.node.ops.StoreMetrics;
@@ -29,7 +29,7 @@ import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.purge.Purge;
 import io.varve.node.purge.PurgeStatus;
 import io.varve.node.read.LogReads;
-import io.varve.node.removal.RuleKeeper;
+import io.varve.node.removal.RetentionJob;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.scheduling.Scheduler;
@@ -64,17 +64,17 @@ public final class VarveNode implements AutoCloseable {
 
   private final NodeConfig config;
   private final Scheduler scheduler;
-  private final Operations operations;
+  private final NodeMonitoring operations;
   private final Metrics metrics;
   private final ClusterNode cluster;
   private final AppendValidator validator;
   private final LogGates gates;
   private final SchemaCatalog schemas;
-  private final Leading leader;
+  private final LeaderContext leader;
   private final AppendPipeline pipeline;
   private final AppendRouter router;
   private final LogReads reads;
-  private final Groups groups;
+  private final GroupManager groups;
   private final HealthMonitor health;
   private final ApiServer api;
 
@@ -89,16 +89,16 @@ public final class VarveNode implements AutoCloseable {
     this.scheduler = scheduler;
     this.opened = opened;
     // First, so that probes are answered while the store opens.
-    operations = open(Operations.start(config));
+    operations = open(NodeMonitoring.start(config));
     metrics = operations.metrics();
     cluster = open(ClusterNode.start(config.cluster(), halt, metrics, config.pipeline().clock()));
     validator = new AppendValidator(config.limits());
     gates = new LogGates(cluster.reader(), cluster.logs(), validator);
     schemas = new SchemaCatalog(cluster.reader());
-    leader = new Leading(cluster, cluster.reader(), cluster.logs(), cluster.clock());
+    leader = new LeaderContext(cluster, cluster.reader(), cluster.logs(), cluster.clock());
 
     open(startScrub()).measure(metrics);
-    open(RuleKeeper.start(leader, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
+    open(RetentionJob.start(leader, GroupRecords.RULES, cluster::agreedTime, scheduler, metrics));
     LogQuota quota = config.pipeline().logQuota();
     Purge purge = open(Purge.start(cluster, config.cluster(), quota, leader, scheduler, metrics));
     StoreCopies copies = open(new StoreCopies(cluster, config.nodeId(), config.dataDirectory()));
@@ -106,7 +106,7 @@ public final class VarveNode implements AutoCloseable {
     pipeline = open(startPipeline());
     router = open(newRouter());
     reads = open(newReads());
-    groups = open(Groups.start(leader, scheduler, metrics));
+    groups = open(GroupManager.start(leader, scheduler, metrics));
     cluster.onApplied(head -> reads.headMoved());
     cluster.onApplied(head -> groups.headMoved());
     health = open(HealthMonitor.start(cluster::ready, HEALTH_INTERVAL));
@@ -165,7 +165,7 @@ public final class VarveNode implements AutoCloseable {
     return AppendPipeline.start(
         cluster,
         new SchemaGuard(schemas, metrics),
-        given.withOutside(cluster.clock(), given.nanoTime(), given.saltSeeds()),
+        given.withClocksAndSalts(cluster.clock(), given.nanoTime(), given.saltSeeds()),
         metrics);
   }
 
@@ -191,7 +191,7 @@ public final class VarveNode implements AutoCloseable {
     reads.measure(metrics);
     StoreMetrics.register(metrics, cluster.reader(), config.dataDirectory());
     LogMetrics.register(metrics, cluster.logs());
-    BackupLog.measure(metrics, cluster.reader());
+    BackupRecords.measure(metrics, cluster.reader());
   }
 
   private ApiServer startApi(Purge purge, StoreCopies copies) {
@@ -200,7 +200,7 @@ public final class VarveNode implements AutoCloseable {
             config.api().clientDomain(),
             HostAndPort.parse(config.cluster().self().clientAddress()).host(),
             config.security().tls().map(NodeTls::own));
-    Supplier<NodeReport> report = () -> OwnReport.of(cluster, operations, config.dataDirectory());
+    Supplier<NodeReport> report = () -> NodeReports.of(cluster, operations, config.dataDirectory());
     var administration = new ClusterAdministration(cluster, addresses::told, report);
     var purgeStatus = new PurgeStatus(cluster, config.nodeId(), leader, purge);
     var services =
@@ -208,7 +208,7 @@ public final class VarveNode implements AutoCloseable {
             gates,
             router,
             reads,
-            Handlers.of(leader, administration, purgeStatus::get, groups, schemas, validator),
+            RpcHandlers.of(leader, administration, purgeStatus::get, groups, schemas, validator),
             new ClusterHeaders(router, cluster, addresses),
             List.of(cluster.peerService(), new BackupService(gates, router, copies)),
             health.service());
@@ -228,7 +228,7 @@ public final class VarveNode implements AutoCloseable {
     operations.status().follow(cluster::standing, cluster::absentMembers);
   }
 
-  private Optional<Admission> admission() {
+  private Optional<AuthInterceptor> admission() {
     Security security = config.security();
     InetAddress listens = new InetSocketAddress(config.listen().host(), 0).getAddress();
     if (!security.checksTokens() && listens != null && !listens.isLoopbackAddress()) {
@@ -248,7 +248,7 @@ public final class VarveNode implements AutoCloseable {
                     scheduler.clock(),
                     config.pipeline().clock()))
             : Optional.empty();
-    return security.tls().map(tls -> new Admission(tls, tokens, router, scheduler));
+    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, router, scheduler));
   }
 
   public NodeConfig config() {

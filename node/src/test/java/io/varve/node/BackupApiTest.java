@@ -22,7 +22,7 @@ import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NoteBackupRequest;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.testing.Eventually;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -155,7 +155,7 @@ class BackupApiTest {
             rest -= data.size();
           }
         }
-        assertThat((int) WholeFile.of(received).crc32c()).isEqualTo(file.getCrc32C());
+        assertThat((int) FileChecksum.of(received).crc32c()).isEqualTo(file.getCrc32C());
       }
       call.halfClose();
       assertThat(call.read()).isNull();

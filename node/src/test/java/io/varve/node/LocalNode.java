@@ -9,18 +9,18 @@ import io.varve.node.api.ClientAddresses;
 import io.varve.node.api.ClusterHeaders;
 import io.varve.node.api.LogGates;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.groups.Groups;
-import io.varve.node.leader.Leading;
+import io.varve.node.groups.GroupManager;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Administration;
 import io.varve.node.membership.MembershipChanges;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.operations.ClusterAdministration;
-import io.varve.node.operations.Handlers;
+import io.varve.node.operations.RpcHandlers;
 import io.varve.node.ops.HealthMonitor;
 import io.varve.node.pipeline.AppendPipeline;
 import io.varve.node.pipeline.PipelineOptions;
 import io.varve.node.read.LogReads;
-import io.varve.node.read.ReadOptions;
+import io.varve.node.read.ReadLimits;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.RoutingClock;
 import io.varve.node.routing.RoutingOptions;
@@ -55,7 +55,7 @@ public final class LocalNode implements AutoCloseable {
   public record Bounds(
       PipelineOptions pipeline,
       RoutingOptions routing,
-      ReadOptions reads,
+      ReadLimits reads,
       ApiOptions api,
       AppendLimits limits,
       long dedupWindow) {
@@ -65,7 +65,7 @@ public final class LocalNode implements AutoCloseable {
           // Fixed, because tests that fill the pipe must know how much it takes.
           PipelineOptions.defaults().withMaxInFlight(3),
           RoutingOptions.defaults(),
-          ReadOptions.defaults(),
+          ReadLimits.defaults(),
           ApiOptions.defaults(),
           AppendLimits.defaults(),
           1_000);
@@ -76,7 +76,7 @@ public final class LocalNode implements AutoCloseable {
   public final AppendPipeline pipeline;
   public final AppendRouter router;
   public final LogReads reads;
-  private final Groups groups;
+  private final GroupManager groups;
   public final ApiServer server;
   public final AtomicBoolean ready = new AtomicBoolean(true);
 
@@ -117,8 +117,9 @@ public final class LocalNode implements AutoCloseable {
     router.measure(metrics);
     raft.onHeadMoved(reads::headMoved);
     health = HealthMonitor.start(ready::get, Duration.ofMillis(5));
-    Leading leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
-    groups = Groups.start(leader, Scheduler.SYSTEM, metrics);
+    LeaderContext leader =
+        new LeaderContext(raft, raft.reader(), raft.logs(), InstantSource.system());
+    groups = GroupManager.start(leader, Scheduler.SYSTEM, metrics);
     raft.onHeadMoved(groups::headMoved);
     var cluster =
         new ClusterAdministration(new Alone(), address -> address, NodeReport::getDefaultInstance);
@@ -129,7 +130,7 @@ public final class LocalNode implements AutoCloseable {
                 gate,
                 router,
                 reads,
-                Handlers.of(
+                RpcHandlers.of(
                     leader,
                     cluster,
                     request -> GetErasureStatusResponse.getDefaultInstance(),

@@ -5,10 +5,10 @@ import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.testing.Eventually;
@@ -125,13 +125,13 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(Command command) {
+  public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
     Fate fate;
     synchronized (fates) {
       fate = fates.isEmpty() ? Fate.APPLIED : fates.remove();
     }
     handedOver.incrementAndGet();
-    CompletableFuture<List<Outcome>> answer = new CompletableFuture<>();
+    CompletableFuture<List<AppendOutcome>> answer = new CompletableFuture<>();
     apply.execute(
         () -> {
           gate.acquireUninterruptibly();
@@ -141,7 +141,8 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     return answer;
   }
 
-  private void replicate(Command command, Fate fate, CompletableFuture<List<Outcome>> answer) {
+  private void replicate(
+      Command command, Fate fate, CompletableFuture<List<AppendOutcome>> answer) {
     if (fate == Fate.REFUSED) {
       answer.completeExceptionally(new NotAppendedException("refused by the test"));
       return;
@@ -151,7 +152,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
       return;
     }
     index++;
-    List<Outcome> outcomes = core.apply(1, index, command.toByteString()).outcomes();
+    List<AppendOutcome> outcomes = core.apply(1, index, command.toByteString()).outcomes();
     headListeners.forEach(Runnable::run);
     if (fate == Fate.APPLIED) {
       answer.complete(outcomes);
@@ -182,7 +183,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
   public void close() {
     apply.shutdown();
     try {
-      if (!apply.awaitTermination(Eventually.PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!apply.awaitTermination(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new AssertionError("the apply thread does not end");
       }
     } catch (InterruptedException e) {
@@ -191,7 +192,7 @@ public final class LocalReplicator implements Replicator, AutoCloseable {
     core.close();
   }
 
-  public Logs logs() {
+  public LogCatalog logs() {
     return core.logs();
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.varve.node.api.ConnectionOptions;
 import io.varve.node.config.ConfigException;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.Overrides;
 import io.varve.node.config.RaftTuning;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigTest {
 
-  private static final String LEAST =
+  private static final String MINIMAL =
       """
       nodeId: n1
       dataDirectory: /data
@@ -38,8 +38,8 @@ class NodeConfigTest {
       """;
 
   @Test
-  void theLeastGetsTheDefaults() {
-    NodeConfig config = NodeConfigFile.parse(LEAST);
+  void minimalConfigUsesDefaults() {
+    NodeConfig config = NodeConfigFile.parse(MINIMAL);
     assertThat(config)
         .usingRecursiveComparison()
         .ignoringFields("pipeline.clock", "pipeline.nanoTime", "pipeline.saltSeeds")
@@ -53,10 +53,12 @@ class NodeConfigTest {
     MemoryBudget small = MemoryBudget.ofNode(512L << 20);
     Overrides none = new Overrides(List.of());
 
-    NodeConfig derived = NodeConfigFile.parse(LEAST, none, small);
+    NodeConfig derived = NodeConfigFile.parse(MINIMAL, none, small);
     NodeConfig chosen =
         NodeConfigFile.parse(
-            LEAST + "tuning: {blockCacheBytes: 1GiB}\noverload: {heldBytes: 5MiB}\n", none, small);
+            MINIMAL + "tuning: {blockCacheBytes: 1GiB}\noverload: {heldBytes: 5MiB}\n",
+            none,
+            small);
 
     assertThat(derived.raft().store().blockCacheBytes()).isEqualTo(small.blockCache());
     assertThat(derived.raft().store().writeBufferBytes()).isEqualTo(small.writeBuffers());
@@ -70,7 +72,7 @@ class NodeConfigTest {
     assertThat(chosen.raft().store().blockCacheBytes()).isEqualTo(1 << 30);
     assertThat(chosen.routing().maxHeldBytes()).isEqualTo(5 << 20);
     assertThat(
-            NodeConfigFile.parse(LEAST, none, MemoryBudget.ofNode(8L << 30))
+            NodeConfigFile.parse(MINIMAL, none, MemoryBudget.ofNode(8L << 30))
                 .raft()
                 .withStore(StoreOptions.defaults()))
         .as("with a full heap")
@@ -193,16 +195,16 @@ class NodeConfigTest {
           '"unclosed'                      | not YAML: while scanning a quoted scalar in
           """)
   void whatCannotBeIsRefusedWithItsPlace(String line, String message) {
-    assertThatThrownBy(() -> NodeConfigFile.parse(LEAST + line + "\n"))
+    assertThatThrownBy(() -> NodeConfigFile.parse(MINIMAL + line + "\n"))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(message);
   }
 
   @Test
   void theAdminPortIsOnLoopbackUnlessToldOtherwise() {
-    assertThat(NodeConfigFile.parse(LEAST).admin().listen())
+    assertThat(NodeConfigFile.parse(MINIMAL).admin().listen())
         .contains(new HostAndPort("127.0.0.1", 0));
-    assertThat(NodeConfigFile.parse(LEAST + "adminListen: none\n").admin().listen()).isEmpty();
+    assertThat(NodeConfigFile.parse(MINIMAL + "adminListen: none\n").admin().listen()).isEmpty();
   }
 
   @ParameterizedTest
@@ -210,7 +212,7 @@ class NodeConfigTest {
   void anIpv6AddressToListenOnMayLackItsBrackets(String address) {
     NodeConfig config =
         NodeConfigFile.parse(
-            LEAST
+            MINIMAL
                 + "listen: '%s'\npeerListen: '%s'\nadminListen: '%s'\n"
                     .formatted(address, address, address));
     HostAndPort loopback = new HostAndPort("::1", 4520);
@@ -222,7 +224,7 @@ class NodeConfigTest {
 
   @Test
   void anIpv6AddressThatOthersReadNeedsItsBrackets() {
-    String member = LEAST + "  - {id: n2, peerAddress: '::1:1', clientAddress: 'h:2'}\n";
+    String member = MINIMAL + "  - {id: n2, peerAddress: '::1:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(member))
         .hasMessage(
             "line 7: 'members[1].peerAddress': an IPv6 address stands in brackets: '[::1]:1', not"
@@ -238,7 +240,7 @@ class NodeConfigTest {
     assertThatThrownBy(
             () -> NodeConfigFile.parse("nodeId: n1\ndataDirectory: /d\nmembers:\n  - id: n1\n"))
         .hasMessage("line 4: 'members[0].peerAddress' is required");
-    assertThatThrownBy(() -> NodeConfigFile.parse(LEAST.replace("nodeId: n1", "nodeId: n9")))
+    assertThatThrownBy(() -> NodeConfigFile.parse(MINIMAL.replace("nodeId: n1", "nodeId: n9")))
         .hasMessage("line 1: 'nodeId': 'n9' is not a member; the members are n1");
     assertThatThrownBy(() -> NodeConfigFile.parse("just text"))
         .hasMessage("line 1: expected keys, found a value");
@@ -257,7 +259,7 @@ class NodeConfigTest {
 
     assertThat(config.joining())
         .contains(
-            new Joining(
+            new JoinConfig(
                 new MemberConfig("n4", "10.0.0.4:4521", "10.0.0.4:4520"),
                 List.of("10.0.0.1:4520", "10.0.0.2:4520")));
     assertThat(config.members()).isEmpty();
@@ -265,7 +267,7 @@ class NodeConfigTest {
     assertThat(config.cluster().self().id()).isEqualTo("n4");
 
     // One file for all: who is among the members is reached where they say.
-    String shared = LEAST + "join: 10.0.0.1:4520\n" + own;
+    String shared = MINIMAL + "join: 10.0.0.1:4520\n" + own;
     assertThat(NodeConfigFile.parse(shared).cluster().self().peerAddress())
         .isEqualTo("10.0.0.1:4521");
     assertThat(
@@ -286,13 +288,13 @@ class NodeConfigTest {
 
   @Test
   void membersAreChecked() {
-    String twice = LEAST + "  - {id: n1, peerAddress: 'h:1', clientAddress: 'h:2'}\n";
+    String twice = MINIMAL + "  - {id: n1, peerAddress: 'h:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(twice))
         .hasMessage("line 7: 'members[1].id': 'n1' occurs twice");
-    String port = LEAST + "  - {id: n2, peerAddress: 'h:70000', clientAddress: 'h:2'}\n";
+    String port = MINIMAL + "  - {id: n2, peerAddress: 'h:70000', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(port))
         .hasMessageStartingWith("line 7: 'members[1].peerAddress': the port is not 1 to 65535");
-    String id = LEAST + "  - {id: 'n 2', peerAddress: 'h:1', clientAddress: 'h:2'}\n";
+    String id = MINIMAL + "  - {id: 'n 2', peerAddress: 'h:1', clientAddress: 'h:2'}\n";
     assertThatThrownBy(() -> NodeConfigFile.parse(id))
         .hasMessageStartingWith("line 7: 'members[1].id': an id has 1 to 64 characters");
   }
@@ -329,16 +331,16 @@ class NodeConfigTest {
   void aFileMayBeginWithAByteOrderMark(String encoding, @TempDir Path directory)
       throws IOException {
     Path file = directory.resolve("node.yaml");
-    String text = "\uFEFF" + LEAST.replace("/data", "/data # Köln").replace("\n", "\r\n");
+    String text = "\uFEFF" + MINIMAL.replace("/data", "/data # Köln").replace("\n", "\r\n");
     Files.write(file, text.getBytes(Charset.forName(encoding)));
 
-    assertThat(NodeConfig.load(file).members()).isEqualTo(NodeConfigFile.parse(LEAST).members());
+    assertThat(NodeConfig.load(file).members()).isEqualTo(NodeConfigFile.parse(MINIMAL).members());
   }
 
   @Test
   void aFileInALegacyEncodingIsRefusedWithTheLine(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("node.yaml");
-    Files.write(file, LEAST.replace("/data", "/Köln").getBytes(StandardCharsets.ISO_8859_1));
+    Files.write(file, MINIMAL.replace("/data", "/Köln").getBytes(StandardCharsets.ISO_8859_1));
 
     assertThatThrownBy(() -> NodeConfig.load(file))
         .hasMessage(file + ": line 2 is not UTF-8: save the file as UTF-8");
@@ -351,7 +353,7 @@ class NodeConfigTest {
     Files.writeString(file, "nodeId: n1\n");
     assertThatThrownBy(() -> NodeConfig.load(file))
         .hasMessageStartingWith(file + ": line 1: 'dataDirectory' is required");
-    Files.writeString(file, LEAST);
+    Files.writeString(file, MINIMAL);
     assertThat(NodeConfig.load(file).nodeId()).isEqualTo("n1");
   }
 }

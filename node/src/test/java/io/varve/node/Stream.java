@@ -60,7 +60,7 @@ public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
 
   /** The next answer; fails the test when none comes. */
   public A next() throws InterruptedException {
-    A answer = answers.poll(Eventually.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    A answer = answers.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (answer == null) {
       throw new AssertionError("no answer came; the stream: " + end);
     }
@@ -74,7 +74,7 @@ public final class Stream<Q, A> implements ClientResponseObserver<Q, A> {
 
   /** How the stream ended. */
   public Status end() throws Exception {
-    return end.get(Eventually.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    return end.get(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   public boolean isEnded() {

@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
  */
 public final class Intents {
   /** The prefix of intent sources, followed by the client id. */
-  public static final String SOURCES = OwnSource.PREFIX + "intents/";
+  public static final String SOURCES = SystemSource.PREFIX + "intents/";
 
   /** The prefix of verdict sources, followed by the client id. */
-  public static final String VERDICT_SOURCES = OwnSource.PREFIX + "verdicts/";
+  public static final String VERDICT_SOURCES = SystemSource.PREFIX + "verdicts/";
 
   /** The event type of an acceptance, which follows the decided events in the same append. */
   public static final String ACCEPTED = "IntentAccepted";
@@ -24,10 +24,10 @@ public final class Intents {
   public static final String REFUSED = "IntentRefused";
 
   /** The tag prefix on an intent's decided events, followed by the intent id. */
-  public static final String TAG = OwnSource.PREFIX + "intent:";
+  public static final String TAG = SystemSource.PREFIX + "intent:";
 
   /** The tag prefix that a gateway puts on a user's events, followed by the user id. */
-  public static final String USER_TAG = OwnSource.PREFIX + "user:";
+  public static final String USER_TAG = SystemSource.PREFIX + "user:";
 
   /** The metadata key under which the gateway records the requester. */
   public static final String ASKER = "_varve";

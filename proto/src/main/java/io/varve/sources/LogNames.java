@@ -25,7 +25,7 @@ public final class LogNames {
   }
 
   /** Whether a name is reserved for system logs. */
-  public static boolean isOwn(String name) {
+  public static boolean isSystem(String name) {
     return name.startsWith("_");
   }
 

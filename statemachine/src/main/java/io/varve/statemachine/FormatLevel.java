@@ -34,7 +34,7 @@ public enum FormatLevel {
   }
 
   /** The error message for using this level's features at a lower active level. */
-  public String lackedAt(int active) {
+  public String inactiveMessage(int active) {
     return "the cluster takes "
         + brings
         + " from format level "

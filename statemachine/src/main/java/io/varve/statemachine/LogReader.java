@@ -10,7 +10,7 @@ import java.util.UUID;
 
 /**
  * Reads a log as this node has applied it. Only committed events are visible. Cursors return {@link
- * StandIns} in place of expired events.
+ * GapMarkers} in place of expired events.
  *
  * <p>Thread-safe. Each call sees one consistent state, never older than that of an earlier call.
  * Cursors survive the installation of a snapshot, and pin disk space and memory until closed, so
@@ -62,7 +62,7 @@ public interface LogReader {
    * was forgotten. In that case it started at or below a head read after this call, minus {@link
    * #dedupWindow()}.
    */
-  Optional<Outcome.Appended> append(UUID id);
+  Optional<AppendOutcome.Appended> append(UUID id);
 
   /** For how many positions an append id is remembered; fixed when the log was founded. */
   long dedupWindow();
@@ -73,11 +73,11 @@ public interface LogReader {
    *
    * @param keyPrefix only keys that start with this; empty = all
    * @param afterKey only keys greater than this, in UTF-8 byte order; empty = from the first
-   * @param mostEvents the maximum number of events, at least 1
-   * @param mostBytes a soft limit of payload and metadata bytes, exceeded by at most one event
+   * @param maxEvents the maximum number of events, at least 1
+   * @param maxBytes a soft limit of payload and metadata bytes, exceeded by at most one event
    */
-  LatestPage latest(
-      String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes);
+  KeyedEventPage latest(
+      String source, String keyPrefix, String afterKey, int maxEvents, long maxBytes);
 
   /**
    * The sources whose names have a prefix, in pages by name.
@@ -85,9 +85,9 @@ public interface LogReader {
    * @param prefix only names that begin with this; empty = all
    * @param afterSource only names greater than this, by their bytes in UTF-8; empty = from the
    *     first
-   * @param most at most this many, at least 1
+   * @param max at most this many, at least 1
    */
-  SourcePage sources(String prefix, String afterSource, int most);
+  SourcePage sources(String prefix, String afterSource, int max);
 
   /**
    * Like {@link #sources}, but only those whose events have all expired from the first up to one at
@@ -121,7 +121,7 @@ public interface LogReader {
   Optional<ByteString> chainHash(long position);
 
   /** The totals of erased and expired events, which may be slightly ahead of the head. */
-  Gone gone();
+  RemovalTotals gone();
 
   /** An upper bound of the expired positions of sources with a name prefix; 0 = none. */
   long newestExpired(String sourcePrefix);
@@ -136,7 +136,7 @@ public interface LogReader {
   long versionAt(String source, long position, Direction direction);
 
   /** Versions and positions of a source's events that have not expired, from a version on. */
-  List<SourcePage.ListedSource> kept(String source, long fromVersion, int most);
+  List<SourcePage.ListedSource> kept(String source, long fromVersion, int max);
 
   /** The version of a reaction's mark; 0 = there is none. */
   long mark(Reaction reaction);
@@ -149,9 +149,9 @@ public interface LogReader {
    * them. Skips expired positions.
    *
    * @param positions ascending, 1 to the head
-   * @param mostBytes stop after reading this many bytes
+   * @param maxBytes stop after reading this many bytes
    */
-  List<Stretch> stretches(List<Long> positions, long mostBytes);
+  List<Stretch> stretches(List<Long> positions, long maxBytes);
 
   /** The store's resource and activity metrics. */
   StoreStatistics statistics();

@@ -9,7 +9,7 @@ import com.google.protobuf.WireFormat;
 /** Writes protobuf fields into an array that must be large enough. Not thread-safe. */
 final class MessageWriter {
   /** The maximum size of a field's tag and length. */
-  static final int MOST_PREFIX_BYTES = 7;
+  static final int MAX_PREFIX_BYTES = 7;
 
   /** The bytes reserved for a nested message's length; exact for 128 bytes to 16 KiB. */
   private static final int USUAL_LENGTH_BYTES = 2;

@@ -2,13 +2,13 @@ package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes and reads the data of {@link OwnType#NOTICE}. Every node must write the same bytes. */
+/** Writes and reads the data of {@link SystemType#NOTICE}. Every node must write the same bytes. */
 public final class Notice {
   private static final String UP_TO_VERSION = ",\"upToVersion\":";
 
@@ -39,14 +39,14 @@ public final class Notice {
             + "}";
     return NewEvent.newBuilder()
         .setSource(source)
-        .setType(OwnType.NOTICE.type())
+        .setType(SystemType.NOTICE.type())
         .setData(ByteString.copyFromUtf8(json))
         .build();
   }
 
   /** The positions that an event names, if it is a notice; else none. */
   public static List<Long> positions(StoredEvent event) {
-    if (!event.type().equals(OwnType.NOTICE.type())) {
+    if (!event.type().equals(SystemType.NOTICE.type())) {
       return List.of();
     }
     String json = event.data().toStringUtf8();
@@ -66,7 +66,7 @@ public final class Notice {
 
   /** Whether an event is a notice that covers its source up to exactly this version. */
   public static boolean covers(StoredEvent event, long version) {
-    return event.type().equals(OwnType.NOTICE.type())
+    return event.type().equals(SystemType.NOTICE.type())
         && event.data().toStringUtf8().endsWith(UP_TO_VERSION + version + "}");
   }
 

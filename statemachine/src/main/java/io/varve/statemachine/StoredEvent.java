@@ -89,9 +89,9 @@ public final class StoredEvent implements Lookup {
   private final long clientSequence;
 
   // The offset of the client-supplied part of the header.
-  private final int handedInStart;
+  private final int clientSuppliedStart;
   private final int sourceStart;
-  private final int handedInEnd;
+  private final int clientSuppliedEnd;
   private final int headerLength;
 
   /** Offset and length of each string, then of each tag. */
@@ -114,7 +114,7 @@ public final class StoredEvent implements Lookup {
     position = in.readVarint();
     version = in.readVarint();
     recordedMicros = in.readVarint();
-    handedInStart = in.offset();
+    clientSuppliedStart = in.offset();
     flags = in.readByte();
     occurred =
         (flags & OCCURRED) == 0
@@ -131,7 +131,7 @@ public final class StoredEvent implements Lookup {
     spans = tagCount <= USUAL_TAGS ? found : Arrays.copyOf(found, 2 * (FIRST_TAG + tagCount));
     skip(in, spans, FIRST_TAG, FIRST_TAG + tagCount);
     skip(in, spans, KEY, CLIENT_ID);
-    handedInEnd = in.offset();
+    clientSuppliedEnd = in.offset();
     clientSequence = in.readVarint();
     if (clientSequence != NO_ORIGIN) {
       skip(in, spans, CLIENT_ID, FIRST_TAG);
@@ -177,7 +177,7 @@ public final class StoredEvent implements Lookup {
     return format == STUB_FORMAT;
   }
 
-  /** Whether this is a marker for expired events: see {@link StandIns}. */
+  /** Whether this is a marker for expired events: see {@link GapMarkers}. */
   public boolean isMissing() {
     return format == MISSING_FORMAT;
   }
@@ -190,12 +190,12 @@ public final class StoredEvent implements Lookup {
   /** The bytes that survive erasure: position, version, recorded time and source. */
   public ByteString kept() {
     int sourceEnd = spans[2 * SOURCE] + spans[2 * SOURCE + 1];
-    return bytes(1, handedInStart - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
+    return bytes(1, clientSuppliedStart - 1).concat(bytes(sourceStart, sourceEnd - sourceStart));
   }
 
   /** The bytes that erasure replaces with their digest: from the flags on, including the salt. */
   public ByteString erasable() {
-    return bytes(handedInStart, record.length - handedInStart);
+    return bytes(clientSuppliedStart, record.length - clientSuppliedStart);
   }
 
   /** The bytes after a stub's header. */
@@ -305,8 +305,8 @@ public final class StoredEvent implements Lookup {
   }
 
   /** The client-supplied part of the header, from the flags to the metadata. */
-  public ByteString handedIn() {
-    return bytes(handedInStart, handedInEnd - handedInStart);
+  public ByteString clientSupplied() {
+    return bytes(clientSuppliedStart, clientSuppliedEnd - clientSuppliedStart);
   }
 
   /** The size of the record in bytes. */
@@ -318,7 +318,7 @@ public final class StoredEvent implements Lookup {
   public ByteString message() {
     ByteString known = message;
     if (known == null) {
-      MessageWriter out = new MessageWriter(mostMessageBytes());
+      MessageWriter out = new MessageWriter(maxMessageBytes());
       write(out);
       known = out.written();
       message = known;
@@ -326,17 +326,17 @@ public final class StoredEvent implements Lookup {
     return known;
   }
 
-  private int mostMessageBytes() {
+  private int maxMessageBytes() {
     return record.length + MESSAGE_OVERHEAD + tagCount;
   }
 
   /** Encodes a message that consists of one repeated field with these events. */
   public static ByteString messageOf(int field, List<StoredEvent> events) {
-    int most = 0;
+    int max = 0;
     for (StoredEvent event : events) {
-      most += MessageWriter.MOST_PREFIX_BYTES + event.mostMessageBytes();
+      max += MessageWriter.MAX_PREFIX_BYTES + event.maxMessageBytes();
     }
-    MessageWriter out = new MessageWriter(most);
+    MessageWriter out = new MessageWriter(max);
     for (StoredEvent event : events) {
       ByteString known = event.message;
       if (known == null) {

@@ -1,7 +1,7 @@
 package io.varve.statemachine;
 
 import com.google.protobuf.ByteString;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import java.nio.ByteBuffer;
 
 /**
@@ -47,13 +47,13 @@ public record Stub(long notice, long origin, long sequence, ByteString proof) {
   public byte[] recordFor(StoredEvent event) {
     ByteBuffer numbers =
         ByteBuffer.allocate(NUMBERS_BYTES).putLong(notice).putLong(origin).putLong(sequence);
-    return StandIns.record(
+    return GapMarkers.record(
         StoredEvent.STUB_FORMAT,
         event.position(),
         event.version(),
         event.recordedMicros(),
         event.source(),
-        OwnType.ERASED,
+        SystemType.ERASED,
         ByteString.copyFrom(numbers.array()).concat(proof));
   }
 }

@@ -67,7 +67,7 @@ class GroupHandlerTest {
               HealthCheck health =
                   new HealthCheck(
                       shop,
-                      new VarveProperties.Health(Eventually.PATIENCE),
+                      new VarveProperties.Health(Eventually.TIMEOUT),
                       context.getBeanProvider(GroupConsumers.class));
               Eventually.holds(() -> !health.ask().up());
               assertThat(health.ask().details().get("endedConsumers"))

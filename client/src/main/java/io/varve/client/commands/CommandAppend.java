@@ -40,12 +40,12 @@ final class CommandAppend {
       Optional<Reaction> reaction) {
     UnitOfWork unit = decided.unit();
     List<Condition> conditions = unit.checks().conditions();
-    if (conditions.size() > Checks.MAX) {
+    if (conditions.size() > ConditionSet.MAX) {
       throw model.failed(
           "it makes "
               + conditions.size()
               + " checks; the log takes at most "
-              + Checks.MAX
+              + ConditionSet.MAX
               + ": read by fewer filters, or split the command",
           null);
     }

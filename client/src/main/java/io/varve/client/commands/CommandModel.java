@@ -359,7 +359,7 @@ final class CommandModel {
    * Adds the declared scope: one filter item, in which every flagged label must match, or, if the
    * source is flagged, one such item for each source.
    */
-  void addScope(Checks checks, String streamId, Collection<String> sources, long after) {
+  void addScope(ConditionSet checks, String streamId, Collection<String> sources, long after) {
     if (!scoped()) {
       return;
     }

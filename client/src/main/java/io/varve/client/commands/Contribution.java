@@ -26,13 +26,13 @@ record Contribution(
       EventCodec codec,
       String streamId,
       Optional<EventSourceId> commandSource,
-      Returned returned,
+      ReturnedEvents returned,
       Supplier<? extends EventSourceId> newSource) {
     List<NewEvent> events = new ArrayList<>(returned.items().size());
     Set<String> sources = new LinkedHashSet<>();
     Optional<EventSourceId> own = commandSource;
     Optional<EventSourceId> first = Optional.empty();
-    for (Returned.Item item : returned.items()) {
+    for (ReturnedEvents.Item item : returned.items()) {
       Optional<EventSourceId> source = item.source();
       if (source.isEmpty()) {
         if (own.isEmpty()) {

@@ -86,7 +86,7 @@ final class DecisionMaker {
 
   private CommandResult join(UnitOfWork unit, CommandModel model, Object command) {
     int before = unit.events().size();
-    Checks checks = new Checks();
+    ConditionSet checks = new ConditionSet();
     boolean joined = false;
     try {
       OptionalLong position = unit.boundary();
@@ -117,10 +117,14 @@ final class DecisionMaker {
 
   /** Runs one {@code handle()} and adds its events and conditions to the pending append. */
   private Optional<Rejection> contribute(
-      UnitOfWork unit, CommandModel model, Object command, Checks checks, OptionalLong position) {
+      UnitOfWork unit,
+      CommandModel model,
+      Object command,
+      ConditionSet checks,
+      OptionalLong position) {
     String streamId = model.streamId(command);
     Optional<EventSourceId> source = model.source(command);
-    Returned returned = handle(unit, model, command, checks);
+    ReturnedEvents returned = handle(unit, model, command, checks);
     if (returned.rejection().isPresent()) {
       model.addScope(
           checks,
@@ -136,7 +140,8 @@ final class DecisionMaker {
     return Optional.empty();
   }
 
-  private Returned handle(UnitOfWork unit, CommandModel model, Object command, Checks checks) {
+  private ReturnedEvents handle(
+      UnitOfWork unit, CommandModel model, Object command, ConditionSet checks) {
     LogDecision decision =
         new LogDecision(
             model.type(), client, codec, checks, committedOnly ? List.of() : unit.events());
@@ -144,7 +149,9 @@ final class DecisionMaker {
     try {
       Object value = model.handle(command, decision);
       // Inside the try block, because lazily computed events are part of the decision.
-      return model.returnsNothing() ? Returned.nothing(model) : Returned.of(model, value);
+      return model.returnsNothing()
+          ? ReturnedEvents.nothing(model)
+          : ReturnedEvents.of(model, value);
     } finally {
       unit.leave(before);
       decision.end();

@@ -23,7 +23,7 @@ final class LogDecision implements Decision {
   private final Class<?> command;
   private final VarveClient client;
   private final EventCodec codec;
-  private final Checks checks;
+  private final ConditionSet checks;
   private final List<NewEvent> decided;
   private final Thread thread = Thread.currentThread();
   private final AtomicBoolean over;
@@ -38,7 +38,7 @@ final class LogDecision implements Decision {
       Class<?> command,
       VarveClient client,
       EventCodec codec,
-      Checks checks,
+      ConditionSet checks,
       List<NewEvent> decided) {
     this.decided = decided;
     this.command = command;
@@ -61,7 +61,7 @@ final class LogDecision implements Decision {
 
   @Override
   public Decision includingGone() {
-    requireUnderWay();
+    requireActive();
     return new LogDecision(this);
   }
 
@@ -78,7 +78,7 @@ final class LogDecision implements Decision {
 
   @Override
   public long version(EventSourceId source) {
-    requireUnderWay();
+    requireActive();
     String name = name(source);
     long version = client.version(name);
     checks.version(name, version);
@@ -87,7 +87,7 @@ final class LogDecision implements Decision {
 
   @Override
   public boolean exists(EventSourceId source) {
-    requireUnderWay();
+    requireActive();
     String name = name(source);
     boolean exists = client.version(name) > 0;
     checks.existence(name, exists);
@@ -122,7 +122,7 @@ final class LogDecision implements Decision {
       EventSourceId source,
       S initial,
       BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
-    requireUnderWay();
+    requireActive();
     String name = name(source);
     S state = initial;
     long version = 0;
@@ -143,7 +143,7 @@ final class LogDecision implements Decision {
   @Override
   public <S> S fold(
       Filter filter, S initial, BiFunction<? super S, ? super DecodedEvent, ? extends S> step) {
-    requireUnderWay();
+    requireActive();
     ConcurrencyScope unused = new ConcurrencyScope(filter, 0); // refuses what cannot be checked
     S state = initial;
     long head;
@@ -178,7 +178,7 @@ final class LogDecision implements Decision {
     return Objects.requireNonNull(source.value(), "source.value()");
   }
 
-  private void requireUnderWay() {
+  private void requireActive() {
     if (over.get()) {
       throw new IllegalStateException(
           "command "

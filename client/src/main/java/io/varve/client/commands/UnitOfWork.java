@@ -21,7 +21,7 @@ final class UnitOfWork {
 
   private final VarveClient client;
   private final List<NewEvent> events = new ArrayList<>(2);
-  private final Checks checks = new Checks();
+  private final ConditionSet checks = new ConditionSet();
   private OptionalLong boundary;
   private Optional<EventSourceId> firstSource = Optional.empty();
   private int depth;
@@ -64,7 +64,7 @@ final class UnitOfWork {
     return client;
   }
 
-  Checks checks() {
+  ConditionSet checks() {
     return checks;
   }
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupConsumer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
@@ -79,7 +79,7 @@ public final class GroupConsumer implements AutoCloseable {
   private final boolean untilIdle;
   private final Optional<Duration> patience;
   private final Consumer<Answer.Receipt> onReceipt;
-  private final Inbox inbox;
+  private final DeliveryQueue inbox;
   private final List<HandlerThread> handlers;
   private final Thread reader;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -107,7 +107,7 @@ public final class GroupConsumer implements AutoCloseable {
     this.patience = builder.patience;
     this.onReceipt = builder.onReceipt;
     this.toCreate = builder.toCreate;
-    this.inbox = new Inbox(builder.concurrency);
+    this.inbox = new DeliveryQueue(builder.concurrency);
     this.handlers =
         IntStream.rangeClosed(1, builder.concurrency)
             .mapToObj(
@@ -198,7 +198,7 @@ public final class GroupConsumer implements AutoCloseable {
   /** Loops until the stream throws. */
   private void read(DeliveryStream stream) throws InterruptedException {
     while (true) {
-      Optional<DeliveryStream.News> news = stream.poll(LOOK);
+      Optional<DeliveryStream.News> news = stream.poll(POLL_INTERVAL);
       news.flatMap(DeliveryStream.News::joined).ifPresent(definition -> joined(stream, definition));
       inbox.add(stream, news.map(DeliveryStream.News::deliveries).orElse(List.of()));
       news.map(DeliveryStream.News::receipt).ifPresent(this::receive);
@@ -388,15 +388,15 @@ public final class GroupConsumer implements AutoCloseable {
       TypedHandlers.Builder<Delivered> handlers = TypedHandlers.builder(codec);
       typed.forEach(one -> one.accept(handlers));
       GroupConsumer consumer =
-          new GroupConsumer(this, new Handlers(handlers.build(), onMissing, onErased));
+          new GroupConsumer(this, new HandlerDispatch(handlers.build(), onMissing, onErased));
       consumer.handlers.forEach(Thread::start);
       consumer.reader.start();
       return consumer;
     }
 
-    private static int requireRange(int value, int most, String name) {
-      if (value < 1 || value > most) {
-        throw new IllegalArgumentException(name + " must be 1 to " + most + ": " + value);
+    private static int requireRange(int value, int max, String name) {
+      if (value < 1 || value > max) {
+        throw new IllegalArgumentException(name + " must be 1 to " + max + ": " + value);
       }
       return value;
     }

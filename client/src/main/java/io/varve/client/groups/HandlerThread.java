@@ -14,7 +14,7 @@ final class HandlerThread extends Thread {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
   private final String group;
-  private final Inbox inbox;
+  private final DeliveryQueue inbox;
   private final Function<String, VarveClient> logs;
   private final GroupConsumer.RawHandler handler;
 
@@ -26,7 +26,7 @@ final class HandlerThread extends Thread {
   HandlerThread(
       String group,
       int number,
-      Inbox inbox,
+      DeliveryQueue inbox,
       Function<String, VarveClient> logs,
       GroupConsumer.RawHandler handler) {
     super("varve-group-" + group + "-" + number);
@@ -41,7 +41,7 @@ final class HandlerThread extends Thread {
   public void run() {
     while (!inbox.isClosed()) {
       try {
-        Optional<Inbox.Item> item = inbox.take();
+        Optional<DeliveryQueue.Item> item = inbox.take();
         if (item.isPresent()) {
           long began = System.nanoTime();
           Answer answer = handle(item.get());
@@ -53,7 +53,7 @@ final class HandlerThread extends Thread {
     }
   }
 
-  private Answer handle(Inbox.Item item) {
+  private Answer handle(DeliveryQueue.Item item) {
     Delivery delivery = item.delivery();
     sinceNanos = item.arrivedNanos();
     Runnable moreTime =

@@ -17,9 +17,9 @@ final class DefaultErasures implements Erasures {
 
   private final VarveClient client;
   private final LogState log;
-  private final WaitingCalls calls;
+  private final BlockingCalls calls;
 
-  DefaultErasures(VarveClient client, LogState log, WaitingCalls calls) {
+  DefaultErasures(VarveClient client, LogState log, BlockingCalls calls) {
     this.client = client;
     this.log = log;
     this.calls = calls;

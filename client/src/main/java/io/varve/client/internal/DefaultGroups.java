@@ -35,13 +35,13 @@ final class DefaultGroups implements Groups {
   /** A long wait is split into short polls, so that a lost node or caller is noticed soon. */
   private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
 
-  private final WaitingCalls calls;
-  private final SharedParts shared;
+  private final BlockingCalls calls;
+  private final SharedResources shared;
 
   /** The log or log prefix; the group name is unset. */
   private final GroupName logs;
 
-  DefaultGroups(WaitingCalls calls, GroupName logs) {
+  DefaultGroups(BlockingCalls calls, GroupName logs) {
     this.calls = calls;
     this.shared = calls.shared();
     this.logs = logs;

@@ -24,10 +24,10 @@ final class DefaultLogs implements Logs {
   /** A node's limit per request. */
   private static final int NAMES_AT_A_TIME = 1_000;
 
-  private final SharedParts shared;
+  private final SharedResources shared;
   private final DefaultClusterAdmin.Waiter waiter;
 
-  DefaultLogs(SharedParts shared, DefaultClusterAdmin.Waiter waiter) {
+  DefaultLogs(SharedResources shared, DefaultClusterAdmin.Waiter waiter) {
     this.shared = shared;
     this.waiter = waiter;
   }
@@ -102,6 +102,6 @@ final class DefaultLogs implements Logs {
   }
 
   private <Q, R> R call(MethodDescriptor<Q, R> method, Q request) {
-    return new WaitingCalls(shared, waiter).call(method, request);
+    return new BlockingCalls(shared, waiter).call(method, request);
   }
 }

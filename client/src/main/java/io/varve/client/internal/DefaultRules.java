@@ -15,9 +15,9 @@ import java.util.Optional;
 /** Sets and lists rules, and trims sources. */
 final class DefaultRules implements Rules {
   private final LogState log;
-  private final WaitingCalls calls;
+  private final BlockingCalls calls;
 
-  DefaultRules(LogState log, WaitingCalls calls) {
+  DefaultRules(LogState log, BlockingCalls calls) {
     this.log = log;
     this.calls = calls;
   }

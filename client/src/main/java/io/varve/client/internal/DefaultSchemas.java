@@ -24,12 +24,12 @@ import java.util.OptionalLong;
 final class DefaultSchemas implements Schemas {
 
   private static final String MODE_PREFIX = "SCHEMA_MODE_";
-  private static final int MOST_EXAMPLES = 100;
+  private static final int MAX_EXAMPLES = 100;
 
-  private final WaitingCalls calls;
+  private final BlockingCalls calls;
   private final SchemaScope scope;
 
-  DefaultSchemas(WaitingCalls calls, SchemaScope scope) {
+  DefaultSchemas(BlockingCalls calls, SchemaScope scope) {
     this.calls = calls;
     this.scope = scope;
   }
@@ -125,9 +125,7 @@ final class DefaultSchemas implements Schemas {
           .setInvalid(sum.getInvalid() + part.getInvalid())
           .setWithoutSchema(sum.getWithoutSchema() + part.getWithoutSchema())
           .addAllExamples(
-              part.getExamplesList().stream()
-                  .limit(MOST_EXAMPLES - sum.getExamplesCount())
-                  .toList())
+              part.getExamplesList().stream().limit(MAX_EXAMPLES - sum.getExamplesCount()).toList())
           .setNextAfter(part.getNextAfter());
     }
     return result(sum.clearNextAfter().build());

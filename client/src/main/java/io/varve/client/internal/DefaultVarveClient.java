@@ -42,18 +42,18 @@ import io.varve.client.internal.append.Appender;
 import io.varve.client.internal.append.CheckedAppend;
 import io.varve.client.internal.read.HeadReads;
 import io.varve.client.internal.read.ListenerSubscription;
-import io.varve.client.internal.read.LookedThrough;
 import io.varve.client.internal.read.Pages;
 import io.varve.client.internal.read.PointCalls;
 import io.varve.client.internal.read.Reads;
+import io.varve.client.internal.read.ScopeScanCache;
 import io.varve.client.internal.read.Subscriptions;
 import io.varve.client.internal.transport.Address;
+import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.ClientSettings;
 import io.varve.client.internal.transport.Deadlines;
 import io.varve.client.internal.transport.LogState;
 import io.varve.client.internal.transport.Transport;
 import io.varve.client.internal.transport.Uuids;
-import io.varve.client.internal.transport.Waiting;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.SchemaScope;
 import java.time.Instant;
@@ -72,7 +72,7 @@ public final class DefaultVarveClient implements VarveClient {
   /** A trade-off: more adds load on the nodes, fewer makes callers queue longer. */
   private static final int HEAD_READS_AT_A_TIME = 2;
 
-  private final SharedParts shared;
+  private final SharedResources shared;
   private final boolean ownsShared;
   private final ClientSettings settings;
   private final Transport transport;
@@ -85,14 +85,14 @@ public final class DefaultVarveClient implements VarveClient {
   private final Subscriptions subscriptions;
 
   /** Replaced when the client forgets the log's identity. */
-  private volatile LookedThrough lookedThrough = new LookedThrough();
+  private volatile ScopeScanCache lookedThrough = new ScopeScanCache();
 
   /** Creates a client that connects on first use. */
   public DefaultVarveClient(ClientSettings settings) {
-    this(new SharedParts(settings), new LogState(settings.log(), settings.logIdentity()), true);
+    this(new SharedResources(settings), new LogState(settings.log(), settings.logIdentity()), true);
   }
 
-  DefaultVarveClient(SharedParts shared, LogState log, boolean ownsShared) {
+  DefaultVarveClient(SharedResources shared, LogState log, boolean ownsShared) {
     this.shared = shared;
     this.ownsShared = ownsShared;
     this.settings = shared.settings;
@@ -147,12 +147,12 @@ public final class DefaultVarveClient implements VarveClient {
 
   @Override
   public Erasures erasures() {
-    return new DefaultErasures(this, log, new WaitingCalls(shared, this::await));
+    return new DefaultErasures(this, log, new BlockingCalls(shared, this::await));
   }
 
   @Override
   public Rules rules() {
-    return new DefaultRules(log, new WaitingCalls(shared, this::await));
+    return new DefaultRules(log, new BlockingCalls(shared, this::await));
   }
 
   // ---- schemas ----
@@ -160,7 +160,8 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Schemas schemas() {
     return new DefaultSchemas(
-        new WaitingCalls(shared, this::await), SchemaScope.newBuilder().setLog(log.name()).build());
+        new BlockingCalls(shared, this::await),
+        SchemaScope.newBuilder().setLog(log.name()).build());
   }
 
   // ---- consumer groups ----
@@ -168,7 +169,7 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public Groups groups() {
     return new DefaultGroups(
-        new WaitingCalls(shared, this::await), GroupName.newBuilder().setLog(log.name()).build());
+        new BlockingCalls(shared, this::await), GroupName.newBuilder().setLog(log.name()).build());
   }
 
   // ---- connecting ----
@@ -219,7 +220,7 @@ public final class DefaultVarveClient implements VarveClient {
     transport.requireMayWait();
     CompletableFuture<AppendResult> answer = appendAsync(request);
     try {
-      return Waiting.await(answer);
+      return BlockingWait.await(answer);
     } catch (InterruptedException interrupted) {
       // Cancelling stops an unsent append, but only the append thread knows whether it was sent.
       answer.cancel(false);
@@ -426,7 +427,7 @@ public final class DefaultVarveClient implements VarveClient {
   @Override
   public void forgetLogIdentity() {
     log.forget();
-    lookedThrough = new LookedThrough();
+    lookedThrough = new ScopeScanCache();
   }
 
   // ---- waiting and closing ----
@@ -435,7 +436,7 @@ public final class DefaultVarveClient implements VarveClient {
     transport.requireMayWait();
     CompletableFuture<T> future = call.get();
     try {
-      return Waiting.await(future);
+      return BlockingWait.await(future);
     } catch (InterruptedException interrupted) {
       future.cancel(false);
       Thread.currentThread().interrupt();

@@ -8,8 +8,8 @@ import io.varve.client.Paged;
 import io.varve.client.ReadOptions;
 import io.varve.client.SourceState;
 import io.varve.client.VarveClient;
-import io.varve.sources.OwnSource;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +68,7 @@ final class ErasureTargets {
     }
     try (Paged<SourceState> all = client.listSources(prefix)) {
       for (SourceState source : all) {
-        if (!OwnSource.hasRecords(source.source())) {
+        if (!SystemSource.hasRecords(source.source())) {
           scanSource(source.source());
         }
       }
@@ -76,7 +76,7 @@ final class ErasureTargets {
   }
 
   private void scanSource(String source) {
-    if (OwnSource.hasRecords(source)) {
+    if (SystemSource.hasRecords(source)) {
       throw new InvalidArgumentException(
           "source is one of Varve's own, which cannot be erased", "source");
     }
@@ -147,7 +147,7 @@ final class ErasureTargets {
       for (Event event : events) {
         if (event.isMissing()) {
           onExpired.run();
-        } else if (!OwnType.isOwn(event.type()) && !OwnSource.hasRecords(event.source())) {
+        } else if (!SystemType.isSystem(event.type()) && !SystemSource.hasRecords(event.source())) {
           onErasable.accept(event);
         }
       }

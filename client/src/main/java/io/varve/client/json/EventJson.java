@@ -29,7 +29,7 @@ import java.util.Set;
 public final class EventJson {
 
   /** Fields that the log assigns; ignored when parsing an event to append. */
-  private static final Set<String> THE_LOGS_OWN =
+  private static final Set<String> LOG_ASSIGNED_FIELDS =
       Set.of("position", "version", "recorded", "clientId", "bufferId", "clientSeq");
 
   /** Jackson reads 1,000 levels; the event, and an array around it, take some of them. */
@@ -272,7 +272,7 @@ public final class EventJson {
         case "occurred" -> event.occurred(time(field));
         case "id" -> event.id(text(field));
         default -> {
-          if (!THE_LOGS_OWN.contains(field)) {
+          if (!LOG_ASSIGNED_FIELDS.contains(field)) {
             throw new JsonSyntaxException("an event has no field '" + field + "'");
           }
           if (ofTheLog) {

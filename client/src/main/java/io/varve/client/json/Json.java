@@ -43,7 +43,7 @@ public final class Json {
           .withZone(ZoneOffset.UTC);
 
   /** Matches the suffixes of Jackson's messages that describe its options and input source. */
-  private static final Pattern PARSERS_OWN =
+  private static final Pattern PARSER_MESSAGE_SUFFIX =
       Pattern.compile("(: enable `|, from `| \\(start marker at ).*", Pattern.DOTALL);
 
   private Json() {}
@@ -145,7 +145,7 @@ public final class Json {
 
   /** Describes a parse error and its location. */
   static String mistake(JsonProcessingException mistake) {
-    String what = PARSERS_OWN.matcher(mistake.getOriginalMessage()).replaceFirst("");
+    String what = PARSER_MESSAGE_SUFFIX.matcher(mistake.getOriginalMessage()).replaceFirst("");
     return what + place(mistake.getLocation());
   }
 

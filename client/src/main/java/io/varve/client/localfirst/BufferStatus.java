@@ -15,11 +15,11 @@ final class BufferStatus {
   private final LoopState pull = new LoopState(this::mayHaveChanged);
   private final Listeners<LocalStatus> listeners;
   private final AtomicReference<LocalStatus> told;
-  private volatile BufferFacts facts;
+  private volatile BufferSnapshot facts;
   private volatile boolean offline;
   private volatile @Nullable LocalProblem fileProblem;
 
-  BufferStatus(BufferFacts facts, Listeners<LocalStatus> listeners) {
+  BufferStatus(BufferSnapshot facts, Listeners<LocalStatus> listeners) {
     this.facts = facts;
     this.listeners = listeners;
     this.told = new AtomicReference<>(now());
@@ -38,11 +38,11 @@ final class BufferStatus {
   }
 
   /** The buffer's state after the last commit. */
-  BufferFacts facts() {
+  BufferSnapshot facts() {
     return facts;
   }
 
-  void facts(BufferFacts now) {
+  void facts(BufferSnapshot now) {
     facts = now;
   }
 
@@ -64,15 +64,22 @@ final class BufferStatus {
   LocalStatus now() {
     return of(
         facts,
-        offline ? Link.UNKNOWN : push.link(),
-        offline ? Link.UNKNOWN : pull.link(),
+        offline ? GatewayConnectivity.UNKNOWN : push.link(),
+        offline ? GatewayConnectivity.UNKNOWN : pull.link(),
         Optional.ofNullable(fileProblem));
   }
 
   static LocalStatus of(
-      BufferFacts facts, Link push, Link pull, Optional<LocalProblem> fileProblem) {
-    boolean up = push.state() == Link.State.UP || pull.state() == Link.State.UP;
-    boolean down = push.state() == Link.State.DOWN || pull.state() == Link.State.DOWN;
+      BufferSnapshot facts,
+      GatewayConnectivity push,
+      GatewayConnectivity pull,
+      Optional<LocalProblem> fileProblem) {
+    boolean up =
+        push.state() == GatewayConnectivity.State.UP
+            || pull.state() == GatewayConnectivity.State.UP;
+    boolean down =
+        push.state() == GatewayConnectivity.State.DOWN
+            || pull.state() == GatewayConnectivity.State.DOWN;
     State state;
     if (facts.rejected() > 0) {
       state = State.REJECTED;

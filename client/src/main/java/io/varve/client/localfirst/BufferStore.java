@@ -409,7 +409,7 @@ final class BufferStore implements AutoCloseable {
 
   private RejectedEvent readInvalid(long number, String json) {
     try {
-      Answers.Fields fields = Answers.fields(json);
+      ResponseParser.Fields fields = ResponseParser.fields(json);
       return new RejectedEvent(
           number,
           EventJson.read(fields.text("event")),

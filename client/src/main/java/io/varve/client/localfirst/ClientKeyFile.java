@@ -31,7 +31,7 @@ final class ClientKeyFile {
    *
    * @throws LocalBufferException if the file cannot be read or written, or holds no key pair
    */
-  static ClientKey loadOrMake(Path file) {
+  static DeviceKey loadOrMake(Path file) {
     try {
       if (Files.exists(file)) {
         return load(file);
@@ -42,7 +42,7 @@ final class ClientKeyFile {
       String text =
           encoded(pair.getPrivate().getEncoded()) + "\n" + encoded(pair.getPublic().getEncoded());
       OwnerOnlyFiles.write(file, text + "\n");
-      return ClientKey.of(pair);
+      return DeviceKey.of(pair);
     } catch (IOException e) {
       throw new LocalBufferException("cannot read or write the key file " + file + ": " + e, e);
     } catch (GeneralSecurityException e) {
@@ -50,7 +50,7 @@ final class ClientKeyFile {
     }
   }
 
-  private static ClientKey load(Path file) throws IOException {
+  private static DeviceKey load(Path file) throws IOException {
     try {
       List<String> lines = Files.readAllLines(file, StandardCharsets.US_ASCII);
       KeyFactory keys = KeyFactory.getInstance("EC");
@@ -60,7 +60,7 @@ final class ClientKeyFile {
       PublicKey publicKey =
           keys.generatePublic(
               new X509EncodedKeySpec(Base64.getDecoder().decode(lines.get(1).strip())));
-      return ClientKey.of(new KeyPair(publicKey, privateKey));
+      return DeviceKey.of(new KeyPair(publicKey, privateKey));
     } catch (GeneralSecurityException | IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new LocalBufferException(
           "the key file "

@@ -25,13 +25,13 @@ final class ExpiryChecks {
 
   private static final int RETRIES_PER_INTERVAL = 8;
 
-  private final Sync sync;
+  private final SyncContext sync;
   private final Set<String> sources;
   private final long intervalNanos;
   private final Queue<String> due = new ArrayDeque<>();
   private long nextRoundNanos = System.nanoTime();
 
-  ExpiryChecks(Sync sync, Set<String> sources, Duration interval) {
+  ExpiryChecks(SyncContext sync, Set<String> sources, Duration interval) {
     this.sync = sync;
     this.sources = sources;
     this.intervalNanos = interval.toNanos();
@@ -62,7 +62,7 @@ final class ExpiryChecks {
       return;
     }
     Query query = new Query().add("source", source).add("consistency", "local");
-    Answers.Fields state = Answers.fields(sync.gateways().get("/v1/source" + query));
+    ResponseParser.Fields state = ResponseParser.fields(sync.gateways().get("/v1/source" + query));
     if (state.byName().containsKey("expiredUpToVersion")) {
       UUID log = state.logIdentity();
       long version = state.number("expiredUpToVersion");

@@ -85,7 +85,7 @@ final class GatewayException extends Exception {
   }
 
   /** Whether to fail over because this gateway is unreachable, overloaded or failing. */
-  boolean anotherMayDoBetter() {
+  boolean shouldFailOver() {
     return status == 0 || status >= 500 || status == 429;
   }
 

@@ -36,7 +36,7 @@ final class Gateways implements AutoCloseable {
   private final HttpClient http;
   private final List<URI> bases;
   private final String log;
-  private final ClientKey key;
+  private final DeviceKey key;
   private final Duration timeout;
   private final AtomicInteger current = new AtomicInteger();
   private Optional<Token> token = Optional.empty();
@@ -48,7 +48,7 @@ final class Gateways implements AutoCloseable {
    * @param timeout the connect and response timeout
    * @param threads creates the HTTP client's threads, which run a few short tasks at a time
    */
-  Gateways(List<URI> bases, String log, ClientKey key, Duration timeout, ThreadFactory threads) {
+  Gateways(List<URI> bases, String log, DeviceKey key, Duration timeout, ThreadFactory threads) {
     this.httpThreads = Executors.newCachedThreadPool(threads);
     this.http =
         HttpClient.newBuilder()
@@ -153,7 +153,7 @@ final class Gateways implements AutoCloseable {
           return response;
         }
         GatewayException problem =
-            Answers.problem(response.statusCode(), response.headers(), body(response));
+            ResponseParser.problem(response.statusCode(), response.headers(), body(response));
         if (response.statusCode() != 401) {
           throw problem;
         }
@@ -164,7 +164,7 @@ final class Gateways implements AutoCloseable {
         }
       }
     } catch (GatewayException e) {
-      if (e.anotherMayDoBetter()) {
+      if (e.shouldFailOver()) {
         current.compareAndSet(index, (index + 1) % bases.size());
       }
       throw e;
@@ -177,7 +177,7 @@ final class Gateways implements AutoCloseable {
     if (token.isPresent() && token.get().untilNanos() - System.nanoTime() > 0) {
       return token.get().value();
     }
-    Answers.Fields identity = plain(request(base, "/v1/identity").GET());
+    ResponseParser.Fields identity = plain(request(base, "/v1/identity").GET());
     // Use elapsed time: a device's wall clock may be off by years.
     long lifetimeSeconds = Math.min(86_400, Math.max(1, identity.number("tokenLifetimeSeconds")));
     long asked = System.nanoTime();
@@ -191,11 +191,11 @@ final class Gateways implements AutoCloseable {
   }
 
   private String prove(URI base) throws GatewayException, InterruptedException {
-    Answers.Fields challenge =
+    ResponseParser.Fields challenge =
         plain(json(request(base, "/v1/identity/challenge"), Json.object(key::writePublicKey)));
     String text = challenge.text("challenge");
     String signature = key.answer(challenge.text("audience"), text);
-    Answers.Fields answer =
+    ResponseParser.Fields answer =
         plain(
             json(
                 request(base, "/v1/identity/token"),
@@ -216,14 +216,14 @@ final class Gateways implements AutoCloseable {
     return request.header("Content-Type", "application/json").POST(BodyPublishers.ofString(json));
   }
 
-  private Answers.Fields plain(HttpRequest.Builder request)
+  private ResponseParser.Fields plain(HttpRequest.Builder request)
       throws GatewayException, InterruptedException {
     HttpResponse<ByteQueue> response = send(request.build());
     String body = body(response);
     if (response.statusCode() / 100 != 2) {
-      throw Answers.problem(response.statusCode(), response.headers(), body);
+      throw ResponseParser.problem(response.statusCode(), response.headers(), body);
     }
-    return Answers.fields(body);
+    return ResponseParser.fields(body);
   }
 
   private HttpRequest.Builder request(URI base, String pathAndQuery) {

@@ -55,13 +55,13 @@ public final class LocalBuffer implements AutoCloseable {
   /** Above a log's default event limit, below a gateway's body limit (6 MiB). */
   private static final int MAX_EVENT_BYTES = 5 << 20;
 
-  private final ClientKey key;
-  private final Ledger ledger;
+  private final DeviceKey key;
+  private final BufferState ledger;
   private final StoreThread storeThread;
   private final Gateways gateways;
   private final SyncLoop push;
   private final SyncLoop pull;
-  private final Pulling pulling;
+  private final PullRound pulling;
   private final ListenerThread listenerThread;
   private final BufferStatus status;
   private final Listeners<BufferMove> moveListeners;
@@ -82,12 +82,12 @@ public final class LocalBuffer implements AutoCloseable {
     this.key =
         builder
             .keyPair
-            .map(ClientKey::of)
+            .map(DeviceKey::of)
             .orElseGet(
                 () -> ClientKeyFile.loadOrMake(directory.resolve(builder.fileName() + ".key")));
     BufferStore store =
         BufferStore.open(directory.resolve(builder.fileName() + ".mv.db"), key.clientId());
-    this.ledger = Ledger.open(store, key.clientId(), builder.maxPending);
+    this.ledger = BufferState.open(store, key.clientId(), builder.maxPending);
     String threads = "varve-local-" + builder.fileName();
     ThreadFactory daemons =
         work -> {
@@ -98,14 +98,14 @@ public final class LocalBuffer implements AutoCloseable {
     this.listenerThread = new ListenerThread(builder.executor, daemons);
     this.moveListeners = new Listeners<>(listenerThread);
     this.intentListeners = new Listeners<>(listenerThread);
-    this.status = new BufferStatus(BufferFacts.of(ledger), new Listeners<>(listenerThread));
+    this.status = new BufferStatus(BufferSnapshot.of(ledger), new Listeners<>(listenerThread));
     this.storeThread =
         new StoreThread(threads + "-store", store, this::afterCommit, this::storeFailed);
     this.gateways =
         new Gateways(builder.gateways, builder.log, key, builder.requestTimeout, daemons);
-    Sync sync = new Sync(gateways, storeThread, ledger, key.clientId(), this::moved);
-    Pushing pushing = new Pushing(sync, status.push(), builder.requestTimeout);
-    this.pulling = new Pulling(sync, status.pull(), builder.silence, builder.expiryInterval);
+    SyncContext sync = new SyncContext(gateways, storeThread, ledger, key.clientId(), this::moved);
+    PushRound pushing = new PushRound(sync, status.push(), builder.requestTimeout);
+    this.pulling = new PullRound(sync, status.pull(), builder.silence, builder.expiryInterval);
     this.push =
         new SyncLoop(threads + "-push", status.push(), pushing, builder.retry, status::isOffline);
     this.pull =
@@ -182,8 +182,8 @@ public final class LocalBuffer implements AutoCloseable {
                             ? "name: '" + name + "' is open already"
                             : "at most " + MAX_SOURCES + " sources can be open at a time"));
               }
-              SourceState<S> state =
-                  new SourceState<>(name, ledger.sources().number(name, fold.kind()), fold);
+              LocalSourceState<S> state =
+                  new LocalSourceState<>(name, ledger.sources().number(name, fold.kind()), fold);
               ledger.sources().open(state);
               LocalSource<S> opened = new LocalSource<>(this, state, listenerThread);
               sources.put(name, opened);
@@ -312,15 +312,15 @@ public final class LocalBuffer implements AutoCloseable {
    * @throws IllegalStateException if 64 sources are open, leaving no slot for the verdict source
    */
   public LocalIntent intend(NewEvent wish) {
-    return intend(IntentBook.draft(wish, ""), wish);
+    return intend(IntentTracker.draft(wish, ""), wish);
   }
 
   /** Like {@link #intend(NewEvent)}, but refused unless {@code buildsOn} is accepted. */
   public LocalIntent intend(NewEvent wish, LocalIntent buildsOn) {
-    return intend(IntentBook.draft(wish, buildsOn.id()), wish);
+    return intend(IntentTracker.draft(wish, buildsOn.id()), wish);
   }
 
-  private LocalIntent intend(KeptIntent intent, NewEvent wish) {
+  private LocalIntent intend(StoredIntent intent, NewEvent wish) {
     String unused = checked(wish);
     OpenSources open = ledger.sources();
     NewEvent event = open.intents().event(intent);
@@ -369,8 +369,8 @@ public final class LocalBuffer implements AutoCloseable {
     return intentListeners.add(listener);
   }
 
-  private void tellOfIntents() {
-    IntentBook intents = ledger.sources().intents();
+  private void notifyIntentListeners() {
+    IntentTracker intents = ledger.sources().intents();
     if (intents.takeChanged()) {
       intentListeners.tell(intents.all());
     }
@@ -378,7 +378,7 @@ public final class LocalBuffer implements AutoCloseable {
         .entrySet()
         .removeIf(
             waiter -> {
-              Optional<KeptIntent> intent = intents.find(waiter.getKey());
+              Optional<StoredIntent> intent = intents.find(waiter.getKey());
               return intent.isEmpty()
                   ? waiter
                       .getValue()
@@ -446,8 +446,8 @@ public final class LocalBuffer implements AutoCloseable {
 
   /** On the store thread. */
   private void afterCommit() {
-    BufferFacts before = status.facts();
-    BufferFacts now = BufferFacts.of(ledger);
+    BufferSnapshot before = status.facts();
+    BufferSnapshot now = BufferSnapshot.of(ledger);
     status.facts(now);
     if (now.pending() > before.pending() || !now.bufferId().equals(before.bufferId())) {
       status.push().signal().raise();
@@ -460,7 +460,7 @@ public final class LocalBuffer implements AutoCloseable {
         source.changed();
       }
     }
-    tellOfIntents();
+    notifyIntentListeners();
     status.mayHaveChanged();
   }
 
@@ -538,7 +538,7 @@ public final class LocalBuffer implements AutoCloseable {
       this.name =
           name.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,63}")
               ? name
-              : "_" + HexFormat.of().formatHex(ClientKey.sha256(name));
+              : "_" + HexFormat.of().formatHex(DeviceKey.sha256(name));
       return this;
     }
 
@@ -561,7 +561,7 @@ public final class LocalBuffer implements AutoCloseable {
     private String fileName() {
       return log.isEmpty()
           ? name
-          : name + "~" + HexFormat.of().formatHex(ClientKey.sha256(log), 0, 16);
+          : name + "~" + HexFormat.of().formatHex(DeviceKey.sha256(log), 0, 16);
     }
 
     /** Sets the client's P-256 key pair. Default: one is generated and stored in the directory. */

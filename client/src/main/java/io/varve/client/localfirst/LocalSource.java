@@ -14,11 +14,11 @@ import java.util.function.Consumer;
 public final class LocalSource<S> implements AutoCloseable {
 
   private final LocalBuffer buffer;
-  private final SourceState<S> state;
+  private final LocalSourceState<S> state;
   private final Listeners<LocalView<S>> listeners;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
 
-  LocalSource(LocalBuffer buffer, SourceState<S> state, ListenerThread listenerThread) {
+  LocalSource(LocalBuffer buffer, LocalSourceState<S> state, ListenerThread listenerThread) {
     this.buffer = buffer;
     this.state = state;
     this.listeners = new Listeners<>(listenerThread);
@@ -122,7 +122,7 @@ public final class LocalSource<S> implements AutoCloseable {
     buffer.close(this);
   }
 
-  SourceState<S> sourceState() {
+  LocalSourceState<S> sourceState() {
     return state;
   }
 

@@ -5,7 +5,7 @@ final class LoopState {
 
   private final Signal signal = new Signal();
   private final Runnable linkChanged;
-  private volatile Link link = Link.UNKNOWN;
+  private volatile GatewayConnectivity link = GatewayConnectivity.UNKNOWN;
 
   /** Calls {@code linkChanged} on the loop's thread whenever connectivity changes. */
   LoopState(Runnable linkChanged) {
@@ -17,11 +17,11 @@ final class LoopState {
     return signal;
   }
 
-  Link link() {
+  GatewayConnectivity link() {
     return link;
   }
 
-  void link(Link now) {
+  void link(GatewayConnectivity now) {
     if (!now.equals(link)) {
       link = now;
       linkChanged.run();

@@ -7,7 +7,7 @@ import io.varve.client.json.EventJson;
 import io.varve.client.localfirst.BufferStore.Kept;
 import io.varve.client.localfirst.BufferStore.Landed;
 import io.varve.sources.Intents;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -27,16 +27,16 @@ final class OpenSources {
 
   private final BufferStore store;
   private final BufferIdentity identity;
-  private final IntentBook intents;
-  private final Map<String, SourceState<?>> open = new TreeMap<>();
+  private final IntentTracker intents;
+  private final Map<String, LocalSourceState<?>> open = new TreeMap<>();
 
-  OpenSources(BufferStore store, BufferIdentity identity, IntentBook intents) {
+  OpenSources(BufferStore store, BufferIdentity identity, IntentTracker intents) {
     this.intents = intents;
     this.store = store;
     this.identity = identity;
   }
 
-  Collection<SourceState<?>> all() {
+  Collection<LocalSourceState<?>> all() {
     return open.values();
   }
 
@@ -46,20 +46,20 @@ final class OpenSources {
 
   /** Applies changes to the open sources so that readers see them atomically. */
   void together(Runnable changes) {
-    List<SourceState<?>> sources = List.copyOf(open.values());
-    sources.forEach(SourceState::hold);
+    List<LocalSourceState<?>> sources = List.copyOf(open.values());
+    sources.forEach(LocalSourceState::hold);
     try {
       changes.run();
       intents.show(open, false);
     } finally {
-      sources.forEach(SourceState::release);
+      sources.forEach(LocalSourceState::release);
     }
   }
 
   // --- opening ---
 
   /** Opens a source and loads its stored state. */
-  void open(SourceState<?> source) {
+  void open(LocalSourceState<?> source) {
     open.put(source.name(), source);
     store.states(source.number(), (key, json) -> source.restore(EventJson.readRecorded(json)));
     source.position(store.source(source.name()).orElseThrow().position());
@@ -71,11 +71,11 @@ final class OpenSources {
   void openVerdicts() {
     String name = intents.verdictSource();
     if (!isOpen(name)) {
-      open(new SourceState<>(name, number(name, intents.kind()), intents));
+      open(new LocalSourceState<>(name, number(name, intents.kind()), intents));
     }
   }
 
-  IntentBook intents() {
+  IntentTracker intents() {
     return intents;
   }
 
@@ -95,7 +95,7 @@ final class OpenSources {
     return number;
   }
 
-  void close(SourceState<?> source) {
+  void close(LocalSourceState<?> source) {
     open.remove(source.name(), source);
   }
 
@@ -103,7 +103,7 @@ final class OpenSources {
 
   /** Adds a queued event to its source's overlay. */
   void queued(NewEvent event, long number) {
-    SourceState<?> source = open.get(event.source());
+    LocalSourceState<?> source = open.get(event.source());
     if (source != null) {
       source.queued(number, identity.own(event, number));
     }
@@ -111,7 +111,7 @@ final class OpenSources {
 
   /** Removes a queued event from its source's overlay. */
   void dequeued(NewEvent event, long number) {
-    SourceState<?> source = open.get(event.source());
+    LocalSourceState<?> source = open.get(event.source());
     if (source != null) {
       source.dequeued(number);
     }
@@ -132,7 +132,7 @@ final class OpenSources {
     long pulled = store.source(event.source()).map(Kept::position).orElse(Long.MAX_VALUE);
     if (!cameBack && position > pulled) {
       store.landed(position, new Landed(identity.bufferId(), number, json));
-      SourceState<?> source = open.get(event.source());
+      LocalSourceState<?> source = open.get(event.source());
       if (source != null) {
         source.landed(position, identity.own(event, number));
       }
@@ -140,11 +140,11 @@ final class OpenSources {
   }
 
   /** Rebuilds the overlays after the local events were renumbered. */
-  void overlayAnew() {
+  void rebuildOverlays() {
     together(() -> open.values().forEach(this::overlay));
   }
 
-  private void overlay(SourceState<?> source) {
+  private void overlay(LocalSourceState<?> source) {
     source.clearOverlay();
     store
         .landed()
@@ -181,9 +181,9 @@ final class OpenSources {
   }
 
   private void pulled(Set<String> names, List<Pulled> items) {
-    List<SourceState<?>> sources = new ArrayList<>();
+    List<LocalSourceState<?>> sources = new ArrayList<>();
     for (String name : names) {
-      SourceState<?> source = open.get(name);
+      LocalSourceState<?> source = open.get(name);
       if (source != null) {
         sources.add(source);
       }
@@ -203,18 +203,18 @@ final class OpenSources {
         }
       }
     }
-    for (SourceState<?> source : sources) {
+    for (LocalSourceState<?> source : sources) {
       position(source, Math.max(upTo, source.position()));
     }
   }
 
   private void recorded(Pulled.Recorded recorded) {
     Event event = recorded.event();
-    SourceState<?> source = open.get(event.source());
+    LocalSourceState<?> source = open.get(event.source());
     if (source == null || event.position() <= source.position()) {
       return;
     }
-    if (OwnType.isOwn(event.type())) {
+    if (SystemType.isSystem(event.type())) {
       ErasureNotice.of(event).ifPresent(notice -> erased(source, notice));
     } else if (!source.fold().supersedes(event)) {
       keep(source, recorded);
@@ -224,14 +224,14 @@ final class OpenSources {
     position(source, event.position());
   }
 
-  private void erased(SourceState<?> source, ErasureNotice notice) {
+  private void erased(LocalSourceState<?> source, ErasureNotice notice) {
     intents.erased(notice);
     forget(source, event -> notice.covers(event.source(), event.version()));
   }
 
   /** Whether an open source's state has an event at or below a version. */
   boolean holdsUpTo(String name, long version) {
-    SourceState<?> source = open.get(name);
+    LocalSourceState<?> source = open.get(name);
     return source != null
         && source.fold().oldestVersion().stream().anyMatch(oldest -> oldest <= version);
   }
@@ -244,7 +244,7 @@ final class OpenSources {
   }
 
   /** Drops erased or expired events, and folds the rest again. */
-  private void forget(SourceState<?> source, Predicate<Event> isGone) {
+  private void forget(LocalSourceState<?> source, Predicate<Event> isGone) {
     List<String> gone = new ArrayList<>();
     source.resetMerged();
     store.states(
@@ -263,7 +263,7 @@ final class OpenSources {
 
   /** Discards a source's pulled state, because later events expired before they were pulled. */
   void reread(String name) {
-    SourceState<?> source = open.get(name);
+    LocalSourceState<?> source = open.get(name);
     if (source != null) {
       store.clearStates(source.number());
       store.scrubAtClose();
@@ -272,7 +272,7 @@ final class OpenSources {
     }
   }
 
-  private void latest(SourceState<?> source, Pulled.Latest latest) {
+  private void latest(LocalSourceState<?> source, Pulled.Latest latest) {
     if (latest.asOf() < source.position()) {
       return;
     }
@@ -289,7 +289,7 @@ final class OpenSources {
     }
   }
 
-  private void keep(SourceState<?> source, Pulled.Recorded recorded) {
+  private void keep(LocalSourceState<?> source, Pulled.Recorded recorded) {
     String key = source.fold().keptAs(recorded.event());
     if (key.isEmpty()) {
       return;
@@ -306,7 +306,7 @@ final class OpenSources {
    * removes the source's earlier local events: they precede it in the log, and a latest-only read
    * may never return them.
    */
-  private void cameBack(SourceState<?> source, Event event) {
+  private void cameBack(LocalSourceState<?> source, Event event) {
     intents.came(event);
     if (event.clientId().equals(identity.clientId())
         && event.bufferId().equals(identity.bufferId())
@@ -333,7 +333,7 @@ final class OpenSources {
         && queued.data().equals(event.data());
   }
 
-  private void position(SourceState<?> source, long position) {
+  private void position(LocalSourceState<?> source, long position) {
     if (position == source.position()) {
       return;
     }
@@ -354,6 +354,6 @@ final class OpenSources {
               store.clearStates(kept.number());
               store.source(name, new Kept(kept.number(), kept.kind(), 0));
             });
-    open.values().forEach(SourceState::reset);
+    open.values().forEach(LocalSourceState::reset);
   }
 }

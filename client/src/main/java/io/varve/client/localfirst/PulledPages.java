@@ -12,7 +12,7 @@ final class PulledPages {
 
   private static final int MAX_EVENTS = 1_000;
 
-  private final Sync sync;
+  private final SyncContext sync;
   private int limit = MAX_EVENTS;
 
   /** A partly read snapshot, kept so that reading can resume after a failed page. */
@@ -21,7 +21,7 @@ final class PulledPages {
 
   private Optional<Begun> begun = Optional.empty();
 
-  PulledPages(Sync sync) {
+  PulledPages(SyncContext sync) {
     this.sync = sync;
   }
 
@@ -31,7 +31,7 @@ final class PulledPages {
   }
 
   /** Reloads a source from its unexpired events; returns false if the log identity changed. */
-  boolean anew(String source, boolean latestOnly) throws GatewayException, InterruptedException {
+  boolean reload(String source, boolean latestOnly) throws GatewayException, InterruptedException {
     if (latestOnly) {
       return latest(source);
     }
@@ -49,7 +49,7 @@ final class PulledPages {
     long after = from;
     boolean more = true;
     while (more) {
-      Answers.Page page =
+      ResponseParser.Page page =
           page(
               "/v1/events",
               query()
@@ -84,7 +84,7 @@ final class PulledPages {
     Optional<Long> asOf = begun.map(Begun::asOf);
     Optional<String> afterKey = begun.map(Begun::lastKey);
     while (true) {
-      Answers.Page page =
+      ResponseParser.Page page =
           page(
               "/v1/latest",
               new Query()
@@ -113,10 +113,10 @@ final class PulledPages {
     return new Query().add("logIdentity", sync.logIdentity());
   }
 
-  private Answers.Page page(String path, Query query)
+  private ResponseParser.Page page(String path, Query query)
       throws GatewayException, InterruptedException {
     try {
-      Answers.Page page = Answers.page(sync.gateways().get(path + query));
+      ResponseParser.Page page = ResponseParser.page(sync.gateways().get(path + query));
       limit = Math.min(MAX_EVENTS, limit + 1 + limit / 4);
       return page;
     } catch (GatewayException e) {

@@ -40,13 +40,13 @@ final class PulledStream {
     }
   }
 
-  private final Sync sync;
+  private final SyncContext sync;
   private final LoopState loop;
   private final PulledPages pages;
-  private final Refusals refusals;
+  private final DeniedSources refusals;
   private final Streak streak;
   private final Duration silence;
-  private final Map<String, Followed> open;
+  private final Map<String, PullCursor> open;
   private final SseParser parser = new SseParser();
   private final List<Pulled> items = new ArrayList<>();
   private Optional<UUID> identity = Optional.empty();
@@ -60,13 +60,13 @@ final class PulledStream {
    * @param open the sources that the stream covers
    */
   PulledStream(
-      Sync sync,
+      SyncContext sync,
       LoopState loop,
       PulledPages pages,
-      Refusals refusals,
+      DeniedSources refusals,
       Streak streak,
       Duration silence,
-      Map<String, Followed> open) {
+      Map<String, PullCursor> open) {
     this.sync = sync;
     this.loop = loop;
     this.pages = pages;
@@ -129,12 +129,14 @@ final class PulledStream {
 
   private void message(SseMessage message) throws GatewayException, InterruptedException {
     switch (message.event()) {
-      case "message" -> items.add(Answers.event(message.data()));
-      case "hello" -> hello(Answers.fields(message.data()));
+      case "message" -> items.add(ResponseParser.event(message.data()));
+      case "hello" -> hello(ResponseParser.fields(message.data()));
       case "caught-up" ->
-          items.add(new Pulled.UpTo(Answers.fields(message.data()).number("position"), true));
+          items.add(
+              new Pulled.UpTo(ResponseParser.fields(message.data()).number("position"), true));
       case "checkpoint" ->
-          items.add(new Pulled.UpTo(Answers.fields(message.data()).number("position"), false));
+          items.add(
+              new Pulled.UpTo(ResponseParser.fields(message.data()).number("position"), false));
       case "reset" -> reset();
       case "reauthenticate" -> {
         sync.gateways().forgetToken();
@@ -145,21 +147,22 @@ final class PulledStream {
         again(message, retryMillis());
       }
       case "problem" ->
-          throw Answers.problem(200, HttpHeaders.of(Map.of(), (a, b) -> true), message.data());
+          throw ResponseParser.problem(
+              200, HttpHeaders.of(Map.of(), (a, b) -> true), message.data());
       default -> {} // Unknown message from a newer gateway.
     }
   }
 
-  private void hello(Answers.Fields hello) throws GatewayException, InterruptedException {
+  private void hello(ResponseParser.Fields hello) throws GatewayException, InterruptedException {
     UUID now = hello.logIdentity();
     if (!sync.requireSameLog(now)) {
       over = true;
       return;
     }
     identity = Optional.of(now);
-    loop.link(refusals.linkOr(Link.UP));
+    loop.link(refusals.linkOr(GatewayConnectivity.UP));
     long head = hello.number("head");
-    for (Map.Entry<String, Followed> entry : open.entrySet()) {
+    for (Map.Entry<String, PullCursor> entry : open.entrySet()) {
       if (entry.getValue().isTooFarBehind(head)) {
         over = true;
         boolean unused = pages.latest(entry.getKey());
@@ -181,7 +184,7 @@ final class PulledStream {
   private void reset() throws GatewayException, InterruptedException {
     over = true;
     items.clear();
-    Answers.Fields head = Answers.fields(sync.gateways().get("/v1/head"));
+    ResponseParser.Fields head = ResponseParser.fields(sync.gateways().get("/v1/head"));
     if (!sync.requireSameLog(head.logIdentity())) {
       return;
     }

@@ -62,7 +62,7 @@ final class SyncLoop {
       long seen = state.signal().count();
       try {
         if (offline.getAsBoolean()) {
-          state.link(Link.UNKNOWN);
+          state.link(GatewayConnectivity.UNKNOWN);
           state.signal().await(seen);
           continue;
         }
@@ -70,13 +70,13 @@ final class SyncLoop {
           round.perform(seen);
           backoff = new Backoff(retry);
         } catch (GatewayException e) {
-          state.link(Link.down(e.problem()));
+          state.link(GatewayConnectivity.down(e.problem()));
           pause(backoff.nextNanos(e.retryAfter().toNanos()));
         } catch (ClientClosedException e) {
           return;
         } catch (RuntimeException e) {
           LOG.error("unexpected error in {}", thread.getName(), e);
-          state.link(Link.down(new LocalProblem("INTERNAL", String.valueOf(e))));
+          state.link(GatewayConnectivity.down(new LocalProblem("INTERNAL", String.valueOf(e))));
           pause(backoff.nextNanos(0));
         }
       } catch (InterruptedException e) {

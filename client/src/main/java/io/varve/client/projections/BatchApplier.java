@@ -163,10 +163,10 @@ final class BatchApplier<T> {
       throws Exception {
     Event event = events.get(index);
     HandlerFailure failure = first;
-    AfterFailure.Attempts attempts = new AfterFailure.Attempts(projection);
+    FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     for (int tries = 1; !stop.isGiven(); tries++) {
-      boolean room = partition.parkedSources() < projection.maxParkedSources();
-      switch (attempts.after(failure, room)) {
+      boolean capacity = partition.parkedSources() < projection.maxParkedSources();
+      switch (attempts.after(failure, capacity)) {
         case STOP ->
             throw failure.newerEvent().isPresent()
                 ? failure.newerEvent().get()

@@ -88,7 +88,7 @@ final class Leases {
 
   /** Renews held leases, releases those above the fair share, and takes free ones. */
   void tick() throws InterruptedException {
-    Optional<CompletableFuture<?>> sign = sayLive();
+    Optional<CompletableFuture<?>> sign = sendHeartbeat();
     renew();
     if (sign.isPresent()) {
       saidLive = value("sending a heartbeat", sign.get()).isPresent();
@@ -125,7 +125,7 @@ final class Leases {
   // ---- heartbeats and renewals ----
 
   /** Sends a heartbeat if due. The caller awaits it after the renewals, so as not to delay them. */
-  private Optional<CompletableFuture<?>> sayLive() {
+  private Optional<CompletableFuture<?>> sendHeartbeat() {
     long now = System.nanoTime();
     if (saidLive && now - saidLiveNanos <= leaseNanos / 3) {
       return Optional.empty();
@@ -310,7 +310,7 @@ final class Leases {
       return Optional.ofNullable(value);
     } catch (ExecutionException | CompletionException | TimeoutException e) {
       if (e.getCause() instanceof RuntimeException cause
-          && AfterFailure.ofLogOrStore(cause) == AfterFailure.STOP) {
+          && FailureAction.ofLogOrStore(cause) == FailureAction.STOP) {
         throw cause;
       }
       if (failing.add(what)) {

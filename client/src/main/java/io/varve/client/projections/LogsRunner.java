@@ -39,7 +39,7 @@ public final class LogsRunner<T> implements AutoCloseable {
   private final VarveClient client;
   private final Function<String, Projection<T>> projections;
   private final LogWatch watch;
-  private final LogTurns turns = new LogTurns();
+  private final LogScheduler turns = new LogScheduler();
   private final List<Thread> threads = new ArrayList<>();
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -147,7 +147,7 @@ public final class LogsRunner<T> implements AutoCloseable {
     } catch (InterruptedException | RuntimeException e) {
       if (turns.close()) {
         LOG.error("watching the logs failed; stopping their projections", e);
-        EndedProjections.failed(client, Thread.currentThread().getName(), e);
+        FailedProjections.failed(client, Thread.currentThread().getName(), e);
         done.completeExceptionally(e);
       }
     }
@@ -172,7 +172,7 @@ public final class LogsRunner<T> implements AutoCloseable {
         throw new ProjectionException(
             "projection " + projection + " has partitions, which a LogsRunner does not share");
       }
-      EndedProjections.started(client, name);
+      FailedProjections.started(client, name);
       run(log, projection);
     } catch (LogNotFoundException e) {
       turns.dropped(log);
@@ -183,7 +183,7 @@ public final class LogsRunner<T> implements AutoCloseable {
         turns.wake(log);
       } else {
         LOG.error("the projection of log {} failed permanently", log, e);
-        EndedProjections.failed(client, name, e);
+        FailedProjections.failed(client, name, e);
         turns.failed(log, e);
       }
     } finally {
@@ -193,7 +193,7 @@ public final class LogsRunner<T> implements AutoCloseable {
 
   private static boolean isPassing(RuntimeException e) {
     return e instanceof VarveException
-        ? AfterFailure.ofLogOrStore(e) != AfterFailure.STOP
+        ? FailureAction.ofLogOrStore(e) != FailureAction.STOP
         : e instanceof CheckpointStoreException && Causes.isPassing(e);
   }
 

@@ -21,13 +21,13 @@ final class OverallProgress {
   record Reached(long position, List<ParkedSource> parked) {}
 
   private final Projection<?> projection;
-  private final Progress here;
+  private final LocalProgress here;
   private final long maxAgeNanos;
   private List<Checkpoint> checkpoints = List.of();
   private long readNanos = System.nanoTime() - TimeUnit.HOURS.toNanos(1);
 
   /** Caches the checkpoints of other runners' partitions for {@code maxAge}. */
-  OverallProgress(Projection<?> projection, Progress here, Duration maxAge) {
+  OverallProgress(Projection<?> projection, LocalProgress here, Duration maxAge) {
     this.projection = projection;
     this.here = here;
     this.maxAgeNanos = maxAge.toNanos();
@@ -35,10 +35,10 @@ final class OverallProgress {
 
   /** Returns the current progress; empty if the checkpoints cannot be read. */
   Optional<Reached> now() {
-    Map<Integer, Progress.Local> locals = here.locals();
+    Map<Integer, LocalProgress.Local> locals = here.locals();
     long reached = Long.MAX_VALUE;
     List<ParkedSource> parked = new ArrayList<>();
-    for (Progress.Local local : locals.values()) {
+    for (LocalProgress.Local local : locals.values()) {
       reached = Math.min(reached, local.position());
       parked.addAll(local.parked());
     }

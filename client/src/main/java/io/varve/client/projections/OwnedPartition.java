@@ -27,7 +27,7 @@ final class OwnedPartition<T> {
 
   private final ProjectionPartition partition;
   private final CheckpointStore<T> store;
-  private final Progress progress;
+  private final LocalProgress progress;
   private final Map<String, ParkedSource> parked = new LinkedHashMap<>();
   private long token;
   private long stored;
@@ -42,7 +42,7 @@ final class OwnedPartition<T> {
    * @param token the lease's fencing token, or 0 to use the store's next one
    */
   OwnedPartition(
-      ProjectionPartition partition, long token, CheckpointStore<T> store, Progress progress) {
+      ProjectionPartition partition, long token, CheckpointStore<T> store, LocalProgress progress) {
     this.partition = partition;
     this.token = token;
     this.store = store;
@@ -182,8 +182,8 @@ final class OwnedPartition<T> {
     progress.at(number(), this, local());
   }
 
-  private Progress.Local local() {
-    return new Progress.Local(position, List.copyOf(parked.values()), blocked);
+  private LocalProgress.Local local() {
+    return new LocalProgress.Local(position, List.copyOf(parked.values()), blocked);
   }
 
   @Override

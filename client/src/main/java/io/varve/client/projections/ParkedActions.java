@@ -152,7 +152,7 @@ final class ParkedActions<T> {
   private Optional<Throwable> replay(Event event, ParkedSource from) throws Exception {
     ParkedSource after =
         from.from(event.position() + 1, from.events() - 1, from.error(), ParkedAction.RESUME);
-    AfterFailure.Attempts attempts = new AfterFailure.Attempts(projection);
+    FailureAction.Attempts attempts = new FailureAction.Attempts(projection);
     for (int tries = 1; ; tries++) {
       try {
         handler.commit(
@@ -165,7 +165,7 @@ final class ParkedActions<T> {
         return Optional.empty();
       } catch (HandlerFailure failure) {
         // The source is already parked, so the limit does not apply; it stays parked on failure.
-        if (attempts.after(failure, true) != AfterFailure.RETRY) {
+        if (attempts.after(failure, true) != FailureAction.RETRY) {
           Throwable cause = failure.getCause();
           return Optional.of(cause == null ? failure : cause);
         }

@@ -37,7 +37,7 @@ final class PartitionFeed implements AutoCloseable {
   private final VarveClient client;
   private final Projection<?> projection;
   private final int partition;
-  private final Progress progress;
+  private final LocalProgress progress;
   private final StopSignal stop;
   private final SubscriptionStream items;
 
@@ -46,7 +46,7 @@ final class PartitionFeed implements AutoCloseable {
       Projection<?> projection,
       int partition,
       long afterPosition,
-      Progress progress,
+      LocalProgress progress,
       StopSignal stop) {
     this.client = client;
     this.projection = projection;

@@ -42,7 +42,7 @@ final class PartitionWorker<T> implements Runnable {
 
   private final VarveClient client;
   private final Projection<T> projection;
-  private final Progress progress;
+  private final LocalProgress progress;
   private final Counters counters;
   private final Listener listener;
   private final StopSignal stop = new StopSignal();
@@ -72,7 +72,7 @@ final class PartitionWorker<T> implements Runnable {
       Projection<T> projection,
       int number,
       long token,
-      Progress progress,
+      LocalProgress progress,
       Counters counters,
       Listener listener) {
     this.client = client;
@@ -166,7 +166,7 @@ final class PartitionWorker<T> implements Runnable {
 
   /** Backs off before a restart from the checkpoint, or throws if the failure is permanent. */
   private void failed(RuntimeException e) {
-    if (AfterFailure.ofLogOrStore(e) == AfterFailure.STOP) {
+    if (FailureAction.ofLogOrStore(e) == FailureAction.STOP) {
       throw e;
     }
     if (stop.isGiven()) {

@@ -23,7 +23,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
 
   private final VarveClient client;
   private final Projection<T> projection;
-  private final Progress progress;
+  private final LocalProgress progress;
   private final Counters counters;
   private final Consumer<Optional<Throwable>> ended;
 
@@ -40,7 +40,7 @@ final class PartitionWorkers<T> implements Leases.Holder {
   PartitionWorkers(
       VarveClient client,
       Projection<T> projection,
-      Progress progress,
+      LocalProgress progress,
       Counters counters,
       Consumer<Optional<Throwable>> ended) {
     this.client = client;
@@ -126,17 +126,17 @@ final class PartitionWorkers<T> implements Leases.Holder {
   /**
    * Stops all workers and waits for them.
    *
-   * @param patience the total time to wait before interrupting the remaining handlers
+   * @param timeout the total time to wait before interrupting the remaining handlers
    * @param afterInterrupt how long to wait for each interrupted handler
    */
-  void stopAll(Duration patience, Duration afterInterrupt) {
+  void stopAll(Duration timeout, Duration afterInterrupt) {
     List<PartitionWorker<T>> last;
     synchronized (this) {
       last = new ArrayList<>(workers.values());
       last.addAll(ending);
     }
     last.forEach(PartitionWorker::stop);
-    long until = System.nanoTime() + patience.toNanos();
+    long until = System.nanoTime() + timeout.toNanos();
     for (PartitionWorker<T> worker : last) {
       if (!worker.hasEnded(Duration.ofNanos(until - System.nanoTime()))) {
         LOG.warn("a handler of {} did not return in time; interrupting it", projection);

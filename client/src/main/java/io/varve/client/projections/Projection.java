@@ -44,7 +44,7 @@ public final class Projection<T> {
   private final RetryPolicy retry;
   private final int maxParkedSources;
   private final long maxParkedEvents;
-  private final boolean waitsForRoom;
+  private final boolean blocksAtParkingLimit;
   private final int storeAttempts;
   private final Duration handlerTimeout;
   private final Optional<MetricRegistry> metrics;
@@ -64,7 +64,7 @@ public final class Projection<T> {
     this.retry = builder.retry;
     this.maxParkedSources = builder.maxParkedSources;
     this.maxParkedEvents = builder.maxParkedEvents;
-    this.waitsForRoom = builder.waitsForRoom;
+    this.blocksAtParkingLimit = builder.blocksAtParkingLimit;
     this.storeAttempts = builder.storeAttempts;
     this.handlerTimeout = builder.handlerTimeout;
     this.metrics = builder.metrics;
@@ -95,7 +95,7 @@ public final class Projection<T> {
     builder.retry = retry;
     builder.maxParkedSources = maxParkedSources;
     builder.maxParkedEvents = maxParkedEvents;
-    builder.waitsForRoom = waitsForRoom;
+    builder.blocksAtParkingLimit = blocksAtParkingLimit;
     builder.storeAttempts = storeAttempts;
     builder.handlerTimeout = handlerTimeout;
     builder.metrics = metrics;
@@ -175,8 +175,8 @@ public final class Projection<T> {
     return maxParkedEvents;
   }
 
-  boolean waitsForRoom() {
-    return waitsForRoom;
+  boolean blocksAtParkingLimit() {
+    return blocksAtParkingLimit;
   }
 
   int storeAttempts() {
@@ -219,7 +219,7 @@ public final class Projection<T> {
         new RetryPolicy(Duration.ofMillis(100), Duration.ofSeconds(10), 2.0, 5);
     private int maxParkedSources = 1_000;
     private long maxParkedEvents = Long.MAX_VALUE;
-    private boolean waitsForRoom;
+    private boolean blocksAtParkingLimit;
     private int storeAttempts = 30;
     private Duration handlerTimeout = Duration.ofMinutes(10);
     private Optional<MetricRegistry> metrics = Optional.empty();
@@ -353,7 +353,7 @@ public final class Projection<T> {
             "maxParkedSources must be 0 to 100,000: " + maxParkedSources);
       }
       this.maxParkedSources = maxParkedSources;
-      this.waitsForRoom = true;
+      this.blocksAtParkingLimit = true;
       return this;
     }
 

@@ -44,13 +44,13 @@ public final class ProjectionRunner<T> implements AutoCloseable {
 
   private static final Duration IDLE = Duration.ofSeconds(1);
   private static final Duration WAITED_FOR = Duration.ofMillis(100);
-  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(30);
-  private static final Duration INTERRUPT_PATIENCE = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration INTERRUPT_TIMEOUT = Duration.ofSeconds(5);
 
   private final VarveClient client;
   private final Projection<T> projection;
   private final CheckpointStore<T> store;
-  private final Progress progress = new Progress(this::signal);
+  private final LocalProgress progress = new LocalProgress(this::signal);
   private final Counters counters = new Counters();
   private final Waiters waiters = new Waiters(progress);
   private final CompletableFuture<Void> done = new CompletableFuture<>();
@@ -103,7 +103,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     ProjectionRunner<T> runner = new ProjectionRunner<>(client, projection);
     runner.progress.head(head.position());
     runner.metrics.show();
-    EndedProjections.started(client, projection.name());
+    FailedProjections.started(client, projection.name());
     runner.thread.start();
     return runner;
   }
@@ -114,7 +114,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
    * was closed, or whose generation was replaced, is not listed.
    */
   public static Map<String, Throwable> failures(VarveClient client) {
-    return EndedProjections.of(client);
+    return FailedProjections.of(client);
   }
 
   /** Returns the projection that this runner runs. */
@@ -315,7 +315,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       return;
     }
     try {
-      thread.join(CLOSE_PATIENCE.plus(INTERRUPT_PATIENCE.multipliedBy(2)).toMillis());
+      thread.join(CLOSE_TIMEOUT.plus(INTERRUPT_TIMEOUT.multipliedBy(2)).toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -340,7 +340,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
       LOG.info("projection {} ends: a newer generation is live", projection);
     } else {
       LOG.error("projection {} failed permanently", projection, why);
-      EndedProjections.failed(client, projection.name(), told);
+      FailedProjections.failed(client, projection.name(), told);
     }
     synchronized (this) {
       if (failure.isEmpty()) {
@@ -445,7 +445,7 @@ public final class ProjectionRunner<T> implements AutoCloseable {
     synchronized (this) {
       closing = true;
     }
-    workers.stopAll(CLOSE_PATIENCE, INTERRUPT_PATIENCE);
+    workers.stopAll(CLOSE_TIMEOUT, INTERRUPT_TIMEOUT);
     try {
       if (leases.isPresent()) {
         leases.get().close();

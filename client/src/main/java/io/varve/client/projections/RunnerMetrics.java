@@ -13,9 +13,9 @@ final class RunnerMetrics {
 
   private final Projection<?> projection;
   private final Counters counters;
-  private final Progress progress;
+  private final LocalProgress progress;
 
-  RunnerMetrics(Projection<?> projection, Counters counters, Progress progress) {
+  RunnerMetrics(Projection<?> projection, Counters counters, LocalProgress progress) {
     this.projection = projection;
     this.counters = counters;
     this.progress = progress;
@@ -40,11 +40,11 @@ final class RunnerMetrics {
 
   /** Returns a snapshot. Callable from any thread. */
   ProjectionMetrics now() {
-    Map<Integer, Progress.Local> locals = progress.locals();
+    Map<Integer, LocalProgress.Local> locals = progress.locals();
     int parked = 0;
     int blocked = 0;
     long position = Long.MAX_VALUE;
-    for (Progress.Local local : locals.values()) {
+    for (LocalProgress.Local local : locals.values()) {
       parked += local.parked().size();
       blocked += local.blocked() ? 1 : 0;
       position = Math.min(position, local.position());

@@ -21,11 +21,11 @@ final class Waiters {
 
   private final PriorityQueue<Waiter> waiting =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::position));
-  private final Progress progress;
+  private final LocalProgress progress;
   private long highest;
   private @Nullable Throwable over;
 
-  Waiters(Progress progress) {
+  Waiters(LocalProgress progress) {
     this.progress = progress;
   }
 

@@ -135,7 +135,7 @@ public final class EventCodec {
       Object read =
           Objects.requireNonNull(writer.deserialize(data, value.getClass()), "it is read as null");
       if (writer == JsonEventSerializer.standard()) {
-        Optional<String> difference = ReadBack.difference(value, read);
+        Optional<String> difference = RoundTripCheck.difference(value, read);
         if (difference.isPresent()) {
           throw new IllegalArgumentException(value.getClass().getSimpleName() + difference.get());
         }

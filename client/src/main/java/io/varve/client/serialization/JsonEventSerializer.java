@@ -82,7 +82,7 @@ public final class JsonEventSerializer implements EventSerializer {
         JsonMapper.builder()
             .addModule(
                 new SimpleModule("varve-exact-values").setDeserializerModifier(new ExactValues()))
-            .addHandler(new OtherSpellings())
+            .addHandler(new UnknownPropertyCheck())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)

@@ -35,7 +35,7 @@ final class RecordSchema {
   private static final String TYPE_PROPERTY = SealedTypeIntrospector.PROPERTY;
 
   /** Generic records can nest infinitely without repeating a type. */
-  private static final int MOST_DEPTH = 30;
+  private static final int MAX_DEPTH = 30;
 
   /** Annotations that make a value's JSON form impossible to derive from its type. */
   private static final List<Class<? extends Annotation>> RESHAPING =
@@ -99,7 +99,7 @@ final class RecordSchema {
     Class<?> raw = type.getRawClass();
     BeanDescription description = config.introspect(type);
     requirePlain(description.getClassInfo(), where);
-    if (enclosing.size() >= MOST_DEPTH || !(raw.isRecord() || raw.isSealed())) {
+    if (enclosing.size() >= MAX_DEPTH || !(raw.isRecord() || raw.isSealed())) {
       throw unknown(
           where, "is a " + raw.getName() + ", which is no record or is nested too deeply");
     }

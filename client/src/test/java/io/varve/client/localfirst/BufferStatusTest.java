@@ -13,12 +13,12 @@ class BufferStatusTest {
   private static final LocalProblem NO_ANSWER = new LocalProblem("UNREACHABLE", "no answer");
   private static final LocalProblem FULL_DISK = new LocalProblem("STORE", "the disk is full");
 
-  private static BufferFacts facts(long pending, int rejected, boolean caughtUp) {
-    return new BufferFacts("buffer", Optional.empty(), pending, rejected, caughtUp);
+  private static BufferSnapshot facts(long pending, int rejected, boolean caughtUp) {
+    return new BufferSnapshot("buffer", Optional.empty(), pending, rejected, caughtUp);
   }
 
-  private static Link link(Link.State state) {
-    return new Link(state, Optional.empty());
+  private static GatewayConnectivity link(GatewayConnectivity.State state) {
+    return new GatewayConnectivity(state, Optional.empty());
   }
 
   @ParameterizedTest
@@ -39,8 +39,8 @@ class BufferStatusTest {
       long pending,
       int rejected,
       boolean caughtUp,
-      Link.State push,
-      Link.State pull,
+      GatewayConnectivity.State push,
+      GatewayConnectivity.State pull,
       State expected) {
     LocalStatus status =
         BufferStatus.of(
@@ -50,11 +50,13 @@ class BufferStatusTest {
 
   @Test
   void namesTheFilesProblemBeforeAGateways() {
-    BufferFacts facts = facts(0, 0, true);
-    Link down = Link.down(NO_ANSWER);
-    assertThat(BufferStatus.of(facts, Link.UP, down, Optional.empty()).lastError())
+    BufferSnapshot facts = facts(0, 0, true);
+    GatewayConnectivity down = GatewayConnectivity.down(NO_ANSWER);
+    assertThat(BufferStatus.of(facts, GatewayConnectivity.UP, down, Optional.empty()).lastError())
         .contains(NO_ANSWER);
-    assertThat(BufferStatus.of(facts, Link.UP, down, Optional.of(FULL_DISK)).lastError())
+    assertThat(
+            BufferStatus.of(facts, GatewayConnectivity.UP, down, Optional.of(FULL_DISK))
+                .lastError())
         .contains(FULL_DISK);
   }
 }

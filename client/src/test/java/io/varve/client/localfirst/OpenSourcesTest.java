@@ -23,8 +23,8 @@ class OpenSourcesTest {
     log.append(NewEvent.builder("s", "Removed").key("k").tombstone(true).build());
     log.append(NewEvent.builder("s", "Newest").key("k").build());
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      OpenSources sources = Ledger.open(store, "client", 1).sources();
-      SourceState<Map<String, LocalEvent>> source = open(sources);
+      OpenSources sources = BufferState.open(store, "client", 1).sources();
+      LocalSourceState<Map<String, LocalEvent>> source = open(sources);
       sources.pulled(log.identity(), Set.of("s"), List.of(new Pulled.Latest(List.of(at(4)), 1)));
 
       for (int position = 2; position <= 4; position++) {
@@ -43,9 +43,9 @@ class OpenSourcesTest {
   @Test
   void anOwnEventOnALaterPageLeavesThoseOnTopThatTheFirstPageIsOlderThan(@TempDir Path directory) {
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      Ledger ledger = Ledger.open(store, "client", 3);
+      BufferState ledger = BufferState.open(store, "client", 3);
       OpenSources sources = ledger.sources();
-      SourceState<Map<String, LocalEvent>> source = open(sources);
+      LocalSourceState<Map<String, LocalEvent>> source = open(sources);
       for (NewEvent event :
           List.of(
               NewEvent.builder("s", "Old").key("a").build(),
@@ -76,14 +76,14 @@ class OpenSourcesTest {
 
   @Test
   void aWishStaysUntilItsEventsComeInOrderAlthoughALaterPageHasOne(@TempDir Path directory) {
-    KeptIntent intent = IntentBook.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
+    StoredIntent intent = IntentTracker.draft(NewEvent.builder("s", "Wished").key("a").build(), "");
     log.append(NewEvent.builder("s", "Old").key("a").build());
     log.append(NewEvent.builder("s", "Decided").key("a").tag(Intents.TAG + intent.id).build());
     log.append(NewEvent.builder("s", "Other").key("b").tag(Intents.TAG + intent.id).build());
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      OpenSources sources = Ledger.open(store, "client", 1).sources();
+      OpenSources sources = BufferState.open(store, "client", 1).sources();
       sources.intents().add(intent);
-      SourceState<Map<String, LocalEvent>> source = open(sources);
+      LocalSourceState<Map<String, LocalEvent>> source = open(sources);
 
       sources.pulled(
           log.identity(), Set.of("s"), List.of(new Pulled.Latest(List.of(at(1), at(3)), 1)));
@@ -100,7 +100,7 @@ class OpenSourcesTest {
 
   @Test
   void aNoticeCoversEventsAndVerdictsUpToItsVersion(@TempDir Path directory) {
-    KeptIntent intent = IntentBook.draft(NewEvent.builder("other", "Wished").build(), "");
+    StoredIntent intent = IntentTracker.draft(NewEvent.builder("other", "Wished").build(), "");
     String verdicts = Intents.VERDICT_SOURCES + "client";
     log.append(NewEvent.builder("s", "T").key("erased").build());
     log.append(NewEvent.builder("s", "T").key("stays").build());
@@ -112,7 +112,7 @@ class OpenSourcesTest {
               .build());
     }
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      OpenSources sources = Ledger.open(store, "client", 1).sources();
+      OpenSources sources = BufferState.open(store, "client", 1).sources();
       sources.intents().add(intent);
       sources.openVerdicts();
       var source = open(sources);
@@ -127,10 +127,10 @@ class OpenSourcesTest {
     }
   }
 
-  private static SourceState<Map<String, LocalEvent>> open(OpenSources sources) {
+  private static LocalSourceState<Map<String, LocalEvent>> open(OpenSources sources) {
     LatestFold fold = new LatestFold();
-    SourceState<Map<String, LocalEvent>> source =
-        new SourceState<>("s", sources.number("s", fold.kind()), fold);
+    LocalSourceState<Map<String, LocalEvent>> source =
+        new LocalSourceState<>("s", sources.number("s", fold.kind()), fold);
     sources.open(source);
     return source;
   }
@@ -144,7 +144,7 @@ class OpenSourcesTest {
   void intentThatARestoreLostIsQueuedAlthoughTheBufferIsFull(@TempDir Path directory) {
     NewEvent event = NewEvent.builder("s", "Wished").build();
     try (BufferStore store = BufferStore.open(directory.resolve("buffer"), "client")) {
-      Outbox outbox = Ledger.open(store, "client", 1).outbox();
+      Outbox outbox = BufferState.open(store, "client", 1).outbox();
       outbox.append(event);
 
       outbox.requeue(event);

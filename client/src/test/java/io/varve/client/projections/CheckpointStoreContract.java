@@ -192,7 +192,7 @@ abstract class CheckpointStoreContract<T> {
         CompletableFuture.runAsync(
             () -> {
               try {
-                store.switchOver("p", 1, 2, Eventually.PATIENCE, transaction -> {});
+                store.switchOver("p", 1, 2, Eventually.TIMEOUT, transaction -> {});
               } catch (Exception e) {
                 throw new IllegalStateException(e);
               }

@@ -48,7 +48,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
   void everyEventIsAppliedOnceWithItsCheckpoint() {
     long last = fill();
     ProjectionRunner<Connection> runner = start(projection(name, database.store()).build());
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
     Checkpoint checkpoint = database.store().checkpoints(name, 1).get(0);
     assertThat(checkpoint.position()).isGreaterThanOrEqualTo(last);
@@ -117,7 +117,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                 .batchEvents(4)
                 .handler(Database.noting(projection))
                 .build())) {
-      runner.await(last, PATIENCE);
+      runner.await(last, TIMEOUT);
       assertThat(runner.parked()).as("nothing is wrong with any event").isEmpty();
     }
     assertThat(AppliedChecker.check(log(), database.applied(projection))).as(projection).isEmpty();
@@ -160,7 +160,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                       }
                     })
                 .build());
-    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
     assertThat(runner.metrics().retried()).isPositive();
   }
@@ -188,7 +188,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                       connection.close();
                     })
                 .build());
-    runner.await(append("b"), PATIENCE);
+    runner.await(append("b"), TIMEOUT);
     Eventually.holds("both to be parked", () -> runner.parked().size() == 2);
     assertThat(refused)
         .contains(
@@ -209,11 +209,11 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
           last = append("s" + random.nextInt(3));
         }
         if (random.nextInt(3) == 0) {
-          runner.await(last, PATIENCE);
+          runner.await(last, TIMEOUT);
         }
       }
     }
-    start(projection(name, database.store()).build()).await(last, PATIENCE);
+    start(projection(name, database.store()).build()).await(last, TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
 
@@ -234,7 +234,7 @@ class JdbcExactlyOnceTest extends ProjectionTestBase {
                       Database.note(name, event, connection);
                     })
                 .build());
-    assertThat(runner.await(append("s0"), PATIENCE).parked()).containsExactly(name + "/s3");
+    assertThat(runner.await(append("s0"), TIMEOUT).parked()).containsExactly(name + "/s3");
     assertThat(
             AppliedChecker.check(
                 log().stream().filter(event -> !event.source().endsWith("/s3")).toList(),

@@ -79,7 +79,7 @@ class NewerEventsTest extends ProjectionTestBase {
 
   private void assertEndsAt(long position, ProjectionRunner<?> runner) {
     assertThat(runner.done())
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .havingCause()
         .isInstanceOfSatisfying(
@@ -99,14 +99,14 @@ class NewerEventsTest extends ProjectionTestBase {
 
     ProjectionRunner<Connection> runner = start(projection(older()));
     assertEndsAt(newer, runner);
-    assertThatThrownBy(() -> runner.await(last, PATIENCE)).isInstanceOf(NewerEventException.class);
+    assertThatThrownBy(() -> runner.await(last, TIMEOUT)).isInstanceOf(NewerEventException.class);
     assertThat(database.positions(name)).containsExactly(first, second);
     assertThat(runner.parked()).isEmpty();
     assertThat(database.store().checkpoints(name, 1).get(0).position())
         .isGreaterThanOrEqualTo(second)
         .isLessThan(newer);
 
-    assertThat(start(projection(newer())).await(last, PATIENCE).parked()).isEmpty();
+    assertThat(start(projection(newer())).await(last, TIMEOUT).parked()).isEmpty();
     assertThat(database.positions(name)).containsExactly(first, second, newer, last);
   }
 
@@ -153,12 +153,12 @@ class NewerEventsTest extends ProjectionTestBase {
     for (int seat = 0; seat < 8; seat++) {
       sold.add(sell(OLDER, "" + seat, new SeatSold("Ada")));
     }
-    older.await(sold.get(7), PATIENCE);
+    older.await(sold.get(7), TIMEOUT);
     ProjectionRunner<Connection> newer = start(shared.handler(newer()).build());
     for (int seat = 0; seat < 8; seat++) {
       sold.add(sell(NEWER, "" + seat, new SeatSoldAt("Bob", 30)));
     }
-    assertThat(newer.await(sold.get(15), PATIENCE).parked()).isEmpty();
+    assertThat(newer.await(sold.get(15), TIMEOUT).parked()).isEmpty();
     assertThat(database.positions(name)).containsExactlyInAnyOrderElementsOf(sold);
   }
 
@@ -167,13 +167,12 @@ class NewerEventsTest extends ProjectionTestBase {
     long first = sell(OLDER, "1", new SeatSold("Ada"));
     long newer = sell(NEWER, "1", new SeatSoldAt("Bob", 30));
     Projection<Connection> live = projection(newer());
-    start(live).await(newer, PATIENCE);
+    start(live).await(newer, TIMEOUT);
 
     ProjectionRunner<Connection> rebuilt =
         start(live.toBuilder().generation(2).handler(older()).build());
-    assertThatThrownBy(() -> rebuilt.await(newer, PATIENCE))
-        .isInstanceOf(NewerEventException.class);
-    assertThatThrownBy(() -> rebuilt.switchOver(PATIENCE, connection -> {}))
+    assertThatThrownBy(() -> rebuilt.await(newer, TIMEOUT)).isInstanceOf(NewerEventException.class);
+    assertThatThrownBy(() -> rebuilt.switchOver(TIMEOUT, connection -> {}))
         .isInstanceOf(NewerEventException.class);
     assertThat(database.store().liveGeneration(name)).hasValue(1);
     assertThat(database.positions(name)).containsExactly(first, newer, first);
@@ -189,7 +188,7 @@ class NewerEventsTest extends ProjectionTestBase {
     long newer = sell(NEWER, "1", new SeatSoldAt("Ada", 30));
     long other = sell(OLDER, "2", new SeatSold("Bob"));
     ProjectionRunner<Connection> runner = start(projection(older()));
-    assertThat(runner.await(other, PATIENCE).parked()).containsExactly(name + "/1");
+    assertThat(runner.await(other, TIMEOUT).parked()).containsExactly(name + "/1");
     assertThat(runner.parked().get(0).firstPosition()).isEqualTo(bad);
 
     runner.skipEvent(name + "/1");
@@ -227,7 +226,7 @@ class NewerEventsTest extends ProjectionTestBase {
                 .filter(filter())
                 .handler(handlers.build())
                 .build())
-        .await(sell(OLDER, "1", new SeatSold("Bob")), PATIENCE);
+        .await(sell(OLDER, "1", new SeatSold("Bob")), TIMEOUT);
     return seen;
   }
 
@@ -251,7 +250,7 @@ class NewerEventsTest extends ProjectionTestBase {
   void whatHasNoHandlerInAnyGenerationEndsNothing() {
     sell(EventCodec.json(EventTypes.none()), "1", new SeatCleanedBy("Eve"));
     long sold = sell(OLDER, "1", new SeatSold("Ada"));
-    start(projection(older())).await(sold, PATIENCE);
+    start(projection(older())).await(sold, TIMEOUT);
     assertThat(database.positions(name)).containsExactly(sold);
   }
 }

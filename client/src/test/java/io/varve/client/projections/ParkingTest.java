@@ -60,7 +60,7 @@ class ParkingTest extends ProjectionTestBase {
     bad.add(failing);
     append("b", "a", "c", "a");
     ProjectionRunner<Connection> runner = start(projection().build());
-    Applied applied = runner.await(append("b"), PATIENCE);
+    Applied applied = runner.await(append("b"), TIMEOUT);
 
     assertThat(applied.parked()).containsExactly(source("a"));
     assertThat(judge(source("a"))).isEmpty();
@@ -81,18 +81,18 @@ class ParkingTest extends ProjectionTestBase {
     bad.add(append("a"));
     append("a", "b");
     ProjectionRunner<Connection> first = start(projection().build());
-    first.await(append("a"), PATIENCE);
+    first.await(append("a"), TIMEOUT);
     first.close();
     long later = append("a", "b");
 
     // Another process, which knows of it only from the store.
     ProjectionRunner<Connection> runner = start(projection().build());
-    assertThat(runner.await(later, PATIENCE).parked()).containsExactly(source("a"));
+    assertThat(runner.await(later, TIMEOUT).parked()).containsExactly(source("a"));
     assertThat(runner.parked().get(0).events()).isEqualTo(4);
     bad.clear();
     assertThat(runner.resume(source("a"))).isTrue();
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
-    assertThat(runner.await(append("a"), PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(append("a"), TIMEOUT).parked()).isEmpty();
     assertThat(judge()).isEmpty();
     assertThat(runner.resume(source("a"))).as("it is not parked any more").isFalse();
   }
@@ -104,7 +104,7 @@ class ParkingTest extends ProjectionTestBase {
     long later = append("a");
     ProjectionRunner<Connection> runner =
         start(projection().filter(Filter.anyEvent().except("None")).build());
-    assertThat(runner.await(later, PATIENCE).parked()).containsExactly(source("a"));
+    assertThat(runner.await(later, TIMEOUT).parked()).containsExactly(source("a"));
     bad.clear();
     runner.resume(source("a"));
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
@@ -118,7 +118,7 @@ class ParkingTest extends ProjectionTestBase {
     java.util.Arrays.fill(many, "a");
     append(many);
     ProjectionRunner<Connection> runner = start(projection().build());
-    runner.await(append("b"), PATIENCE);
+    runner.await(append("b"), TIMEOUT);
     bad.clear();
     runner.resume(source("a"));
     long last = 0;
@@ -126,7 +126,7 @@ class ParkingTest extends ProjectionTestBase {
       last = append("a", "b");
     }
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     assertThat(judge()).isEmpty();
   }
 
@@ -135,7 +135,7 @@ class ParkingTest extends ProjectionTestBase {
     bad.add(append("a"));
     long second = append("a");
     ProjectionRunner<Connection> runner = start(projection().build());
-    runner.await(append("a"), PATIENCE);
+    runner.await(append("a"), TIMEOUT);
     bad.clear();
     bad.add(second);
     runner.resume(source("a"));
@@ -159,10 +159,10 @@ class ParkingTest extends ProjectionTestBase {
     bad.add(failing);
     ProjectionRunner<Connection> runner = start(projection().build());
     long last = append("a", "a");
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     assertThat(runner.skipEvent(source("a"))).isTrue();
     // The store knows that nothing is parked a moment before those who await a position are told.
-    Eventually.holds("nothing to be parked", () -> runner.await(last, PATIENCE).parked().isEmpty());
+    Eventually.holds("nothing to be parked", () -> runner.await(last, TIMEOUT).parked().isEmpty());
     assertThat(database.positions(name)).containsExactly(last - 1, last);
     assertThat(runner.metrics().skipped()).isEqualTo(1);
   }
@@ -171,11 +171,11 @@ class ParkingTest extends ProjectionTestBase {
   void everythingParkedCanBeSkipped() {
     bad.add(append("a"));
     ProjectionRunner<Connection> runner = start(projection().build());
-    runner.await(append("a", "a"), PATIENCE);
+    runner.await(append("a", "a"), TIMEOUT);
     assertThat(runner.skipAll(source("a"))).isTrue();
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     long last = append("a");
-    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(database.positions(name)).containsExactly(last);
     assertThat(runner.metrics().skipped()).isEqualTo(3);
   }
@@ -192,7 +192,7 @@ class ParkingTest extends ProjectionTestBase {
 
     bad.clear();
     runner.resume(source("a"));
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     assertThat(runner.metrics().blocked()).isZero();
     assertThat(judge()).isEmpty();
@@ -208,7 +208,7 @@ class ParkingTest extends ProjectionTestBase {
     assertThat(runner.parked().get(0).events()).isEqualTo(2);
     bad.clear();
     runner.resume(source("a"));
-    runner.await(third, PATIENCE);
+    runner.await(third, TIMEOUT);
     Eventually.holds("nothing to be parked", () -> runner.parked().isEmpty());
     assertThat(judge()).isEmpty();
   }
@@ -232,7 +232,7 @@ class ParkingTest extends ProjectionTestBase {
     Eventually.holds("more attempts than count for an event", () -> attempts.get() > 8);
     assertThat(runner.parked()).isEmpty();
     away.set(false);
-    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(judge()).isEmpty();
   }
 
@@ -246,7 +246,7 @@ class ParkingTest extends ProjectionTestBase {
                 })
             .build();
     ProjectionRunner<Connection> runner = start(projection);
-    runner.await(append("a"), PATIENCE);
+    runner.await(append("a"), TIMEOUT);
     assertThat(runner.parked())
         .extracting(ParkedSource::error)
         .first()
@@ -274,7 +274,7 @@ class ParkingTest extends ProjectionTestBase {
     append("b");
     bad.add(append("a"));
     try (ProjectionRunner<NoTransaction> runner = ProjectionRunner.start(client, projection)) {
-      assertThat(runner.await(append("a", "b"), PATIENCE).parked()).containsExactly(source("a"));
+      assertThat(runner.await(append("a", "b"), TIMEOUT).parked()).containsExactly(source("a"));
     }
     assertThat(seen).extracting(Event::source).containsOnly(source("b"));
     bad.clear();

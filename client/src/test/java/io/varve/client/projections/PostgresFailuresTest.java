@@ -118,7 +118,7 @@ class PostgresFailuresTest extends ProjectionTestBase {
                     })
                 .build());
 
-    assertThat(runner.await(last, PATIENCE).parked()).isEqualTo(missingFrom.keySet());
+    assertThat(runner.await(last, TIMEOUT).parked()).isEqualTo(missingFrom.keySet());
     List<Event> applied =
         log().stream()
             .filter(

@@ -54,10 +54,10 @@ class PostgresProjectionTest extends ProjectionTestBase {
     for (int i = 0; i < 60; i++) {
       last = append("s" + i % 7);
       if (i % 10 == 0) {
-        runner.await(last, PATIENCE);
+        runner.await(last, TIMEOUT);
       }
     }
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     assertThat(faulty.broken()).isPositive();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
@@ -83,7 +83,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
     for (int i = 0; i < 20; i++) {
       last = append("s" + i % 3);
     }
-    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(runner.metrics().retried()).isPositive();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
@@ -98,13 +98,13 @@ class PostgresProjectionTest extends ProjectionTestBase {
             .build();
     ProjectionRunner<Connection> paused =
         closeLater(ProjectionRunner.start(gate.before(client), gated));
-    paused.await(append("a", "b", "c", "d"), PATIENCE);
+    paused.await(append("a", "b", "c", "d"), TIMEOUT);
     gate.close();
     long last = append("a", "b", "c", "d");
     Eventually.holds("both partitions to be held up", () -> gate.waiting() >= 2);
     ProjectionRunner<Connection> other =
         start(projection(database.store()).partitions(2).lease(Duration.ofSeconds(1)).build());
-    other.await(last, PATIENCE);
+    other.await(last, TIMEOUT);
     gate.open();
     Eventually.holds("the paused one to be refused", () -> paused.metrics().fenced() > 0);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
@@ -113,7 +113,7 @@ class PostgresProjectionTest extends ProjectionTestBase {
   @Test
   void aRebuildIsSwitchedOverWhileEventsKeepComing() throws Exception {
     ProjectionRunner<Connection> live = start(projection(database.store()).build());
-    live.await(append("a"), PATIENCE);
+    live.await(append("a"), TIMEOUT);
     ProjectionRunner<Connection> rebuilt =
         start(
             projection(database.store())
@@ -128,11 +128,11 @@ class PostgresProjectionTest extends ProjectionTestBase {
               }
             });
     rebuilt.switchOver(
-        PATIENCE,
+        TIMEOUT,
         connection ->
             assertThat(database.positions(name + "-2")).containsAll(database.positions(name)));
     writing.get();
-    rebuilt.await(client.head().position(), PATIENCE);
+    rebuilt.await(client.head().position(), TIMEOUT);
     Eventually.holds("the old one to end", () -> live.done().isCompletedExceptionally());
     assertThat(AppliedChecker.check(log(), database.applied(name + "-2"))).isEmpty();
   }

@@ -37,9 +37,9 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   void catchesUpAndFollows() {
     append("a", "b", "a");
     ProjectionRunner<NoTransaction> runner = start(projection(new MemoryCheckpointStore()).build());
-    assertThat(runner.await(append("c"), PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(append("c"), TIMEOUT).parked()).isEmpty();
     assertThat(seen).containsExactlyElementsOf(logPositions()).hasSize(4);
-    runner.await(append("d", "a"), PATIENCE);
+    runner.await(append("d", "a"), TIMEOUT);
     assertThat(seen).containsExactlyElementsOf(logPositions()).hasSize(6);
   }
 
@@ -48,13 +48,13 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     try (FileCheckpointStore store = FileCheckpointStore.open(directory);
         ProjectionRunner<NoTransaction> runner =
             ProjectionRunner.start(client, projection(store).build())) {
-      runner.await(append("a", "b"), PATIENCE);
+      runner.await(append("a", "b"), TIMEOUT);
     }
     append("a");
     try (FileCheckpointStore store = FileCheckpointStore.open(directory);
         ProjectionRunner<NoTransaction> runner =
             ProjectionRunner.start(client, projection(store).build())) {
-      runner.await(append("c"), PATIENCE);
+      runner.await(append("c"), TIMEOUT);
     }
     assertThat(seen).containsExactlyElementsOf(logPositions()).hasSize(4);
   }
@@ -70,19 +70,19 @@ class ProjectionRunnerTest extends ProjectionTestBase {
             Projection.builder(name, new MemoryCheckpointStore())
                 .handler((EventHandler) all::add)
                 .build());
-    runner.await(last, PATIENCE);
+    runner.await(last, TIMEOUT);
     assertThat(all).extracting(Event::position).contains(first, last).doesNotContain(first + 1);
   }
 
   @Test
   void awaitsPositionsWhoseEventsDoNotMatch() {
     ProjectionRunner<NoTransaction> runner = start(projection(new MemoryCheckpointStore()).build());
-    runner.await(append("a"), PATIENCE);
+    runner.await(append("a"), TIMEOUT);
     for (int i = 0; i < 5; i++) {
-      runner.await(appendOther(), PATIENCE);
+      runner.await(appendOther(), TIMEOUT);
     }
     assertThat(seen).hasSize(1);
-    assertThat(runner.await(0, PATIENCE).position()).isZero();
+    assertThat(runner.await(0, TIMEOUT).position()).isZero();
   }
 
   @Test
@@ -117,7 +117,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     runner.close();
     assertThat(runner.done()).isCompleted();
     assertThat(future).isCompletedExceptionally();
-    assertThatThrownBy(() -> runner.await(1, PATIENCE))
+    assertThatThrownBy(() -> runner.await(1, TIMEOUT))
         .isInstanceOf(ProjectionException.class)
         .hasMessageContaining("has ended");
     assertThatThrownBy(() -> runner.await(-1)).isInstanceOf(IllegalArgumentException.class);
@@ -127,13 +127,13 @@ class ProjectionRunnerTest extends ProjectionTestBase {
   void theRunnerThatStartedLastHasAnUnsharedProjection() {
     MemoryCheckpointStore store = new MemoryCheckpointStore();
     ProjectionRunner<NoTransaction> first = start(projection(store).build());
-    first.await(append("a"), PATIENCE);
+    first.await(append("a"), TIMEOUT);
     ProjectionRunner<NoTransaction> second = start(projection(store).build());
-    second.await(append("b"), PATIENCE);
+    second.await(append("b"), TIMEOUT);
     // The first may have applied that one before the second took over; the next it cannot.
-    second.await(append("c"), PATIENCE);
+    second.await(append("c"), TIMEOUT);
     Eventually.holds("the first to end", () -> first.done().isCompletedExceptionally());
-    assertThatThrownBy(() -> first.await(1, PATIENCE)).isInstanceOf(FencedException.class);
+    assertThatThrownBy(() -> first.await(1, TIMEOUT)).isInstanceOf(FencedException.class);
     assertThat(first.metrics().fenced()).isEqualTo(1);
     assertThat(second.done()).isNotDone();
     // Without a transaction: at least once.
@@ -145,10 +145,10 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     VarveClient own = VarveClient.builder().target(node.address()).build();
     ProjectionRunner<NoTransaction> runner =
         closeLater(ProjectionRunner.start(own, projection(new MemoryCheckpointStore()).build()));
-    runner.await(append("a"), PATIENCE);
+    runner.await(append("a"), TIMEOUT);
     own.close();
     Eventually.holds("the runner to end", () -> runner.done().isCompletedExceptionally());
-    assertThatThrownBy(() -> runner.await(1, PATIENCE)).isInstanceOf(ClientClosedException.class);
+    assertThatThrownBy(() -> runner.await(1, TIMEOUT)).isInstanceOf(ClientClosedException.class);
   }
 
   @Test
@@ -197,7 +197,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     ProjectionRunner<NoTransaction> runner =
         start(projection(new MemoryCheckpointStore()).metrics(registry).build());
     long position = append("a", "b");
-    runner.await(position, PATIENCE);
+    runner.await(position, TIMEOUT);
     assertThat(runner.metrics().applied()).isEqualTo(2);
     assertThat(runner.metrics().partitions()).isEqualTo(1);
     assertThat(runner.metrics().position()).isGreaterThanOrEqualTo(position);
@@ -223,7 +223,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     Eventually.holds(
         "the lag to show", () -> runner.metrics().head() >= head && runner.metrics().lag() >= 4);
     may.countDown();
-    runner.await(head, PATIENCE);
+    runner.await(head, TIMEOUT);
     Eventually.holds("no lag", () -> runner.metrics().lag() == 0);
   }
 
@@ -234,7 +234,7 @@ class ProjectionRunnerTest extends ProjectionTestBase {
     append(sources);
     ProjectionRunner<NoTransaction> runner =
         start(projection(new MemoryCheckpointStore()).batchEvents(7).build());
-    runner.await(append("last"), PATIENCE);
+    runner.await(append("last"), TIMEOUT);
     assertThat(List.copyOf(seen)).isEqualTo(logPositions()).hasSize(51);
   }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What tests of projections against a real node share. Each test has a source type of its own. */
 abstract class ProjectionTestBase {
 
-  static final Duration PATIENCE = Eventually.PATIENCE;
+  static final Duration TIMEOUT = Eventually.TIMEOUT;
 
   /** Quick, for tests in which events fail. */
   static final RetryPolicy QUICK =

@@ -141,7 +141,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner = ProjectionRunner.start(client, balances);
     // end
     closeLater(runner);
-    runner.await(position, PATIENCE);
+    runner.await(position, TIMEOUT);
     assertThat(balance("account")).isEqualTo(4);
   }
 
@@ -156,7 +156,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
             .build();
     // end
     closeLater(store);
-    start(audit).await(deposit(account, 1), PATIENCE);
+    start(audit).await(deposit(account, 1), TIMEOUT);
     assertThat(printed).contains(account + " MoneyDeposited");
   }
 
@@ -174,7 +174,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
 
     CompletableFuture<Applied> later = runner.await(position); // or without blocking
     // end
-    assertThat(later).succeedsWithin(PATIENCE);
+    assertThat(later).succeedsWithin(TIMEOUT);
     assertThat(printed).isEmpty();
     assertThat(balance("account")).isEqualTo(5);
   }
@@ -190,7 +190,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
                 })
             .build();
     ProjectionRunner<Connection> runner = start(failing);
-    runner.await(deposit(account, 1), PATIENCE);
+    runner.await(deposit(account, 1), TIMEOUT);
     // snippet: parked
     for (ParkedSource parked : runner.parked()) {
       print(parked.source() + ": " + parked.events() + " events, " + parked.error());
@@ -217,7 +217,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     ProjectionRunner<Connection> runner = ProjectionRunner.start(client, shared);
     // end
     closeLater(runner);
-    runner.await(deposit(account, 2), PATIENCE);
+    runner.await(deposit(account, 2), TIMEOUT);
     assertThat(runner.metrics().partitions()).isEqualTo(8);
     assertThat(registry.getGauges()).containsKey("varve.projection." + name + ".1.lag");
   }
@@ -229,7 +229,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     String other = RealNode.unique("account/");
     deposit(account, 10);
     append(account, new MoneyWithdrawn(7));
-    start(balances).await(deposit(other, 2), PATIENCE);
+    start(balances).await(deposit(other, 2), TIMEOUT);
     // snippet: rebuild
     TypedHandlers<Connection> handlers = writingTo("account_2");
 
@@ -255,7 +255,7 @@ class ProjectionsDocTest extends ProjectionTestBase {
     String missing = "SELECT id, balance FROM account EXCEPT SELECT id, balance FROM account_2";
     assertThat(database.number("SELECT COUNT(*) FROM account")).isEqualTo(2);
     assertThat(database.number("SELECT COUNT(*) FROM (" + missing + ") AS missing")).isZero();
-    rebuilt.await(append(account, new MoneyWithdrawn(1)), PATIENCE);
+    rebuilt.await(append(account, new MoneyWithdrawn(1)), TIMEOUT);
     assertThat(balance("balance")).isEqualTo(2);
   }
 }

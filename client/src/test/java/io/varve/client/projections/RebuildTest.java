@@ -55,21 +55,21 @@ class RebuildTest extends ProjectionTestBase {
     show(1);
     append("a", "b", "a");
     ProjectionRunner<Connection> live = start(generation(1));
-    live.await(append("b"), PATIENCE);
+    live.await(append("b"), TIMEOUT);
     assertThat(live.isLive()).isTrue();
 
     ProjectionRunner<Connection> rebuilt = start(generation(2));
-    rebuilt.await(append("c"), PATIENCE);
+    rebuilt.await(append("c"), TIMEOUT);
     assertThat(rebuilt.isLive()).isFalse();
-    rebuilt.switchOver(PATIENCE, connection -> showGeneration(connection, 2));
+    rebuilt.switchOver(TIMEOUT, connection -> showGeneration(connection, 2));
 
     assertThat(rebuilt.isLive()).isTrue();
     assertThat(shown()).isEqualTo(2);
     assertThat(database.positions(name + "-2")).containsAll(database.positions(name + "-1"));
     long last = append("a");
-    rebuilt.await(last, PATIENCE);
+    rebuilt.await(last, TIMEOUT);
     Eventually.holds("the old one to end", () -> live.done().isCompletedExceptionally());
-    assertThatThrownBy(() -> live.await(last, PATIENCE))
+    assertThatThrownBy(() -> live.await(last, TIMEOUT))
         .isInstanceOf(FencedException.class)
         .hasMessageContaining("a newer generation is live");
     assertThat(AppliedChecker.check(log(), database.applied(name + "-2"))).isEmpty();
@@ -78,7 +78,7 @@ class RebuildTest extends ProjectionTestBase {
     assertThatThrownBy(() -> start(generation(1)))
         .isInstanceOf(ProjectionException.class)
         .hasMessageContaining("was replaced by 2");
-    rebuilt.switchOver(PATIENCE, connection -> showGeneration(connection, 3));
+    rebuilt.switchOver(TIMEOUT, connection -> showGeneration(connection, 3));
     assertThat(shown()).as("it is live already").isEqualTo(2);
     assertThatThrownBy(() -> database.store().forget(name, 2)).hasMessageContaining("is live");
     database.store().forget(name, 1);
@@ -100,9 +100,9 @@ class RebuildTest extends ProjectionTestBase {
     writer.start();
     try {
       ProjectionRunner<Connection> rebuilt = start(generation(2));
-      rebuilt.await(client.head().position(), PATIENCE);
+      rebuilt.await(client.head().position(), TIMEOUT);
       rebuilt.switchOver(
-          PATIENCE,
+          TIMEOUT,
           connection -> {
             // Within the transaction: whoever reads what is shown from here on sees all of that.
             assertThat(database.positions(name + "-2"))
@@ -124,7 +124,7 @@ class RebuildTest extends ProjectionTestBase {
   void aRebuildThatIsTooSlowChangesNothing() throws Exception {
     CountDownLatch may = new CountDownLatch(1);
     ProjectionRunner<Connection> live = start(generation(1));
-    live.await(append("a"), PATIENCE);
+    live.await(append("a"), TIMEOUT);
     ProjectionRunner<Connection> rebuilt =
         start(
             generation(2).toBuilder()
@@ -138,10 +138,10 @@ class RebuildTest extends ProjectionTestBase {
         .isInstanceOf(TimeoutException.class)
         .hasMessageContaining("nothing was changed");
     assertThat(live.isLive()).isTrue();
-    live.await(append("a"), PATIENCE);
+    live.await(append("a"), TIMEOUT);
     may.countDown();
-    rebuilt.await(client.head().position(), PATIENCE);
-    rebuilt.switchOver(PATIENCE, connection -> {});
+    rebuilt.await(client.head().position(), TIMEOUT);
+    rebuilt.switchOver(TIMEOUT, connection -> {});
     assertThat(rebuilt.isLive()).isTrue();
   }
 
@@ -149,20 +149,20 @@ class RebuildTest extends ProjectionTestBase {
   void workThatFailsChangesNothing() {
     ProjectionRunner<Connection> live = start(generation(1));
     long last = append("a");
-    live.await(last, PATIENCE);
+    live.await(last, TIMEOUT);
     ProjectionRunner<Connection> rebuilt = start(generation(2));
-    rebuilt.await(last, PATIENCE);
+    rebuilt.await(last, TIMEOUT);
     assertThatThrownBy(
             () ->
                 rebuilt.switchOver(
-                    PATIENCE,
+                    TIMEOUT,
                     connection -> {
                       throw new java.sql.SQLException("no such view");
                     }))
         .isInstanceOf(java.sql.SQLException.class)
         .hasMessage("no such view");
     assertThat(live.isLive()).isTrue();
-    live.await(append("b"), PATIENCE);
+    live.await(append("b"), TIMEOUT);
   }
 
   @Test
@@ -174,10 +174,10 @@ class RebuildTest extends ProjectionTestBase {
             .handler((EventHandler) event -> {})
             .build();
     ProjectionRunner<NoTransaction> live = start(first);
-    live.await(append("a"), PATIENCE);
+    live.await(append("a"), TIMEOUT);
     ProjectionRunner<NoTransaction> rebuilt = start(first.toBuilder().generation(2).build());
-    rebuilt.await(append("a"), PATIENCE);
-    rebuilt.switchOver(PATIENCE, transaction -> {});
+    rebuilt.await(append("a"), TIMEOUT);
+    rebuilt.switchOver(TIMEOUT, transaction -> {});
     assertThat(store.liveGeneration(name)).hasValue(2);
     append("a");
     Eventually.holds("the old one to end", () -> live.done().isCompletedExceptionally());

@@ -99,7 +99,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     for (int i = 0; i < 50; i++) {
       last = appendSome(random);
     }
-    assertThat(third.runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(third.runner.await(last, TIMEOUT).parked()).isEmpty();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
     first.close();
     second.close();
@@ -135,7 +135,7 @@ class SharedProjectionTest extends ProjectionTestBase {
           // Everything up to here is applied without it: the others have waited its lease out.
           long head = client.head().position();
           Instance other = running.get((running.indexOf(chosen) + 1) % running.size());
-          other.runner.await(head, PATIENCE);
+          other.runner.await(head, TIMEOUT);
           chosen.gate.open();
         } else {
           stops++;
@@ -151,7 +151,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     }
     long last = client.head().position();
     for (Instance process : running) {
-      assertThat(process.runner.await(last, PATIENCE).parked()).isEmpty();
+      assertThat(process.runner.await(last, TIMEOUT).parked()).isEmpty();
     }
     for (Instance process : running) {
       fenced += process.runner.metrics().fenced();
@@ -168,7 +168,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     Instance paused = pauseOneWithEventsInHand(true);
     paused.gate.open();
     Eventually.holds("it to be refused", () -> paused.runner.metrics().fenced() > 0);
-    paused.runner.await(client.head().position(), PATIENCE);
+    paused.runner.await(client.head().position(), TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
 
@@ -189,7 +189,7 @@ class SharedProjectionTest extends ProjectionTestBase {
     Instance paused = closeLater(new Instance(fencing));
     Eventually.holds("one to have all", () -> paused.partitions() == PARTITIONS);
     Random random = new Random(3);
-    paused.runner.await(appendSome(random), PATIENCE);
+    paused.runner.await(appendSome(random), TIMEOUT);
     paused.gate.close();
     long last = 0;
     for (int i = 0; i < 20; i++) {
@@ -199,7 +199,7 @@ class SharedProjectionTest extends ProjectionTestBase {
         "its partitions to be held up before they commit",
         () -> paused.gate.waiting() >= PARTITIONS);
     Instance other = closeLater(new Instance(fencing));
-    other.runner.await(last, PATIENCE);
+    other.runner.await(last, TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
     return paused;
   }
@@ -225,7 +225,7 @@ class SharedProjectionTest extends ProjectionTestBase {
                     .lease(Duration.ofMillis(500))
                     .handler(Database.noting(name))
                     .build()));
-    paused.await(append("a"), PATIENCE);
+    paused.await(append("a"), TIMEOUT);
     commits.close();
     long last = append("a", "b");
     Eventually.holds("it to be held up at its commit", () -> commits.waiting() > 0);
@@ -238,7 +238,7 @@ class SharedProjectionTest extends ProjectionTestBase {
                 .handler(Database.noting(name))
                 .build());
     commits.open();
-    other.await(last, PATIENCE);
+    other.await(last, TIMEOUT);
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
 }

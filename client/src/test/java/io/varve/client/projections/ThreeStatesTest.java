@@ -62,14 +62,14 @@ class ThreeStatesTest extends ProjectionTestBase {
       Projection.Builder<Connection> projection, String error) {
     long last = append("a", "bad", "b");
     ProjectionRunner<Connection> runner = start(projection.build());
-    assertThat(runner.await(last, PATIENCE).parked()).containsExactly(name + "/bad");
+    assertThat(runner.await(last, TIMEOUT).parked()).containsExactly(name + "/bad");
     assertThat(database.positions(name)).containsExactly(last - 2, last);
     assertThat(runner.parked().get(0).error()).contains(error);
   }
 
   private void assertEnds(ProjectionRunner<?> runner, String message) {
     assertThat(runner.done())
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withMessageContaining(message);
     assertThat(ProjectionRunner.failures(client).get(name)).hasMessageContaining(message);
@@ -97,9 +97,9 @@ class ThreeStatesTest extends ProjectionTestBase {
                       Thread.currentThread().interrupt();
                     })
                 .build());
-    runner.await(append("bad"), PATIENCE);
+    runner.await(append("bad"), TIMEOUT);
     worker.get().interrupt();
-    assertThat(runner.await(append("a"), PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(append("a"), TIMEOUT).parked()).isEmpty();
     assertThat(AppliedChecker.check(log(), database.applied(name))).isEmpty();
   }
 
@@ -145,7 +145,7 @@ class ThreeStatesTest extends ProjectionTestBase {
                 .handlerTimeout(Duration.ofMillis(100))
                 .build());
     CompletableFuture<Applied> waiting = runner.await(append("bad"));
-    assertThat(waiting).failsWithin(PATIENCE);
+    assertThat(waiting).failsWithin(TIMEOUT);
     released.release();
     assertEnds(runner, "ignores an interrupt");
   }
@@ -168,13 +168,13 @@ class ThreeStatesTest extends ProjectionTestBase {
   @Test
   void aStoreThatKeepsRefusingEndsTheRunnerAndANewStartClearsThat() {
     ProjectionRunner<Connection> runner = start(projection((event, connection) -> {}).build());
-    runner.await(append("a"), PATIENCE);
+    runner.await(append("a"), TIMEOUT);
     database.execute("ALTER TABLE varve_checkpoint RENAME TO gone");
     long last = append("a");
     assertEnds(runner, "4 times without getting further");
 
     database.execute("ALTER TABLE gone RENAME TO varve_checkpoint");
-    start(runner.projection()).await(last, PATIENCE);
+    start(runner.projection()).await(last, TIMEOUT);
     assertThat(ProjectionRunner.failures(client)).doesNotContainKey(name);
   }
 
@@ -198,7 +198,7 @@ class ThreeStatesTest extends ProjectionTestBase {
     Eventually.holds(
         "more failures than storeAttempts", () -> runner.metrics().storeFailures() > 3);
     away.set(false);
-    assertThat(runner.await(last, PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(last, TIMEOUT).parked()).isEmpty();
   }
 
   @Test
@@ -240,19 +240,19 @@ class ThreeStatesTest extends ProjectionTestBase {
                     })
                 .build()));
     append("bad");
-    assertThat(own.join().done()).succeedsWithin(PATIENCE);
+    assertThat(own.join().done()).succeedsWithin(TIMEOUT);
     assertThat(interrupted).isFalse();
   }
 
   @Test
   void aSharedProjectionEndsWithItsClientAlsoIfItHasNoPartition() {
     Projection<Connection> shared = projection((event, connection) -> {}).partitions(1).build();
-    start(shared).await(append("a"), PATIENCE);
+    start(shared).await(append("a"), TIMEOUT);
     VarveClient own = VarveClient.builder().target(node.address()).build();
     ProjectionRunner<Connection> standby = closeLater(ProjectionRunner.start(own, shared));
     own.close();
     assertThat(standby.done())
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(ClientClosedException.class);
   }
@@ -288,8 +288,7 @@ class ThreeStatesTest extends ProjectionTestBase {
                             (happened, event, connection) -> Database.note(name, event, connection))
                         .build())
                 .build());
-    assertThat(runner.await(last, PATIENCE).parked())
-        .containsOnly(name + "/device", name + "/user");
+    assertThat(runner.await(last, TIMEOUT).parked()).containsOnly(name + "/device", name + "/user");
     assertThat(database.positions(name)).containsExactly(last);
   }
 
@@ -297,7 +296,7 @@ class ThreeStatesTest extends ProjectionTestBase {
   void aRebuildWithParkedSourcesGoesLiveOnlyWhenAskedTo() throws Exception {
     long last = append("a", "bad");
     ProjectionRunner<Connection> old = start(projection((event, connection) -> {}).build());
-    old.await(last, PATIENCE);
+    old.await(last, TIMEOUT);
     ProjectionRunner<Connection> rebuilt =
         start(
             projection(
@@ -307,21 +306,21 @@ class ThreeStatesTest extends ProjectionTestBase {
                 .generation(2)
                 .build());
 
-    assertThatThrownBy(() -> rebuilt.switchOver(PATIENCE, connection -> {}))
+    assertThatThrownBy(() -> rebuilt.switchOver(TIMEOUT, connection -> {}))
         .hasMessageContaining("'" + name + "/bad'")
         .hasMessageContaining("no such column");
-    assertThat(old.await(append("a"), PATIENCE).parked()).isEmpty();
+    assertThat(old.await(append("a"), TIMEOUT).parked()).isEmpty();
     assertThatThrownBy(
             () ->
                 rebuilt.switchOverDespiteParked(
-                    PATIENCE, connection -> connection.createStatement().execute("ROLLBACK")))
+                    TIMEOUT, connection -> connection.createStatement().execute("ROLLBACK")))
         .hasMessageContaining("was rolled back");
     assertThat(rebuilt.isLive()).isFalse();
 
-    rebuilt.switchOverDespiteParked(PATIENCE, connection -> {});
+    rebuilt.switchOverDespiteParked(TIMEOUT, connection -> {});
     assertThat(rebuilt.isLive()).isTrue();
     append("a");
-    assertThat(old.done()).failsWithin(PATIENCE);
+    assertThat(old.done()).failsWithin(TIMEOUT);
     assertThat(ProjectionRunner.failures(client))
         .as("a replaced generation has not failed")
         .doesNotContainKey(name);

@@ -56,7 +56,7 @@ class TypedHandlersTest extends ProjectionTestBase {
     append(CODEC.encode(name, new PaidInEuros(3)));
     append(CODEC.encode(name, new Paid(7)));
     append(CODEC.encode(name, new Refunded(5)));
-    runner.await(append(NewEvent.builder(name, "Alien")), PATIENCE);
+    runner.await(append(NewEvent.builder(name, "Alien")), TIMEOUT);
     assertThat(seen)
         .containsExactly(
             "Paid[cents=300] v1", "Paid[cents=7] v2", "Refunded[cents=5]", "raw Alien");
@@ -75,7 +75,7 @@ class TypedHandlersTest extends ProjectionTestBase {
                 .build());
     append(CODEC.encode(name, new Refunded(5)));
     append(NewEvent.builder(name, "Alien"));
-    assertThat(runner.await(append(CODEC.encode(name, new Paid(7))), PATIENCE).parked()).isEmpty();
+    assertThat(runner.await(append(CODEC.encode(name, new Paid(7))), TIMEOUT).parked()).isEmpty();
     assertThat(seen).containsExactly("Paid[cents=7]");
   }
 
@@ -96,7 +96,7 @@ class TypedHandlersTest extends ProjectionTestBase {
             NewEvent.builder(name + "/bad", "Paid")
                 .contentType("application/json")
                 .data("{\"euros\": \"many\"}"));
-    assertThat(runner.await(append(CODEC.encode(name, new Paid(7))), PATIENCE).parked())
+    assertThat(runner.await(append(CODEC.encode(name, new Paid(7))), TIMEOUT).parked())
         .containsExactly(name + "/bad");
     assertThat(seen).containsExactly("Paid[cents=7]");
     assertThat(runner.parked().get(0).error()).contains("at position " + position);

@@ -10,20 +10,20 @@ import java.util.List;
  * @param crc32c the unsigned CRC-32C reported by the node
  * @param written the modification time in nanoseconds since 1970; the node's next backup uses it,
  *     with name, length and checksum, to recognize an unchanged file
- * @param pieces the SHA-256 of each chunk in order, 64 hexadecimal digits; all chunks but the last
- *     are {@link #PIECE_BYTES} long
+ * @param chunks the SHA-256 of each chunk in order, 64 hexadecimal digits; all chunks but the last
+ *     are {@link #CHUNK_BYTES} long
  */
-public record BackupFile(String name, long bytes, long crc32c, long written, List<String> pieces) {
+public record BackupFile(String name, long bytes, long crc32c, long written, List<String> chunks) {
 
   /** The maximum chunk size. */
-  public static final int PIECE_BYTES = 16 << 20;
+  public static final int CHUNK_BYTES = 16 << 20;
 
   public BackupFile {
-    pieces = List.copyOf(pieces);
+    chunks = List.copyOf(chunks);
   }
 
   /** Returns the length of the chunk at a zero-based index. */
-  long pieceBytes(int number) {
-    return Math.min(PIECE_BYTES, bytes - (long) number * PIECE_BYTES);
+  long chunkBytes(int number) {
+    return Math.min(CHUNK_BYTES, bytes - (long) number * CHUNK_BYTES);
   }
 }

@@ -4,7 +4,7 @@ import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -52,29 +52,29 @@ public final class BackupWriter {
    * @throws IOException if reading the copy or writing the target fails; no backup is created, but
    *     the next attempt reuses the chunks already written
    */
-  public Written write(CopiedStore store, Catalog before, Instant taken, LongConsumer onBytes)
+  public Written write(CopiedStore store, BackupCatalog before, Instant taken, LongConsumer onBytes)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
     List<BackupFile> files = new ArrayList<>();
     // Written first, so that no backup is newer than the target's revocations and lineage.
     writeKeptBeside(store, Ids.of(copy.getLogIdentity()));
-    try (Mark mark = Mark.writing(target);
-        PieceWriter pieces = new PieceWriter(target)) {
+    try (TargetLease mark = TargetLease.writing(target);
+        ChunkWriter chunks = new ChunkWriter(target)) {
       Map<BackupFile, BackupFile> known = known(copy, before);
       for (StoreFile file : copy.getFilesList()) {
         BackupFile earlier = known.get(described(file, List.of()));
-        if (earlier != null && pieces.holds(earlier)) {
+        if (earlier != null && chunks.holds(earlier)) {
           files.add(earlier);
           onBytes.accept(file.getBytes());
         } else {
-          files.add(described(file, copy(store, file, pieces, onBytes)));
+          files.add(described(file, copy(store, file, chunks, onBytes)));
         }
       }
       long sequence = 1 + before.lastWritten(any -> true).map(Backup::sequence).orElse(0L);
       Backup backup = describe(copy, sequence, taken);
       mark.requireKept();
       target.write(Backups.manifest(backup.name()), new Manifest(backup, files).write());
-      return new Written(backup, pieces.written());
+      return new Written(backup, chunks.written());
     }
   }
 
@@ -83,7 +83,7 @@ public final class BackupWriter {
     RevocationFiles.Writer revocations = new RevocationFiles(target, log).writer();
     store.readKeptBeside(
         event -> {
-          if (event.getSource().equals(OwnSource.RESTORES.source())) {
+          if (event.getSource().equals(SystemSource.RESTORES.source())) {
             restores.add(event);
           } else {
             revocations.add(event);
@@ -93,17 +93,18 @@ public final class BackupWriter {
     revocations.finish();
   }
 
-  private static BackupFile described(StoreFile file, List<String> pieces) {
+  private static BackupFile described(StoreFile file, List<String> chunks) {
     return new BackupFile(
         file.getName(),
         file.getBytes(),
         Integer.toUnsignedLong(file.getCrc32C()),
         file.getWritten(),
-        pieces);
+        chunks);
   }
 
   /** Returns the files of the node's last backup, keyed by their metadata without chunks. */
-  private Map<BackupFile, BackupFile> known(StoreCopy copy, Catalog before) throws IOException {
+  private Map<BackupFile, BackupFile> known(StoreCopy copy, BackupCatalog before)
+      throws IOException {
     Optional<Backup> last =
         before.lastWritten(
             backup ->
@@ -124,29 +125,29 @@ public final class BackupWriter {
   }
 
   private static List<String> copy(
-      CopiedStore store, StoreFile file, PieceWriter pieces, LongConsumer onBytes)
+      CopiedStore store, StoreFile file, ChunkWriter chunks, LongConsumer onBytes)
       throws IOException, InterruptedException {
     List<Future<String>> written = new ArrayList<>();
     CRC32C crc = new CRC32C();
     long rest = file.getBytes();
     try (InputStream content = store.open(file)) {
       while (rest > 0) {
-        byte[] piece = new byte[(int) Math.min(rest, BackupFile.PIECE_BYTES)];
-        if (content.readNBytes(piece, 0, piece.length) < piece.length) {
+        byte[] chunk = new byte[(int) Math.min(rest, BackupFile.CHUNK_BYTES)];
+        if (content.readNBytes(chunk, 0, chunk.length) < chunk.length) {
           throw broken(store, file.getName() + " is shorter than it should be");
         }
-        crc.update(ByteBuffer.wrap(piece));
-        rest -= piece.length;
-        written.add(pieces.write(piece));
-        onBytes.accept(piece.length);
+        crc.update(ByteBuffer.wrap(chunk));
+        rest -= chunk.length;
+        written.add(chunks.write(chunk));
+        onBytes.accept(chunk.length);
       }
     }
     if ((int) crc.getValue() != file.getCrc32C()) {
       throw broken(store, file.getName() + " is damaged there, or was on its way");
     }
     List<String> names = new ArrayList<>();
-    for (Future<String> piece : written) {
-      names.add(PieceWriter.await(piece));
+    for (Future<String> chunk : written) {
+      names.add(ChunkWriter.await(chunk));
     }
     return names;
   }

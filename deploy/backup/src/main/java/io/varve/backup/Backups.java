@@ -33,7 +33,7 @@ public final class Backups {
   static final String MANIFESTS = "backups";
 
   /** The folder of chunks. */
-  static final String PIECES = "files";
+  static final String CHUNKS = "files";
 
   private static final String SUFFIX = ".json";
 
@@ -48,7 +48,7 @@ public final class Backups {
    *
    * @param onBroken called for each invalid manifest, which is skipped
    */
-  public Catalog list(Consumer<BrokenBackupException> onBroken) throws IOException {
+  public BackupCatalog list(Consumer<BrokenBackupException> onBroken) throws IOException {
     List<Backup> backups = new ArrayList<>();
     for (String name : names()) {
       try {
@@ -59,7 +59,7 @@ public final class Backups {
         // Deleted concurrently.
       }
     }
-    return new Catalog(backups, Lineage.read(target));
+    return new BackupCatalog(backups, Lineage.read(target));
   }
 
   /** Returns the names of all backups, including those with invalid manifests. */
@@ -131,17 +131,17 @@ public final class Backups {
     CRC32C crc = new CRC32C();
     long bytes = 0;
     try (RandomAccessFile there = new RandomAccessFile(path.toFile(), "rw")) {
-      for (String sha256 : file.pieces()) {
-        byte[] piece = new byte[(int) Math.min(BackupFile.PIECE_BYTES, there.length() - bytes)];
-        there.readFully(piece);
-        if (piece.length == 0 || !Pieces.sha256(piece).equals(sha256)) {
-          piece = piece(backup, file, sha256);
+      for (String sha256 : file.chunks()) {
+        byte[] chunk = new byte[(int) Math.min(BackupFile.CHUNK_BYTES, there.length() - bytes)];
+        there.readFully(chunk);
+        if (chunk.length == 0 || !Chunks.sha256(chunk).equals(sha256)) {
+          chunk = chunk(backup, file, sha256);
           there.seek(bytes);
-          there.write(piece);
+          there.write(chunk);
         }
-        crc.update(piece);
-        bytes += piece.length;
-        onBytes.accept(piece.length);
+        crc.update(chunk);
+        bytes += chunk.length;
+        onBytes.accept(chunk.length);
       }
       there.setLength(bytes);
     }
@@ -150,18 +150,18 @@ public final class Backups {
     }
   }
 
-  private byte[] piece(Backup backup, BackupFile file, String sha256) throws IOException {
-    String name = PIECES + "/" + sha256;
-    byte[] piece;
+  private byte[] chunk(Backup backup, BackupFile file, String sha256) throws IOException {
+    String name = CHUNKS + "/" + sha256;
+    byte[] chunk;
     try {
-      piece = target.read(name);
+      chunk = target.read(name);
     } catch (NoSuchFileException e) {
       throw broken(backup, name + " is missing, a part of " + file.name());
     }
-    if (!Pieces.sha256(piece).equals(sha256)) {
+    if (!Chunks.sha256(chunk).equals(sha256)) {
       throw broken(backup, name + " is damaged, a part of " + file.name());
     }
-    return piece;
+    return chunk;
   }
 
   private static void requireSame(Backup backup, Path directory) throws BrokenBackupException {

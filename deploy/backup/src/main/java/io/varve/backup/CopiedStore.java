@@ -6,7 +6,7 @@ import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +17,7 @@ public interface CopiedStore extends AutoCloseable {
   /** Selects the events that a target stores outside its backups: revocations and restores. */
   Filter KEPT_BESIDE =
       Revocations.REVOKING.toBuilder()
-          .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.RESTORES.source()))
+          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.RESTORES.source()))
           .build();
 
   /** Requests a copy whose {@link #KEPT_BESIDE} events are readable even if it is salvaged. */

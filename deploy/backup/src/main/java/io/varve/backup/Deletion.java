@@ -35,18 +35,18 @@ public final class Deletion {
    *     unknown; backups may have been deleted, but no chunks
    */
   public static Optional<Deleted> run(BackupTarget target, Choice choice) throws IOException {
-    Optional<Mark> mark = Mark.deleting(target);
+    Optional<TargetLease> mark = TargetLease.deleting(target);
     if (mark.isEmpty()) {
       return Optional.empty();
     }
-    try (Mark kept = mark.get()) {
+    try (TargetLease kept = mark.get()) {
       Backups backups = new Backups(target);
       List<String> chosen = choice.of(backups);
       target.delete(chosen.stream().map(Backups::manifest).toList());
-      Set<String> used = usedPieces(backups);
+      Set<String> used = usedChunks(backups);
       List<BackupTarget.Item> unused = new ArrayList<>(target.list(DirectoryTarget.PARTIAL));
-      target.list(Backups.PIECES).stream()
-          .filter(piece -> !used.contains(piece.name()))
+      target.list(Backups.CHUNKS).stream()
+          .filter(chunk -> !used.contains(chunk.name()))
           .forEach(unused::add);
       kept.requireKept();
       target.delete(unused.stream().map(BackupTarget.Item::name).toList());
@@ -55,12 +55,12 @@ public final class Deletion {
     }
   }
 
-  private static Set<String> usedPieces(Backups backups) throws IOException {
+  private static Set<String> usedChunks(Backups backups) throws IOException {
     Set<String> used = new HashSet<>();
     for (String name : backups.names()) {
       try {
         for (BackupFile file : backups.files(name)) {
-          file.pieces().forEach(piece -> used.add(Backups.PIECES + "/" + piece));
+          file.chunks().forEach(chunk -> used.add(Backups.CHUNKS + "/" + chunk));
         }
       } catch (NoSuchFileException e) {
         // Removed by a concurrent deletion.

@@ -1,8 +1,8 @@
 package io.varve.backup;
 
-import io.varve.node.restore.RestoreLog;
+import io.varve.node.restore.RestoreRecords;
 import io.varve.proto.v1.RecordedEvent;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -45,9 +45,9 @@ public final class Lineage {
     Set<UUID> known = read(target).ancestorsOf(log);
     for (RecordedEvent event : events) {
       Optional<UUID> ancestor =
-          RestoreLog.restored(event.getType(), event.getData())
-              .filter(restored -> event.getSource().equals(OwnSource.RESTORES.source()))
-              .map(RestoreLog.Restored::logIdentity);
+          RestoreRecords.restored(event.getType(), event.getData())
+              .filter(restored -> event.getSource().equals(SystemSource.RESTORES.source()))
+              .map(RestoreRecords.Restored::logIdentity);
       if (ancestor.isPresent() && !known.contains(ancestor.get())) {
         target.write(FOLDER + "/" + log + "." + ancestor.get(), new byte[0]);
       }

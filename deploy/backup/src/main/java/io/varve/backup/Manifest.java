@@ -62,8 +62,8 @@ record Manifest(Backup backup, List<BackupFile> files) {
               .put("bytes", file.bytes())
               .put("crc32c", file.crc32c())
               .put("written", file.written());
-      ArrayNode pieces = written.putArray("pieces");
-      file.pieces().forEach(pieces::add);
+      ArrayNode chunks = written.putArray("pieces");
+      file.chunks().forEach(chunks::add);
     }
     try {
       return JSON.writeValueAsBytes(manifest);
@@ -134,16 +134,16 @@ record Manifest(Backup backup, List<BackupFile> files) {
   }
 
   private static BackupFile file(JsonNode file) {
-    List<String> pieces = new ArrayList<>();
-    for (JsonNode piece : field(file, "pieces")) {
-      pieces.add(matching(SHA_256, piece.asText()));
+    List<String> chunks = new ArrayList<>();
+    for (JsonNode chunk : field(file, "pieces")) {
+      chunks.add(matching(SHA_256, chunk.asText()));
     }
     return new BackupFile(
         matching(FILE_NAME, text(file, "name")),
         number(file, "bytes"),
         number(file, "crc32c"),
         number(file, "written"),
-        pieces);
+        chunks);
   }
 
   private static String matching(Pattern pattern, String text) {

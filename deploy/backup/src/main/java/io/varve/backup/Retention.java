@@ -29,10 +29,10 @@ public record Retention(int newest, Optional<Duration> age) {
    * @param made the backup just taken, which supplies the log and the current time
    */
   public Optional<Deletion.Deleted> apply(BackupTarget target, Backup made) throws IOException {
-    return Deletion.run(target, backups -> old(backups, new HeldPieces(target), made));
+    return Deletion.run(target, backups -> old(backups, new HeldChunks(target), made));
   }
 
-  private List<String> old(Backups backups, HeldPieces held, Backup made) throws IOException {
+  private List<String> old(Backups backups, HeldChunks held, Backup made) throws IOException {
     // An invalid manifest is kept, and Deletion reports it.
     List<Backup> own = backups.list(broken -> {}).of(made.logIdentity());
     Set<String> kept = new HashSet<>(Set.of(made.name()));

@@ -83,7 +83,7 @@ final class RevocationFiles {
                 + " is missing. Make a new backup, or delete the later files");
       }
       byte[] content = target.read(part.item.name());
-      if (!part.sha256.equals(Pieces.sha256(content))) {
+      if (!part.sha256.equals(Chunks.sha256(content))) {
         throw broken(part.item.name() + " is damaged. Delete it");
       }
       for (InputStream in = new ByteArrayInputStream(content); in.available() > 0; ) {
@@ -147,7 +147,7 @@ final class RevocationFiles {
               + "/"
               + log
               + "-"
-              + Pieces.sha256(content)
+              + Chunks.sha256(content)
               + (isChunk ? "." + after + "." + last : "");
       if (!isChunk
           || parts.stream()

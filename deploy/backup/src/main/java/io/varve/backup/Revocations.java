@@ -8,7 +8,7 @@ import io.varve.node.security.AccessToken;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.RecordedEvent;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -29,14 +29,14 @@ public final class Revocations {
       Filter.newBuilder()
           .addAnyOf(
               FilterItem.newBuilder()
-                  .setSource(OwnSource.IDENTITY.source())
+                  .setSource(SystemSource.IDENTITY.source())
                   .addTypes(IdentityRecords.CLIENT_REVOKED)
                   .addTypes(IdentityRecords.TOKEN_REVOKED))
           .addAnyOf(
               FilterItem.newBuilder()
-                  .setSource(OwnSource.ACCESS.source())
+                  .setSource(SystemSource.ACCESS.source())
                   .addTypes(AccessToken.REVOKED))
-          .addAnyOf(FilterItem.newBuilder().setSource(OwnSource.ERASURES.source()))
+          .addAnyOf(FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()))
           .build();
 
   /** About 600,000 of the smallest records, whose hashes take 60 MiB. */

@@ -68,7 +68,8 @@ final class S3Stores {
   private static S3Client client(Environment environment, S3Options options) {
     Optional<String> endpoint =
         environment.value("AWS_ENDPOINT_URL_S3").or(() -> environment.value("AWS_ENDPOINT_URL"));
-    Function<Region, AwsCredentialsProvider> keys = S3Keys.of(options.credentials(), environment);
+    Function<Region, AwsCredentialsProvider> keys =
+        S3Credentials.of(options.credentials(), environment);
     Region region = Region.of(region(environment, endpoint.isPresent()));
     S3ClientBuilder client =
         S3Client.builder()

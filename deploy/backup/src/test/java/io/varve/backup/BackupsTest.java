@@ -172,19 +172,19 @@ class BackupsTest {
             .filter(any -> any.name().endsWith(".sst"))
             .findFirst()
             .orElseThrow();
-    String piece = "files/" + file.pieces().get(0);
-    byte[] content = target.read(piece);
+    String chunk = "files/" + file.chunks().get(0);
+    byte[] content = target.read(chunk);
     content[content.length / 2] ^= 1;
-    target.write(piece, content);
+    target.write(chunk, content);
     assertThatThrownBy(() -> materialise(backup))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining(backup.name())
-        .hasMessageContaining(piece + " is damaged, a part of " + file.name());
+        .hasMessageContaining(chunk + " is damaged, a part of " + file.name());
 
-    target.delete(List.of(piece));
+    target.delete(List.of(chunk));
     assertThatThrownBy(() -> backups.materialise(backup, root.resolve("again"), bytes -> {}))
         .isInstanceOf(BrokenBackupException.class)
-        .hasMessageContaining(piece + " is missing");
+        .hasMessageContaining(chunk + " is missing");
   }
 
   @Test
@@ -231,11 +231,11 @@ class BackupsTest {
   @ValueSource(ints = {-1, 0, 7})
   void noBackupBuildsOnAPieceThatIsMissingOrCut(int length) throws Exception {
     backUp(FIRST);
-    for (BackupTarget.Item piece : target.list("files")) {
+    for (BackupTarget.Item chunk : target.list("files")) {
       if (length < 0) {
-        target.delete(List.of(piece.name()));
+        target.delete(List.of(chunk.name()));
       } else {
-        target.write(piece.name(), new byte[length]);
+        target.write(chunk.name(), new byte[length]);
       }
     }
 
@@ -255,7 +255,7 @@ class BackupsTest {
     target.delete(
         target.list("files").stream()
             .map(BackupTarget.Item::name)
-            .filter(name -> !cut.pieces().contains(name.substring("files/".length())))
+            .filter(name -> !cut.chunks().contains(name.substring("files/".length())))
             .toList());
 
     backups.resume(backup, directory, bytes -> {});

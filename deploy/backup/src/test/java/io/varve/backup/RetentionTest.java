@@ -82,7 +82,7 @@ class RetentionTest {
     assertThat(target.list("files"))
         .hasSameSizeAs(
             backups.files(last.name()).stream()
-                .flatMap(f -> f.pieces().stream())
+                .flatMap(f -> f.chunks().stream())
                 .distinct()
                 .toList());
     assertThat(target.list("marks")).isEmpty();
@@ -106,7 +106,7 @@ class RetentionTest {
   @Test
   void whatACutBackupLeftGoes() throws Exception {
     Backup backup = backUp(store, 0);
-    target.write("files/" + Pieces.sha256(new byte[] {1}), new byte[] {1});
+    target.write("files/" + Chunks.sha256(new byte[] {1}), new byte[] {1});
     Files.writeString(Files.createDirectories(root.resolve("target/partial")).resolve("x"), "half");
 
     assertThat(ONE.apply(target, backup).orElseThrow().bytes()).isEqualTo(1 + "half".length());
@@ -143,12 +143,12 @@ class RetentionTest {
 
   @Test
   void aBackupWaitsForADeletionButNotForADeadOne() throws Exception {
-    Mark deleting = Mark.deleting(target).orElseThrow();
-    CompletableFuture<Mark> writing =
+    TargetLease deleting = TargetLease.deleting(target).orElseThrow();
+    CompletableFuture<TargetLease> writing =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return Mark.writing(target);
+                return TargetLease.writing(target);
               } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
               }
@@ -164,7 +164,7 @@ class RetentionTest {
     Files.setLastModifiedTime(
         root.resolve("target/marks/deletes-dead"),
         FileTime.from(Instant.now().minus(Duration.ofMinutes(11))));
-    Mark.writing(target).close();
+    TargetLease.writing(target).close();
   }
 
   @Test
@@ -172,12 +172,12 @@ class RetentionTest {
     backUp(store, 0);
     Backup second = backUp(store, 1);
     target.write("backups/20261201T000000.000Z-9.json", new byte[] {'{'});
-    int pieces = target.list("files").size();
+    int chunks = target.list("files").size();
 
     assertThatThrownBy(() -> ONE.apply(target, second))
         .isInstanceOf(BrokenBackupException.class)
         .hasMessageContaining("20261201T000000.000Z-9.json");
-    assertThat(target.list("files")).hasSize(pieces);
+    assertThat(target.list("files")).hasSize(chunks);
   }
 
   @Test
@@ -211,7 +211,7 @@ class RetentionTest {
     Backup broken = backUp(store, 1);
     target.delete(
         target.list("files").stream()
-            .filter(piece -> !itsPieces.contains(piece))
+            .filter(chunk -> !itsPieces.contains(chunk))
             .map(BackupTarget.Item::name)
             .toList());
 
@@ -224,8 +224,8 @@ class RetentionTest {
   @Test
   void renewalDoesNotHideALapsedLease() throws IOException {
     AtomicLong minutes = new AtomicLong();
-    try (Mark lease =
-        new Mark(target, "marks/writes-", () -> Instant.ofEpochSecond(60 * minutes.get()))) {
+    try (TargetLease lease =
+        new TargetLease(target, "marks/writes-", () -> Instant.ofEpochSecond(60 * minutes.get()))) {
       minutes.set(4);
       lease.renew();
       minutes.set(8);

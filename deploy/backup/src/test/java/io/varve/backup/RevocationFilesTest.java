@@ -32,7 +32,7 @@ class RevocationFilesTest {
     write(3).finish();
 
     assertThat(names())
-        .containsExactly("revocations/" + LOG + "-" + Pieces.sha256(target.read(names().get(0))));
+        .containsExactly("revocations/" + LOG + "-" + Chunks.sha256(target.read(names().get(0))));
     assertReads(3);
   }
 

@@ -10,7 +10,7 @@ import io.varve.proto.v1.StoreCopy;
 import io.varve.proto.v1.StoreFile;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.StoreState;
@@ -88,7 +88,7 @@ final class SmallStore implements AutoCloseable {
           .setStoreFormat(1);
     }
     for (Path path : FileTrees.children(checkpoint)) {
-      WholeFile file = WholeFile.of(path);
+      FileChecksum file = FileChecksum.of(path);
       copy.addFiles(
           StoreFile.newBuilder()
               .setName(path.getFileName().toString())

@@ -71,7 +71,7 @@ public final class Varve implements Callable<Integer> {
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     // JDK logging opens every jar at start-up; help needs neither logging nor DNS.
     if (Stream.of(args).takeWhile(argument -> !argument.equals("--")).noneMatch("--help"::equals)) {
-      NameCache.shorten();
+      DnsCacheTtl.shorten();
       SLF4JBridgeHandler.removeHandlersForRootLogger();
       SLF4JBridgeHandler.install();
     }

@@ -9,6 +9,6 @@ public final class ReservedPorts {
 
   /** Those of three nodes and a gateway, reserved as {@link Ports} does it. */
   public static DemoPorts forDemo() {
-    return new DemoPorts(Ports.reserveRow(3 * DemoPorts.NODES + 1));
+    return new DemoPorts(Ports.reserveRange(3 * DemoPorts.NODES + 1));
   }
 }

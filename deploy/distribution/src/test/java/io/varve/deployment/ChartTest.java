@@ -264,7 +264,7 @@ class ChartTest {
   })
   void whatCannotWorkIsRefusedByName(String release, String value, String words) throws Exception {
     ProgramRun run =
-        ProgramRun.of(Checkout.ROOT, Eventually.PATIENCE, template(release, value).split(" "));
+        ProgramRun.of(Checkout.ROOT, Eventually.TIMEOUT, template(release, value).split(" "));
 
     assertThat(run.exit()).isOne();
     assertThat(run.output()).contains(words);

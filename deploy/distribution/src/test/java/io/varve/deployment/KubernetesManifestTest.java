@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.NodeConfig;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,7 +120,7 @@ class KubernetesManifestTest {
             file, NodeConfig.overrides().environment(environment).set("nodeId=varve-3"));
 
     assertThat(config.api().clientDomain()).isEqualTo("shop.svc");
-    Joining joining = config.joining().orElseThrow();
+    JoinConfig joining = config.joining().orElseThrow();
     assertThat(joining.self())
         .isEqualTo(
             new MemberConfig("varve-3", "varve-3.varve-nodes:4521", "varve-3.varve-nodes:4520"));

@@ -22,7 +22,7 @@ import java.util.UUID;
  */
 @SuppressWarnings("try") // an interrupt while closing ends the test anyway
 final class Operator implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(10);
+  static final Duration TIMEOUT = Duration.ofMinutes(10);
 
   final Path directory;
   private final String namespace = "varve-test-" + UUID.randomUUID().toString().substring(0, 8);
@@ -90,7 +90,7 @@ final class Operator implements AutoCloseable {
   /** Waits until a script succeeds. */
   void await(String script) {
     Eventually.holds(
-        script, PATIENCE, () -> attempt(script + " || { sleep 2; false; }").endsWith("exit 0"));
+        script, TIMEOUT, () -> attempt(script + " || { sleep 2; false; }").endsWith("exit 0"));
   }
 
   /** Runs a script at the end, before those that were given earlier. */

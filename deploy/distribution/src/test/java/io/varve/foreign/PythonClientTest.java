@@ -62,7 +62,7 @@ class PythonClientTest {
       run =
           ProgramRun.of(
               directory,
-              Eventually.PATIENCE,
+              Eventually.TIMEOUT,
               "env",
               "PROTOS=" + Checkout.file("proto/src/main/protobuf"),
               "TARGETS=" + cluster.target(),

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** What must hold when the faults are over, whatever they were. */
 final class Aftermath {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   private Aftermath() {}
 

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Transfers decided by commands, while the process that decides their order is killed. */
 @Tag("faults")
 class BankUnderLeaderKillsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ACCOUNTS = 100;
   private static final int WRITERS = 16;
   private static final int KILLS = 2;

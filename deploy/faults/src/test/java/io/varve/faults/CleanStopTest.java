@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** What an operator does every day: stop the nodes, start them again, find everything. */
 @Tag("faults")
 class CleanStopTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
   private static final int APPENDS = 500;
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 class ClientStreamsTest {
 
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   /** Together 20 MB: far more than lies between a node and a reader that does not take it. */
   private static final int EVENTS = 20_000;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("faults")
 @Tag("smoke")
 class CounterUnderLeaderKillsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int WRITERS = 64;
 
   /** Each increment costs about 50 conflicts. */

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * count until it is enough, so that they are at work whatever happens meanwhile.
  */
 final class Counting implements AutoCloseable {
-  private static final Duration SETTLE_LIMIT = Effort.PATIENCE;
+  private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
 
   private final Caller caller;
   private final String source;

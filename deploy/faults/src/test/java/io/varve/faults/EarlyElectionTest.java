@@ -21,18 +21,18 @@ class EarlyElectionTest {
   @Test
   void aPausedLeaderIsWaitedForAndAKilledOneIsNot() {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
-    Leader paused = cluster.awaitLeader(Effort.PATIENCE);
+    Leader paused = cluster.awaitLeader(Effort.TIMEOUT);
     paused.node().pause();
-    cluster.awaitLeaderAfter(paused, Effort.PATIENCE);
+    cluster.awaitLeaderAfter(paused, Effort.TIMEOUT);
     paused.node().resume();
     cluster.awaitReady();
     cluster.awaitEqualHeads();
-    assertThat(cluster.nodes()).noneMatch(node -> node.logHolds(EARLY));
+    assertThat(cluster.nodes()).noneMatch(node -> node.logContains(EARLY));
 
-    Leader killed = cluster.awaitLeader(Effort.PATIENCE);
+    Leader killed = cluster.awaitLeader(Effort.TIMEOUT);
     killed.node().kill();
 
-    Leader next = cluster.awaitLeaderAfter(killed, Effort.PATIENCE);
-    assertThat(next.node().logHolds(EARLY)).isTrue();
+    Leader next = cluster.awaitLeaderAfter(killed, Effort.TIMEOUT);
+    assertThat(next.node().logContains(EARLY)).isTrue();
   }
 }

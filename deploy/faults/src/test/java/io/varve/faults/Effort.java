@@ -8,7 +8,7 @@ final class Effort {
   private static final boolean LONG = Boolean.getBoolean("varve.faults.long");
 
   /** How long a wait may be in vain. Long runs wait for a hundred times the work. */
-  static final Duration PATIENCE = Eventually.PATIENCE.multipliedBy(LONG ? 5 : 1);
+  static final Duration TIMEOUT = Eventually.TIMEOUT.multipliedBy(LONG ? 5 : 1);
 
   private Effort() {}
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class FailingDiskTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
   private static final int ROUNDS = Effort.of(1, 10);
   private static final int WRITERS = 8;

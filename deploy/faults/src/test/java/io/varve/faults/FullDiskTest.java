@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class FullDiskTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
   private static final int WRITERS = 8;
   private static final int MAX_PAYLOAD_BYTES = 4_000;
@@ -79,10 +79,10 @@ class FullDiskTest {
       Eventually.holds(
           node + " to free space, or to say what it needs",
           LIMIT,
-          () -> disk.freeMebibytes() > 200 || node.logHolds("it waits for disk space"),
+          () -> disk.freeMebibytes() > 200 || node.logContains("it waits for disk space"),
           () -> node.logTail(40));
     }
-    assertThat(cluster.nodes()).noneMatch(node -> node.logHolds("about to run out"));
+    assertThat(cluster.nodes()).noneMatch(node -> node.logContains("about to run out"));
   }
 
   /** Writes 500 MiB, shrinks the disks to just below their reserve, and trims 70 % of it. */

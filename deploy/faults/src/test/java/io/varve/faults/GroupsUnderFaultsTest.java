@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Consumers in Java and TypeScript share a group, while they and the leader are killed. */
 @Tag("faults")
 class GroupsUnderFaultsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ROUNDS = Effort.of(3, 30);
   private static final int SOURCES = 40;
   private static final String GROUP = "workers";

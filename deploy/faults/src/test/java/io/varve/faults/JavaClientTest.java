@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class JavaClientTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int WRITERS = 64;
   private static final int EACH = Effort.of(10, 200);
   private static final int KILLS = Effort.of(2, 10);

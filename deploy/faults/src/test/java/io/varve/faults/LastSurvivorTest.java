@@ -32,7 +32,7 @@ class LastSurvivorTest {
   @Test
   void itsBackupHasItsRaftLogAndSaysWhatMayNotHaveBeenAcknowledged() throws Exception {
     ProcessCluster cluster = clusters.create(Options.plain().with(NodeYaml.SLOW_ELECTIONS)).start();
-    NodeProcess survivor = cluster.awaitLeader(Effort.PATIENCE).node();
+    NodeProcess survivor = cluster.awaitLeader(Effort.TIMEOUT).node();
     long acknowledged;
     try (VarveClient client = DeviceLoad.client(cluster)) {
       new DeviceLoad(client).fill(5_000, 50);
@@ -40,7 +40,7 @@ class LastSurvivorTest {
     }
     NodeProcess.killTogether(cluster.others(survivor));
     Attempt unacknowledged =
-        cluster.connection(survivor).append(Caller.append("last", "last", 0, 0), Effort.PATIENCE);
+        cluster.connection(survivor).append(Caller.append("last", "last", 0, 0), Effort.TIMEOUT);
     assertThat(unacknowledged).isNotInstanceOf(Attempt.Landed.class);
     survivor.kill();
     cluster.others(survivor).forEach(NodeProcess::wipe);

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
  * log into memory at the end.
  */
 final class Load implements AutoCloseable {
-  private static final Duration SETTLE_LIMIT = Effort.PATIENCE;
+  private static final Duration SETTLE_LIMIT = Effort.TIMEOUT;
   private static final int SOURCES_EACH = 5;
 
   /** So many appends after a test last waited for some, writers begin to pause. */

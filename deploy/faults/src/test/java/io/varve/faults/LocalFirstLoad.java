@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 
 /** Clients that append over HTTP through a gateway of their own until they are told to stop. */
 final class LocalFirstLoad implements AutoCloseable {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final String SOURCE = "canvas/shared";
   private static final JavaLocalClient.Settings SETTINGS =
       new JavaLocalClient.Settings(
@@ -82,7 +82,7 @@ final class LocalFirstLoad implements AutoCloseable {
     Eventually.holds(
         "the gateway to listen",
         LIMIT,
-        () -> gateway.logHoldsSinceStart("ready http="),
+        () -> gateway.logContainsSinceStart("ready http="),
         () -> gateway.logTail(80));
     for (int i = 0; i < count; i++) {
       JavaLocalClient client =

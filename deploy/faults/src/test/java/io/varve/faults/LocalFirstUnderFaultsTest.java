@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 class LocalFirstUnderFaultsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   /** Longer than a token lives, see {@link #startGateways}. */
   private static final Duration FAULTS = Duration.ofSeconds(Effort.of(40, 600));
@@ -283,7 +283,7 @@ class LocalFirstUnderFaultsTest {
             throw new AssertionError(gateway + " has exited\n" + gateway.logTail(80));
           }
           // Not found out at its port: to try whether that is taken is to take it.
-          return gateway.logHoldsSinceStart("ready http=");
+          return gateway.logContainsSinceStart("ready http=");
         },
         () -> gateway.logTail(80));
   }

@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * no caller knows it.
  */
 final class LostReplies {
-  private static final Duration SENDING_LIMIT = Effort.PATIENCE;
+  private static final Duration SENDING_LIMIT = Effort.TIMEOUT;
 
   private final CuttingProxy proxy;
   private final History history;

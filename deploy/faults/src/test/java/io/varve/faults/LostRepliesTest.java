@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Appends that landed and whose callers never heard of it, sent again under every condition. */
 @Tag("faults")
 class LostRepliesTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int LOST = 1_000;
   private static final int IN_ONE_GO = 100;
   private static final int SOURCES = 40;
@@ -39,7 +39,7 @@ class LostRepliesTest {
   private static final int RETRIERS = 100;
 
   /** What an append of this test takes on the wire at least, so that nearly every round is cut. */
-  private static final int LEAST_APPEND_BYTES = 100;
+  private static final int MIN_APPEND_BYTES = 100;
 
   @RegisterExtension private final Clusters clusters = new Clusters();
 
@@ -119,7 +119,7 @@ class LostRepliesTest {
         List<Long> sentNanos = new ArrayList<>();
         try (NodeConnection connection = new NodeConnection(proxy.port())) {
           long known = connection.head(LIMIT);
-          proxy.cutAfterRequestBytes(random.nextInt(perRound * LEAST_APPEND_BYTES));
+          proxy.cutAfterRequestBytes(random.nextInt(perRound * MIN_APPEND_BYTES));
           for (int i = 0; i < perRound; i++) {
             Append append = Caller.append("cut-" + round + "-" + i, "cut-" + i, known, 20);
             operations.add(history.begin(append));

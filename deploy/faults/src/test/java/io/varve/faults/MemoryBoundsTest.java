@@ -247,7 +247,7 @@ class MemoryBoundsTest {
     assertThat(node.alive()).as("%s is alive", node).isTrue();
     assertThat(node.starts()).isEqualTo(1);
     for (String error : List.of("OutOfMemoryError", "OutOfDirectMemoryError")) {
-      assertThat(node.logHolds(error)).as("%s had an %s", node, error).isFalse();
+      assertThat(node.logContains(error)).as("%s had an %s", node, error).isFalse();
     }
     List<Collection> collections = ProcessMemory.collections(node);
     double pauses = collections.stream().mapToDouble(Collection::pauseMillis).sum();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("faults")
 class OperationsUnderFaultsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ROUNDS = Effort.of(2, 12);
   private static final Options OPTIONS =
       Options.plain().with(NodeYaml.SMALL_SNAPSHOTS).onFaultyDisks(FaultyDisk.Metadata.ANY_ORDER);
@@ -99,7 +99,7 @@ class OperationsUnderFaultsTest {
     added.start();
     String step = JOINING.get(random.nextInt(JOINING.size()));
     Eventually.holds(
-        added + " to log: " + step, LIMIT, () -> added.logHolds(step), cluster::summary);
+        added + " to log: " + step, LIMIT, () -> added.logContains(step), cluster::summary);
     cutAndAwaitReady(cluster);
   }
 
@@ -111,7 +111,7 @@ class OperationsUnderFaultsTest {
           () ->
               first.isDone()
                   || cluster.nodes().stream()
-                      .anyMatch(node -> node.logHolds(old + " is no member any more")));
+                      .anyMatch(node -> node.logContains(old + " is no member any more")));
       cutSome(cluster);
       Eventually.holds(first::isDone);
       client.admin().removeMember(old.id());

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class OriginReplaysTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ORIGINS = 50;
   private static final int NUMBERS = Effort.of(120, 5_000);
   private static final int KILLS = Effort.of(2, 10);

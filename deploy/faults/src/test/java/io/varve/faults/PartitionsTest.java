@@ -40,7 +40,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @Tag("faults")
 @ResourceLock(Machines.LOCK)
 class PartitionsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int ROUNDS = Effort.of(1, 5);
 
   /**
@@ -60,7 +60,7 @@ class PartitionsTest {
   private static final int LONGEST_PAUSE_MILLIS = 400;
 
   /** A leader that answers reads without asking has been convicted long before. */
-  private static final int MOST_CUTS_OF_BUG = 10;
+  private static final int MAX_CUTS_OF_BUG = 10;
 
   /** What is cut between the nodes. */
   private enum Cut {
@@ -123,7 +123,7 @@ class PartitionsTest {
     List<String> findings = List.of();
     // Whether a read meets the moment between the new leader's first append and the old one's end
     // is up to chance.
-    for (int cuts = 0; findings.isEmpty() && cuts < MOST_CUTS_OF_BUG; cuts++) {
+    for (int cuts = 0; findings.isEmpty() && cuts < MAX_CUTS_OF_BUG; cuts++) {
       cutUnderLoad(cluster, List.of(Cut.LEADER_ALONE));
       cluster.awaitEqualHeads();
       findings = HistoryChecker.check(history, cluster.connection(cluster.node(1)).log(LIMIT));
@@ -182,7 +182,7 @@ class PartitionsTest {
       case EVERYBODY_ALONE -> assertNothingAnswered(began);
       default -> load.awaitMore(100, LIMIT); // A majority still reaches its leader, or another one.
     }
-    machines.mend();
+    machines.heal();
   }
 
   private static void awaitOpen(Machines machines, Way way) {
@@ -195,7 +195,7 @@ class PartitionsTest {
       Way one = ways.get(random.nextInt(ways.size()));
       assertThat(machines.reaches(one.from(), one.to())).as("%s is open", one).isFalse();
       pause();
-      machines.mend();
+      machines.heal();
       awaitOpen(machines, one);
       pause();
     }

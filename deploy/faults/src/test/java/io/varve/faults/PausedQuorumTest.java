@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class PausedQuorumTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int IN_FLIGHT = 300;
 
   /** The short run shortens Ratis's memory; the long one outlasts the real setting. */

@@ -46,7 +46,7 @@ final class Playhouse implements AutoCloseable {
   static final String SOURCE = "seats";
   static final int SEATS = 4;
   static final int PAUSE_MILLIS = 1_000;
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   @EventType("SeatWanted")
   record SeatWanted(String seat) {}

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("faults")
 @Tag("sample")
 class PowerCutsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int CUTS = Effort.of(3, 100);
   private static final int WRITERS = 16;
   private static final int MAX_PAYLOAD_BYTES = 4_000;

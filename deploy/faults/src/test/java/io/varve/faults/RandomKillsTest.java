@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Nodes killed at random points under load, again and again; then every disk is recomputed. */
 @Tag("faults")
 class RandomKillsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final int KILLS = Effort.of(20, 200);
   private static final int WRITERS = 16;
   private static final int MAX_PAYLOAD_BYTES = 4_000;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class RestartTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration READY_WITHIN = Duration.ofSeconds(5);
   private static final Duration PROBE = Duration.ofSeconds(1);
   private static final long STORED = Effort.of(100_000, 1_000_000);

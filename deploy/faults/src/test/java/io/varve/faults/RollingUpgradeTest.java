@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("faults")
 class RollingUpgradeTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration PROBE = Duration.ofSeconds(3);
   private static final Duration STOP_LIMIT = Duration.ofSeconds(20);
 

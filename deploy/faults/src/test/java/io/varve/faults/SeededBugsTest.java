@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * judge a cluster judge a log with a seeded bug, and convict it; without one they clear it.
  */
 class SeededBugsTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   /** Everything the fault tests do to a cluster's API, and the verdict. */
   private static List<String> verdict(Bug bug) throws Exception {

@@ -45,7 +45,7 @@ class SmallHeapTest {
             .with("blockCacheBytes: 8MiB\nwriteBufferBytes: 16MiB\nsnapshotLogBytes: 4GiB")
             .with(NodeYaml.SLOW_ELECTIONS);
     ProcessCluster cluster = clusters.create(options).start();
-    Leader leader = cluster.awaitLeader(Effort.PATIENCE);
+    Leader leader = cluster.awaitLeader(Effort.TIMEOUT);
     NodeProcess away = cluster.others(leader.node()).get(0);
     away.kill();
     long head = fill(cluster);
@@ -59,7 +59,7 @@ class SmallHeapTest {
     cluster.awaitReady();
     assertThat(cluster.awaitEqualHeads()).isEqualTo(head);
     assertThat(RaftFiles.firstLogIndex(away.dataDirectory())).as("by a snapshot").isGreaterThan(1);
-    assertThat(cluster.awaitLeader(Effort.PATIENCE)).isEqualTo(leader);
+    assertThat(cluster.awaitLeader(Effort.TIMEOUT)).isEqualTo(leader);
 
     assertThat(varve.json("verify", "--target", cluster.target()).get("outcome").asText())
         .isEqualTo("equal");
@@ -98,9 +98,9 @@ class SmallHeapTest {
     ArrayNode files = manifest.putArray("files");
     for (int file = 0; file < 1_600; file++) {
       ObjectNode listed = files.addObject().put("name", file + ".sst").put("bytes", 64 << 20);
-      ArrayNode pieces = listed.put("crc32c", 0).put("written", 0).putArray("pieces");
+      ArrayNode chunks = listed.put("crc32c", 0).put("written", 0).putArray("pieces");
       IntStream.range(4 * file, 4 * file + 4)
-          .forEach(piece -> pieces.add("%064x".formatted(piece)));
+          .forEach(chunk -> chunks.add("%064x".formatted(chunk)));
     }
     Path first = Files.createDirectory(directory.resolve("backups")).resolve("hour-0.json");
     json.writeValue(first.toFile(), manifest);

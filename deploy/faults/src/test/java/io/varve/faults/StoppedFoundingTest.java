@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class StoppedFoundingTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
 
   /**
    * What Kubernetes gives a node, see {@code k8s/base}. One that is starting its Raft server does
@@ -122,7 +122,7 @@ class StoppedFoundingTest {
         LIMIT,
         () ->
             node.logSinceStart().size() >= lines
-                || node.logHoldsSinceStart("ready node=")
+                || node.logContainsSinceStart("ready node=")
                 || System.nanoTime() - began >= wait,
         () -> node.logTail(80));
   }
@@ -139,7 +139,7 @@ class StoppedFoundingTest {
 
   private static Progress progress(ProcessCluster cluster) {
     if (cluster.nodes().stream()
-        .anyMatch(node -> node.starts() > 0 && node.logHolds("the log is founded"))) {
+        .anyMatch(node -> node.starts() > 0 && node.logContains("the log is founded"))) {
       return Progress.AFTER;
     }
     return cluster.nodes().stream()

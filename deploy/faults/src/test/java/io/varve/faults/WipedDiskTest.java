@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("faults")
 class WipedDiskTest {
-  private static final Duration LIMIT = Effort.PATIENCE;
+  private static final Duration LIMIT = Effort.TIMEOUT;
   private static final Duration SENDING_LIMIT = Duration.ofMillis(1_500);
 
   /** Many election timeouts: long enough for a wrong leader to be elected many times over. */
@@ -114,7 +114,7 @@ class WipedDiskTest {
                     .self(b)
                     .filter(member -> member.getRole() == MemberRole.MEMBER_ROLE_LISTENER)
                     .isPresent()
-                || b.logHolds("listener"),
+                || b.logContains("listener"),
         cluster::summary);
     cluster.awaitReady();
     cluster.awaitEqualHeads();

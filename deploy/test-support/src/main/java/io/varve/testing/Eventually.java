@@ -13,7 +13,7 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class Eventually {
 
   /** The default timeout, which only a failing test reaches. */
-  public static final Duration PATIENCE = Duration.ofMinutes(1);
+  public static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private Eventually() {}
 
@@ -25,15 +25,15 @@ public final class Eventually {
   /**
    * Waits until a condition holds.
    *
-   * @throws AssertionError if it does not within {@link #PATIENCE}
+   * @throws AssertionError if it does not within {@link #TIMEOUT}
    */
   public static void holds(String what, Callable<Boolean> condition) {
-    holds(what, PATIENCE, condition);
+    holds(what, TIMEOUT, condition);
   }
 
   /** Waits for a condition, building its description only on failure. */
   public static void holds(Supplier<String> what, Callable<Boolean> condition) {
-    holds("the condition", PATIENCE, condition, what);
+    holds("the condition", TIMEOUT, condition, what);
   }
 
   /** Waits up to {@code limit} for a condition. */
@@ -48,18 +48,18 @@ public final class Eventually {
    */
   public static void holds(
       String what, Duration limit, Callable<Boolean> condition, Supplier<String> seen) {
-    long[] lookNanos = {0};
+    long[] pollNanos = {0};
     try {
       Awaitility.await()
           .pollInSameThread()
           .pollDelay(Duration.ZERO)
-          .pollInterval((looks, before) -> pause(looks, lookNanos[0]))
+          .pollInterval((looks, before) -> pause(looks, pollNanos[0]))
           .atMost(limit)
           .until(
               () -> {
                 long began = System.nanoTime();
                 boolean holds = condition.call();
-                lookNanos[0] = System.nanoTime() - began;
+                pollNanos[0] = System.nanoTime() - began;
                 return holds;
               });
     } catch (ConditionTimeoutException e) {
@@ -68,14 +68,14 @@ public final class Eventually {
   }
 
   /** Waits until a value matches the predicate, and returns it. */
-  public static <T> T value(Supplier<T> value, Predicate<T> asItShouldBe) {
+  public static <T> T value(Supplier<T> value, Predicate<T> predicate) {
     AtomicReference<T> last = new AtomicReference<>();
     holds(
         "a value",
-        PATIENCE,
+        TIMEOUT,
         () -> {
           last.set(value.get());
-          return asItShouldBe.test(last.get());
+          return predicate.test(last.get());
         },
         () -> String.valueOf(last.get()));
     return last.get();
@@ -115,7 +115,7 @@ public final class Eventually {
     long end = System.nanoTime() + period.toNanos();
     holds(
         what,
-        period.plus(PATIENCE),
+        period.plus(TIMEOUT),
         () -> {
           if (!condition.call()) {
             throw new AssertionError("did not hold throughout: " + what + suffix(seen));
@@ -128,9 +128,9 @@ public final class Eventually {
    * Returns the poll interval. Cheap checks run every 5 ms, to catch transient states. Expensive
    * checks back off to 200 ms, to leave CPU for the processes that they query.
    */
-  private static Duration pause(int looks, long lookNanos) {
-    double most = Math.min(200, 5 * Math.pow(1.1, looks));
-    return Duration.ofMillis((long) Math.min(most, Math.max(5, 50 * lookNanos / 1e6)));
+  private static Duration pause(int looks, long pollNanos) {
+    double max = Math.min(200, 5 * Math.pow(1.1, looks));
+    return Duration.ofMillis((long) Math.min(max, Math.max(5, 50 * pollNanos / 1e6)));
   }
 
   private static String suffix(Supplier<String> seen) {

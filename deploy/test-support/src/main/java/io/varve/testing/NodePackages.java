@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Node.js and the npm packages that tests use. If they are not available, the test fails. */
 public final class NodePackages {
-  private static final int LEAST_NODE = 20;
+  private static final int MIN_NODE = 20;
   private static final int TRIES = 3;
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -41,8 +41,8 @@ public final class NodePackages {
     ProgramRun node =
         ProgramRun.of(Path.of("."), LIMIT, "node", "--print", "parseInt(process.versions.node)");
     require(
-        node.exit() == 0 && Integer.parseInt(node.output().strip()) >= LEAST_NODE,
-        "Node.js " + LEAST_NODE + " or newer",
+        node.exit() == 0 && Integer.parseInt(node.output().strip()) >= MIN_NODE,
+        "Node.js " + MIN_NODE + " or newer",
         node);
   }
 

@@ -18,7 +18,7 @@ import java.util.List;
  * server that sets {@code SO_REUSEADDR}, as is usual, can listen on it.
  */
 public final class Ports {
-  private static final int ROW_ATTEMPTS = 100;
+  private static final int RANGE_ATTEMPTS = 100;
   private static final int HIGHEST = 65_535;
 
   private static final List<Socket> RESERVATIONS = new ArrayList<>();
@@ -27,7 +27,7 @@ public final class Ports {
 
   /** Reserves a port on all addresses of this machine. */
   public static int reserve() {
-    return reserveRow(1);
+    return reserveRange(1);
   }
 
   /** Reserves a port, and returns it as {@code 127.0.0.1:PORT}. */
@@ -36,11 +36,11 @@ public final class Ports {
   }
 
   /** Reserves consecutive ports, and returns the first. */
-  public static synchronized int reserveRow(int count) {
+  public static synchronized int reserveRange(int count) {
     try {
-      for (int attempt = 0; attempt < ROW_ATTEMPTS; attempt++) {
+      for (int attempt = 0; attempt < RANGE_ATTEMPTS; attempt++) {
         List<Socket> row = new ArrayList<>();
-        if (bindRow(row, count)) {
+        if (bindRange(row, count)) {
           RESERVATIONS.addAll(row);
           return row.get(0).getLocalPort();
         }
@@ -54,7 +54,7 @@ public final class Ports {
     throw new IllegalStateException("found no " + count + " free ports in a row");
   }
 
-  private static boolean bindRow(List<Socket> row, int count) throws IOException {
+  private static boolean bindRange(List<Socket> row, int count) throws IOException {
     for (int i = 0; i < count; i++) {
       int port = i == 0 ? 0 : row.get(0).getLocalPort() + i;
       if (port > HIGHEST) {

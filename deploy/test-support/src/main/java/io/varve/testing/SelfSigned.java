@@ -29,7 +29,7 @@ public record SelfSigned(Path certificate, Path key) {
     ProgramRun keytool =
         ProgramRun.of(
             directory,
-            Eventually.PATIENCE,
+            Eventually.TIMEOUT,
             Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
             "-J-XX:TieredStopAtLevel=1",
             "-genkeypair",

@@ -35,7 +35,7 @@ class PortsTest {
 
   @Test
   void everyPortOfARowStaysTaken() throws IOException {
-    int first = Ports.reserveRow(10);
+    int first = Ports.reserveRange(10);
 
     for (int port = first; port < first + 10; port++) {
       InetSocketAddress address = new InetSocketAddress(port);
@@ -54,6 +54,6 @@ class PortsTest {
       Eventually.throughout("the wait", Duration.ofMillis(200), () -> !free.isDone(), () -> "");
     }
 
-    assertThat(free).succeedsWithin(Eventually.PATIENCE);
+    assertThat(free).succeedsWithin(Eventually.TIMEOUT);
   }
 }

@@ -21,7 +21,7 @@ public final class FreePorts {
   private static final int BLOCKS = 80;
 
   /** The maximum number of blocks per process; a long test run reuses its earliest ports. */
-  private static final int MOST = 10;
+  private static final int MAX_BLOCKS = 10;
 
   /** Each socket reserves a block by listening on its first port. */
   private static final Deque<ServerSocket> GUARDS = new ArrayDeque<>();
@@ -37,9 +37,9 @@ public final class FreePorts {
    * @throws IllegalStateException if no port is free
    */
   public static synchronized int next() {
-    for (int attempt = 0; attempt < MOST * BLOCK; attempt++) {
+    for (int attempt = 0; attempt < MAX_BLOCKS * BLOCK; attempt++) {
       if (next == end) {
-        ServerSocket guard = GUARDS.size() < MOST ? claim() : GUARDS.removeFirst();
+        ServerSocket guard = GUARDS.size() < MAX_BLOCKS ? claim() : GUARDS.removeFirst();
         GUARDS.addLast(guard);
         next = guard.getLocalPort() + 1;
         end = guard.getLocalPort() + BLOCK;

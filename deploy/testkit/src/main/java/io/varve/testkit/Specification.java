@@ -107,7 +107,7 @@ public final class Specification {
     public Outcome when(Object command) {
       Objects.requireNonNull(command, "command");
       EventClasses types = EventClasses.of(codec).with(before).with(meanwhile).withCommand(command);
-      History history = new History(client, types.codec());
+      GivenHistory history = new GivenHistory(client, types.codec());
       before.forEach(given -> history.happens("given", given));
 
       Interleaving interleaving =

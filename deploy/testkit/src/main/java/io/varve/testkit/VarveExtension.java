@@ -140,11 +140,11 @@ public final class VarveExtension implements ParameterResolver {
             .varve;
   }
 
-  private static Closer closer(ExtensionContext context) {
+  private static BackgroundCloser closer(ExtensionContext context) {
     return context
         .getRoot()
         .getStore(NAMESPACE)
-        .getOrComputeIfAbsent("closer", key -> new Closer(), Closer.class);
+        .getOrComputeIfAbsent("closer", key -> new BackgroundCloser(), BackgroundCloser.class);
   }
 
   /** A store value that JUnit closes. Before 5.13, it closes only a {@code CloseableResource}. */
@@ -184,10 +184,10 @@ public final class VarveExtension implements ParameterResolver {
 
   /** A node that is closed while the next test runs. */
   private static final class OfTest implements Closed {
-    private final Closer closer;
+    private final BackgroundCloser closer;
     private final EmbeddedVarve varve = EmbeddedVarve.start();
 
-    OfTest(Closer closer) {
+    OfTest(BackgroundCloser closer) {
       this.closer = closer;
     }
 

@@ -75,7 +75,7 @@ class GroupConsumerTest {
   }
 
   private static GroupStatus idle(VarveClient varve) {
-    return AwaitGroup.idle(varve.groups(), "g", Eventually.PATIENCE);
+    return AwaitGroup.idle(varve.groups(), "g", Eventually.TIMEOUT);
   }
 
   @Test
@@ -259,7 +259,7 @@ class GroupConsumerTest {
       varve.logs().create("shop-late");
       count(varve.log("shop-late"), 2, 1);
       count(varve.log("shop-early"), 1, 1);
-      assertThat(AwaitGroup.idle(tenants, "g", Eventually.PATIENCE).parked()).isEmpty();
+      assertThat(AwaitGroup.idle(tenants, "g", Eventually.TIMEOUT).parked()).isEmpty();
     }
     assertThat(List.of(varve.log("shop-early").version("r"), varve.log("shop-late").version("r")))
         .containsExactly(1L, 2L);

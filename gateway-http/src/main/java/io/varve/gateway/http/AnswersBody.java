@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Parses the answers to deliveries that a consumer posts. */
 final class AnswersBody {
-  private static final int MOST = 4_096;
+  private static final int MAX_ANSWERS = 4_096;
 
   private static final Map<String, Answer.Verdict> VERDICTS =
       Map.of(
@@ -41,8 +41,9 @@ final class AnswersBody {
           value.array(
               name,
               index -> {
-                if (answers.size() == MOST) {
-                  throw ProblemException.invalid(name, "a body has at most " + MOST + " answers");
+                if (answers.size() == MAX_ANSWERS) {
+                  throw ProblemException.invalid(
+                      name, "a body has at most " + MAX_ANSWERS + " answers");
                 }
                 answers.add(new AnswersBody().answer(verdict, name + "[" + index + "]", value));
               });

@@ -17,12 +17,12 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.ResultJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
@@ -179,7 +179,7 @@ final class AppendEndpoint implements Endpoint {
     Optional<UUID> expected = exchange.expectedIdentity(body.logIdentity());
     UUID id = key.orElseGet(UUID::randomUUID);
     // Set on errors too: the client needs the id to look up an unknown outcome.
-    exchange.context().setAdditionalResponseHeader(Answers.APPEND_ID, id.toString());
+    exchange.context().setAdditionalResponseHeader(HttpResponses.APPEND_ID, id.toString());
     return ServedLogs.of(exchange)
         .call(
             expected,
@@ -209,9 +209,9 @@ final class AppendEndpoint implements Endpoint {
     }
     Appended appended = (Appended) result;
     UUID identity = client.logIdentity().orElseThrow();
-    return Answers.json(
+    return HttpResponses.json(
         identity,
-        Answers.withIdentity(identity, ResultJson.write(appended)),
+        HttpResponses.withIdentity(identity, ResultJson.write(appended)),
         headers -> {
           headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store");
           source

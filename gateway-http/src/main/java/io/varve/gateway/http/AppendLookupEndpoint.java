@@ -6,9 +6,9 @@ import io.varve.client.AppendLookup;
 import io.varve.client.json.ResultJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Query;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -33,9 +33,9 @@ final class AppendLookupEndpoint implements Endpoint {
 
   private static HttpResponse answer(Exchange exchange, UUID identity, AppendLookup lookup) {
     if (lookup.appended().isEmpty()) {
-      return Answers.json(
+      return HttpResponses.json(
           identity,
-          Answers.object(
+          HttpResponses.object(
               identity,
               out -> {
                 out.writeStringField("outcome", "unknown-id");
@@ -47,8 +47,8 @@ final class AppendLookupEndpoint implements Endpoint {
         throw Access.denied("no grant lets this client see what that append wrote", "id");
       }
     }
-    String result = Answers.withIdentity(identity, ResultJson.write(lookup.appended().get()));
-    return Answers.json(
+    String result = HttpResponses.withIdentity(identity, ResultJson.write(lookup.appended().get()));
+    return HttpResponses.json(
         identity, result.substring(0, result.length() - 1) + ",\"head\":" + lookup.head() + "}");
   }
 }

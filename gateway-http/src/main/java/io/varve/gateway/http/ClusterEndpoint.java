@@ -5,9 +5,9 @@ import io.varve.client.ClusterDescription;
 import io.varve.client.ClusterDescription.Member;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 /** {@code GET /v1/cluster}: one node's view of the members. Needs no majority. */
 final class ClusterEndpoint implements Endpoint {
   private final Cluster cluster;
-  private final Shared<ClusterDescription> described;
+  private final CachedCall<ClusterDescription> described;
 
   ClusterEndpoint(Cluster cluster) {
     this.cluster = cluster;
-    this.described = new Shared<>(() -> cluster.call(client -> client.describeAsync()));
+    this.described = new CachedCall<>(() -> cluster.call(client -> client.describeAsync()));
   }
 
   @Override
@@ -32,9 +32,9 @@ final class ClusterEndpoint implements Endpoint {
 
   private static HttpResponse answer(ClusterDescription described, UUID identity) {
     long head = described.members().stream().mapToLong(Member::head).max().orElse(0);
-    return Answers.json(
+    return HttpResponses.json(
         identity,
-        Answers.object(
+        HttpResponses.object(
             identity,
             out -> {
               if (described.clusterId().isPresent()) {

@@ -7,9 +7,9 @@ import io.varve.client.Groups;
 import io.varve.client.json.GroupJson;
 import io.varve.client.json.Json;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
@@ -32,8 +32,8 @@ final class DeliveriesEndpoint {
   private final Workers working;
   private final ByteBudget pages;
 
-  DeliveriesEndpoint(int mostWaiting, Workers working, ByteBudget pages) {
-    this.waiting = new Semaphore(mostWaiting);
+  DeliveriesEndpoint(int maxWaiting, Workers working, ByteBudget pages) {
+    this.waiting = new Semaphore(maxWaiting);
     this.working = working;
     this.pages = pages;
   }
@@ -116,7 +116,7 @@ final class DeliveriesEndpoint {
         exchange,
         (groups, identity) ->
             call.apply(groups)
-                .thenCompose(fields -> working.run(() -> Answers.object(identity, fields)))
+                .thenCompose(fields -> working.run(() -> HttpResponses.object(identity, fields)))
                 .thenApply(
                     body -> {
                       var unused =

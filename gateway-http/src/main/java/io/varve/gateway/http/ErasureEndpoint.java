@@ -15,9 +15,9 @@ import io.varve.client.json.FilterJson;
 import io.varve.client.json.Json;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
 import java.util.ArrayList;
@@ -98,8 +98,9 @@ final class ErasureEndpoint {
                     () -> {
                       UUID identity = client.head().logIdentity();
                       try {
-                        return Answers.json(
-                            identity, Answers.object(identity, work.apply(client.erasures())));
+                        return HttpResponses.json(
+                            identity,
+                            HttpResponses.object(identity, work.apply(client.erasures())));
                       } catch (PermissionDeniedException | FailedPreconditionException e) {
                         // An administrator can fix these, so do not mask them as gateway errors.
                         throw Access.denied(

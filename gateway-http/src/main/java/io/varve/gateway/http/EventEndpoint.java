@@ -12,9 +12,9 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
@@ -45,7 +45,7 @@ final class EventEndpoint {
         .thenApply(
             found -> {
               byte[] body =
-                  Answers.withIdentity(found.identity(), EventJson.write(found.event()))
+                  HttpResponses.withIdentity(found.identity(), EventJson.write(found.event()))
                       .getBytes(StandardCharsets.UTF_8);
               String tag =
                   "\""
@@ -67,7 +67,7 @@ final class EventEndpoint {
                   exchange,
                   found,
                   EntityTags.strong(body),
-                  Answers.payloadType(found.event().contentType()),
+                  HttpResponses.payloadType(found.event().contentType()),
                   body,
                   headers ->
                       headers
@@ -88,12 +88,12 @@ final class EventEndpoint {
           headers
               .set(HttpHeaderNames.ETAG, tag)
               .set(HttpHeaderNames.CACHE_CONTROL, CACHE)
-              .set(Answers.LOG_IDENTITY, found.identity().toString());
+              .set(HttpResponses.LOG_IDENTITY, found.identity().toString());
           further.accept(headers);
         };
     return EntityTags.matches(exchange, tag)
-        ? Answers.notModified(tag, all)
-        : Answers.bytes(type, HttpData.wrap(body), all);
+        ? HttpResponses.notModified(tag, all)
+        : HttpResponses.bytes(type, HttpData.wrap(body), all);
   }
 
   private CompletableFuture<Found> find(Exchange exchange) {

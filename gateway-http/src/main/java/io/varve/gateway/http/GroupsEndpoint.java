@@ -8,9 +8,9 @@ import io.varve.client.json.GroupJson;
 import io.varve.client.json.Json;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Query;
 import java.time.Instant;
 import java.util.List;
@@ -99,7 +99,8 @@ final class GroupsEndpoint {
       Exchange exchange, Function<Groups, Json.Writing> work) {
     return call(
         exchange,
-        (groups, identity) -> working.run(() -> Answers.object(identity, work.apply(groups))));
+        (groups, identity) ->
+            working.run(() -> HttpResponses.object(identity, work.apply(groups))));
   }
 
   static String name(Exchange exchange) {

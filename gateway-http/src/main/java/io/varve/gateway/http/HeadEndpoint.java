@@ -3,9 +3,9 @@ package io.varve.gateway.http;
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.json.Json;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import java.util.concurrent.CompletableFuture;
 
 /** {@code GET /v1/head}. */
@@ -22,9 +22,9 @@ final class HeadEndpoint implements Endpoint {
                     .headAsync(consistency)
                     .thenApply(
                         head ->
-                            Answers.json(
+                            HttpResponses.json(
                                 head.logIdentity(),
-                                Answers.object(
+                                HttpResponses.object(
                                     head.logIdentity(),
                                     out -> {
                                       out.writeNumberField("head", head.position());

@@ -24,12 +24,12 @@ final class Health {
   private static final long LIMIT_SECONDS = 2;
 
   private final Cluster cluster;
-  private final Shared<Optional<String>> unready;
+  private final CachedCall<Optional<String>> unready;
   private volatile boolean stopping;
 
   Health(Cluster cluster) {
     this.cluster = cluster;
-    this.unready = new Shared<>(this::ask);
+    this.unready = new CachedCall<>(this::ask);
   }
 
   /** Makes all later readiness checks fail. */

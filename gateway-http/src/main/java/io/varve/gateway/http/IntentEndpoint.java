@@ -10,9 +10,9 @@ import io.varve.client.VarveClient;
 import io.varve.client.json.EventJson;
 import io.varve.client.json.Json;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
 import io.varve.sources.Intents;
@@ -52,7 +52,7 @@ final class IntentEndpoint implements Endpoint {
                     () -> {
                       Json.Writing fate = fate(log, source, position, id);
                       UUID identity = log.logIdentity().orElseThrow();
-                      return Answers.json(identity, Answers.object(identity, fate));
+                      return HttpResponses.json(identity, HttpResponses.object(identity, fate));
                     }));
   }
 

@@ -7,11 +7,11 @@ import io.varve.client.LatestPage;
 import io.varve.client.json.EventJson;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Query;
 import java.nio.charset.StandardCharsets;
@@ -77,7 +77,7 @@ final class LatestEndpoint implements Endpoint {
             .map(LatestOptions::afterKey)
             .orElse(events.isEmpty() ? "" : events.get(events.size() - 1).key());
     String body =
-        Answers.object(
+        HttpResponses.object(
             identity,
             out -> {
               if (asked.sourcePrefix().isEmpty()) {
@@ -95,7 +95,7 @@ final class LatestEndpoint implements Endpoint {
               out.writeBooleanField("more", page.next().isPresent());
               out.writeStringField("lastKey", lastKey);
             });
-    return Answers.tagged(
+    return HttpResponses.tagged(
         exchange, identity, EntityTags.weak(body.getBytes(StandardCharsets.UTF_8)), body);
   }
 }

@@ -33,8 +33,8 @@ public record Limits(
     Duration requestTimeout,
     Duration idleTimeout) {
 
-  private static final Duration LEAST_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration MOST_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
 
   private static final long MIB = 1L << 20;
 
@@ -101,13 +101,13 @@ public record Limits(
   }
 
   private static void require(Duration time, String name) {
-    if (time.compareTo(LEAST_TIMEOUT) < 0 || time.compareTo(MOST_TIMEOUT) > 0) {
+    if (time.compareTo(MIN_TIMEOUT) < 0 || time.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           name
               + " must be "
-              + LEAST_TIMEOUT.toSeconds()
+              + MIN_TIMEOUT.toSeconds()
               + " s to "
-              + MOST_TIMEOUT.toMinutes()
+              + MAX_TIMEOUT.toMinutes()
               + " min: "
               + time);
     }

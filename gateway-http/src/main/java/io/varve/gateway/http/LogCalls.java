@@ -8,8 +8,8 @@ import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problems;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +31,7 @@ final class LogCalls {
                 log.call(exchange.expectedIdentity(), client -> call.apply(client, identity))
                     .thenApply(
                         body ->
-                            Answers.json(
+                            HttpResponses.json(
                                 identity,
                                 body,
                                 headers -> headers.set(HttpHeaderNames.CACHE_CONTROL, "no-store"))))

@@ -4,9 +4,9 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.LogDescription;
 import io.varve.client.json.LogJson;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Permissions;
 import java.util.Collection;
 import java.util.SortedMap;
@@ -53,9 +53,9 @@ final class LogsEndpoint implements Endpoint {
   }
 
   private HttpResponse answer(Collection<LogDescription> listed, UUID identity) {
-    return Answers.json(
+    return HttpResponses.json(
         identity,
-        Answers.object(
+        HttpResponses.object(
             identity,
             out -> {
               out.writeStringField("own", logs.own().name());

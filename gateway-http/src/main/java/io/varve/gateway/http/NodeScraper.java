@@ -7,8 +7,8 @@ import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.web.Problems;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,13 +38,14 @@ final class NodeScraper implements AutoCloseable {
         files ->
             factory.tlsCustomizer(
                 context -> {
-                  context.trustManager(Trust.of(files.trustedCertificates()));
+                  context.trustManager(ReloadingTrustManager.of(files.trustedCertificates()));
                   files
                       .certificateChain()
                       .ifPresent(
                           chain ->
                               context.keyManager(
-                                  new OwnCertificate(chain, files.privateKey().orElseThrow())));
+                                  new ReloadingKeyManager(
+                                      chain, files.privateKey().orElseThrow())));
                 }));
     connections = factory.build();
     for (String address : addresses) {
@@ -62,7 +63,7 @@ final class NodeScraper implements AutoCloseable {
   }
 
   /** Returns current values and rates since the last scrape. Failures are reported per node. */
-  CompletableFuture<List<NodeFigures>> scrape() {
+  CompletableFuture<List<NodeStats>> scrape() {
     List<CompletableFuture<Map.Entry<String, Scraped>>> all = new ArrayList<>();
     nodes.forEach(
         (address, client) ->
@@ -81,21 +82,21 @@ final class NodeScraper implements AutoCloseable {
         .thenApply(done -> figures(all.stream().map(CompletableFuture::join).toList()));
   }
 
-  private synchronized List<NodeFigures> figures(List<Map.Entry<String, Scraped>> all) {
+  private synchronized List<NodeStats> figures(List<Map.Entry<String, Scraped>> all) {
     long now = System.nanoTime();
-    List<NodeFigures> figures = new ArrayList<>();
+    List<NodeStats> figures = new ArrayList<>();
     Map<String, Timed> current = new LinkedHashMap<>();
     for (Map.Entry<String, Scraped> one : all) {
       String address = one.getKey();
       Optional<PrometheusSamples> samples = one.getValue().samples();
       if (samples.isEmpty()) {
-        figures.add(NodeFigures.unreachable(address, one.getValue().error()));
+        figures.add(NodeStats.unreachable(address, one.getValue().error()));
         continue;
       }
       current.put(address, new Timed(samples.get(), now));
       Optional<Timed> last = Optional.ofNullable(before.get(address));
       figures.add(
-          NodeFigures.of(
+          NodeStats.of(
               address,
               samples.get(),
               last.map(Timed::samples),

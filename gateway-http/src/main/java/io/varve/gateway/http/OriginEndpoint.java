@@ -2,9 +2,9 @@ package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.HttpResponse;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,9 +25,9 @@ final class OriginEndpoint implements Endpoint {
                     .thenApply(
                         progress -> {
                           UUID identity = client.logIdentity().orElseThrow();
-                          return Answers.json(
+                          return HttpResponses.json(
                               identity,
-                              Answers.object(
+                              HttpResponses.object(
                                   identity,
                                   out -> {
                                     out.writeStringField("clientId", clientId);

@@ -7,12 +7,12 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
@@ -26,10 +26,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class PullEndpoint implements Endpoint {
   private final Workers reading;
-  private final Waiters waiters;
+  private final LongPolls waiters;
   private final ByteBudget pages;
 
-  PullEndpoint(Workers reading, Waiters waiters, ByteBudget pages) {
+  PullEndpoint(Workers reading, LongPolls waiters, ByteBudget pages) {
     this.reading = reading;
     this.waiters = waiters;
     this.pages = pages;
@@ -119,7 +119,7 @@ final class PullEndpoint implements Endpoint {
       Duration left = Duration.between(Instant.now(), exchange.caller().expires().get());
       wait = left.isNegative() ? Duration.ZERO : left.compareTo(wait) < 0 ? left : wait;
     }
-    CompletableFuture<Waiters.Outcome> outcome =
+    CompletableFuture<LongPolls.Outcome> outcome =
         waiters.await(
             client,
             query.follow(empty.next()),
@@ -138,13 +138,15 @@ final class PullEndpoint implements Endpoint {
     String tag = EntityTags.weak(page.body().array());
     String identity = page.identity().toString();
     if (EntityTags.matches(exchange, tag)) {
-      return Answers.notModified(tag, headers -> headers.set(Answers.LOG_IDENTITY, identity));
+      return HttpResponses.notModified(
+          tag, headers -> headers.set(HttpResponses.LOG_IDENTITY, identity));
     }
     Runnable release = pages.take(page.body().length());
     var unused = exchange.context().log().whenComplete().thenRun(release);
-    return Answers.bytes(
+    return HttpResponses.bytes(
         MediaType.JSON,
         page.body(),
-        headers -> headers.set(HttpHeaderNames.ETAG, tag).set(Answers.LOG_IDENTITY, identity));
+        headers ->
+            headers.set(HttpHeaderNames.ETAG, tag).set(HttpResponses.LOG_IDENTITY, identity));
   }
 }

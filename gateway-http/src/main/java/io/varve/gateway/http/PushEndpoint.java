@@ -9,10 +9,10 @@ import io.varve.client.VarveClient;
 import io.varve.client.VarveException;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
 import io.varve.gateway.web.FieldNames;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
@@ -37,7 +37,7 @@ final class PushEndpoint implements Endpoint {
 
   private final Workers parsing;
   private final AppendMetrics metrics;
-  private final PushWaves waves = new PushWaves();
+  private final PushBatcher waves = new PushBatcher();
 
   PushEndpoint(Workers parsing, AppendMetrics metrics) {
     this.parsing = parsing;
@@ -115,9 +115,9 @@ final class PushEndpoint implements Endpoint {
     long newest = appended.originPositions().stream().mapToLong(Long::longValue).max().orElse(0);
     long head = Math.max(client.knownHead().orElse(0), newest);
     metrics.pushed(body.events().size(), body.elements().size() - body.events().size(), appended);
-    return Answers.json(
+    return HttpResponses.json(
         identity,
-        Answers.object(
+        HttpResponses.object(
             identity,
             out -> {
               out.writeStringField("clientId", run.client());

@@ -9,8 +9,8 @@ import com.linecorp.armeria.server.RejectedRouteHandler;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.TlsOptions;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.ByteBudget;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.Router;
@@ -37,7 +37,7 @@ public final class Routes implements AutoCloseable {
   private final AppendMetrics appends;
   private final Workers parsing;
   private final Workers reading;
-  private final Waiters waiters;
+  private final LongPolls waiters;
   private final ByteBudget pages;
   private final ErasureEndpoint erasures;
   private final GroupsEndpoint groups;
@@ -74,7 +74,7 @@ public final class Routes implements AutoCloseable {
     this.erasures = new ErasureEndpoint(administrators, reading);
     this.groups = new GroupsEndpoint(administrators, reading);
     this.schemas = new SchemasEndpoint(administrators, reading);
-    this.waiters = new Waiters(limits.waiters());
+    this.waiters = new LongPolls(limits.waiters());
     this.pages = new ByteBudget("pages", limits.heldPageBytes());
     this.stats =
         new StatsEndpoint(
@@ -255,7 +255,7 @@ public final class Routes implements AutoCloseable {
             exchange ->
                 reading.run(
                     () ->
-                        Answers.bytes(
+                        HttpResponses.bytes(
                             MediaType.parse(MetricsText.CONTENT_TYPE),
                             HttpData.ofUtf8(MetricsText.of(registry)),
                             headers -> {}))));

@@ -11,9 +11,9 @@ import io.varve.client.Schemas;
 import io.varve.client.json.Json;
 import io.varve.client.json.SchemaJson;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
@@ -135,11 +135,13 @@ final class SchemasEndpoint {
     return LogCalls.answer(
         exchange,
         (client, identity) ->
-            working.run(() -> Answers.object(identity, inOwnWords(work, client.schemas()))));
+            working.run(
+                () -> HttpResponses.object(identity, withMappedErrors(work, client.schemas()))));
   }
 
   /** Maps the cluster's errors to this request's field names. */
-  private static Json.Writing inOwnWords(Function<Schemas, Json.Writing> work, Schemas schemas) {
+  private static Json.Writing withMappedErrors(
+      Function<Schemas, Json.Writing> work, Schemas schemas) {
     try {
       return work.apply(schemas);
     } catch (InvalidArgumentException e) {

@@ -5,9 +5,9 @@ import com.linecorp.armeria.common.HttpResponse;
 import io.varve.client.SourceState;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,11 +29,11 @@ final class SourceEndpoint implements Endpoint {
                     .thenApply(
                         state -> {
                           UUID identity = client.logIdentity().orElseThrow();
-                          return Answers.tagged(
+                          return HttpResponses.tagged(
                               exchange,
                               identity,
                               "\"" + state.version() + "\"",
-                              Answers.object(
+                              HttpResponses.object(
                                   identity,
                                   out -> {
                                     out.writeStringField("source", source);

@@ -6,9 +6,9 @@ import io.varve.client.SourceState;
 import io.varve.client.SourcesPage;
 import io.varve.gateway.cluster.ServedLogs;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Query;
 import java.util.List;
 import java.util.UUID;
@@ -50,9 +50,9 @@ final class SourcesEndpoint implements Endpoint {
         page.sources().stream()
             .filter(state -> exchange.caller().grants().mayRead(state.source()))
             .toList();
-    return Answers.json(
+    return HttpResponses.json(
         identity,
-        Answers.object(
+        HttpResponses.object(
             identity,
             out -> {
               out.writeNumberField("head", page.head());

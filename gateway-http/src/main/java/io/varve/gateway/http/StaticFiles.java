@@ -7,9 +7,9 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.EntityTags;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -81,9 +81,9 @@ final class StaticFiles {
     }
     Loaded file = found.get();
     if (EntityTags.matches(exchange, file.tag())) {
-      return Answers.notModified(file.tag(), StaticFiles::secure);
+      return HttpResponses.notModified(file.tag(), StaticFiles::secure);
     }
-    return Answers.bytes(
+    return HttpResponses.bytes(
         file.type(),
         file.bytes(),
         headers -> {

@@ -9,9 +9,9 @@ import io.varve.client.ReadConsistency;
 import io.varve.client.json.Json;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.web.Access;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.RequestMetrics;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -33,10 +33,10 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
   private final RequestMetrics requests;
   private final AppendMetrics appends;
   private final MetricRegistry registry;
-  private final Waiters waiters;
+  private final LongPolls waiters;
   private final NodeScraper scraper;
   private final Instant started = Instant.now();
-  private final Shared<String> taken;
+  private final CachedCall<String> taken;
   private final StatsHistory history;
   private Totals before = new Totals(0, 0, 0, 0, 0, 0);
 
@@ -45,7 +45,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
       RequestMetrics requests,
       AppendMetrics appends,
       MetricRegistry registry,
-      Waiters waiters,
+      LongPolls waiters,
       NodeScraper scraper) {
     this.cluster = cluster;
     this.requests = requests;
@@ -53,7 +53,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     this.registry = registry;
     this.waiters = waiters;
     this.scraper = scraper;
-    this.taken = new Shared<>(this::take);
+    this.taken = new CachedCall<>(this::take);
     this.history = new StatsHistory(taken::get);
   }
 
@@ -80,7 +80,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
   }
 
   private static HttpResponse answer(UUID identity, String fields) {
-    return Answers.json(identity, Answers.withIdentity(identity, fields));
+    return HttpResponses.json(identity, HttpResponses.withIdentity(identity, fields));
   }
 
   private CompletableFuture<String> take() {
@@ -89,7 +89,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
         .thenCombine(scraper.scrape(), (head, nodes) -> write(head.position(), nodes));
   }
 
-  private synchronized String write(long head, List<NodeFigures> nodes) {
+  private synchronized String write(long head, List<NodeStats> nodes) {
     Totals now =
         new Totals(
             System.nanoTime(),
@@ -108,7 +108,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
           gateway(out, now, earlier);
           out.writeEndObject();
           out.writeArrayFieldStart("nodes");
-          for (NodeFigures node : nodes) {
+          for (NodeStats node : nodes) {
             node(out, node);
           }
           out.writeEndArray();
@@ -160,7 +160,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
   }
 
   private void streams(JsonGenerator out) throws IOException {
-    Optional<StreamFigures> streams = StreamFigures.of(registry);
+    Optional<StreamStats> streams = StreamStats.of(registry);
     if (streams.isEmpty()) {
       return;
     }
@@ -176,7 +176,7 @@ final class StatsEndpoint implements Endpoint, AutoCloseable {
     out.writeEndObject();
   }
 
-  private static void node(JsonGenerator out, NodeFigures node) throws IOException {
+  private static void node(JsonGenerator out, NodeStats node) throws IOException {
     out.writeStartObject();
     out.writeStringField("address", node.address());
     out.writeBooleanField("reachable", node.error().isEmpty());

@@ -2,7 +2,7 @@ package io.varve.gateway.http;
 
 import com.linecorp.armeria.common.CommonPools;
 import io.varve.client.json.Json;
-import io.varve.gateway.web.Answers;
+import io.varve.gateway.web.HttpResponses;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,12 +21,12 @@ final class StatsHistory implements AutoCloseable {
   private final Future<?> timer;
 
   /** Starts sampling. A failed sample leaves a gap. */
-  StatsHistory(Supplier<CompletableFuture<String>> figures) {
+  StatsHistory(Supplier<CompletableFuture<String>> stats) {
     timer =
         CommonPools.blockingTaskExecutor()
             .scheduleAtFixedRate(
                 () -> {
-                  var unused = figures.get().thenAccept(this::keep);
+                  var unused = stats.get().thenAccept(this::keep);
                 },
                 EVERY_SECONDS,
                 EVERY_SECONDS,
@@ -47,7 +47,7 @@ final class StatsHistory implements AutoCloseable {
           out.writeStringField("at", Json.time(Instant.now()));
           out.writeArrayFieldStart("samples");
           for (String sample : samples) {
-            out.writeRawValue(Answers.withIdentity(identity, sample));
+            out.writeRawValue(HttpResponses.withIdentity(identity, sample));
           }
           out.writeEndArray();
         });

@@ -114,7 +114,7 @@ final class ClientAdministration {
             client -> client.readLatestPageAsync(IdentityRecords.latest(key)))
         .thenCompose(
             page -> {
-              if (!(Fact.of(key, page) instanceof Fact.Client known)) {
+              if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)) {
                 throw ProblemException.invalid(
                     "clientId", "client '" + clientId + "' is not registered");
               }

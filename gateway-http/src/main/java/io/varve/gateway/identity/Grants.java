@@ -3,7 +3,7 @@ package io.varve.gateway.identity;
 import io.varve.gateway.web.Permissions;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * matches every source, and {@code {client}} expands to the client's id. Prefixes match literally,
  * since sources are names, not paths. Immutable.
  *
- * <p>No grant allows appending to {@linkplain OwnSource system sources}, and reading them requires
- * {@code *}. A client's own intents and verdicts are the exceptions. Each list has at most {@value
- * #MAX_PREFIXES} entries.
+ * <p>No grant allows appending to {@linkplain SystemSource system sources}, and reading them
+ * requires {@code *}. A client's own intents and verdicts are the exceptions. Each list has at most
+ * {@value #MAX_PREFIXES} entries.
  *
  * @param read prefixes of readable sources
  * @param append prefixes of writable sources
@@ -109,12 +109,12 @@ public record Grants(
 
   @Override
   public boolean mayRead(String source) {
-    return mayReadEverything() || (!OwnSource.isReserved(source) && covers(read, source));
+    return mayReadEverything() || (!SystemSource.isReserved(source) && covers(read, source));
   }
 
   @Override
   public boolean mayAppend(String source) {
-    return !OwnSource.isReserved(source) && covers(append, source);
+    return !SystemSource.isReserved(source) && covers(append, source);
   }
 
   @Override
@@ -152,7 +152,7 @@ public record Grants(
   @Override
   public boolean mayReadPrefix(String prefix) {
     return mayReadEverything()
-        || (!OwnSource.mayBeginWith(prefix) && read.stream().anyMatch(prefix::startsWith));
+        || (!SystemSource.mayBeginWith(prefix) && read.stream().anyMatch(prefix::startsWith));
   }
 
   private static boolean covers(List<String> prefixes, String source) {

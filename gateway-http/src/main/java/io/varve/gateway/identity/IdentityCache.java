@@ -11,7 +11,7 @@ import io.varve.client.Subscription;
 import io.varve.client.SubscriptionListener;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,7 +53,8 @@ final class IdentityCache implements AutoCloseable {
           .weigher((String key, Entry entry) -> entry.weight())
           .expireAfterWrite(LIFETIME)
           .build();
-  private final ConcurrentMap<String, CompletableFuture<Fact>> reads = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, CompletableFuture<IdentityState>> reads =
+      new ConcurrentHashMap<>();
 
   // Guarded by this.
 
@@ -77,13 +78,13 @@ final class IdentityCache implements AutoCloseable {
   }
 
   /** Returns a key's state from the cache, or from a read shared by concurrent callers. */
-  CompletableFuture<Fact> newest(String key) {
+  CompletableFuture<IdentityState> newest(String key) {
     Entry entry = entries.getIfPresent(key);
     if (entry != null) {
       return CompletableFuture.completedFuture(entry.fact);
     }
-    CompletableFuture<Fact> mine = new CompletableFuture<>();
-    CompletableFuture<Fact> running = reads.putIfAbsent(key, mine);
+    CompletableFuture<IdentityState> mine = new CompletableFuture<>();
+    CompletableFuture<IdentityState> running = reads.putIfAbsent(key, mine);
     if (running != null) {
       return running;
     }
@@ -104,7 +105,7 @@ final class IdentityCache implements AutoCloseable {
   }
 
   /** Caches a record immediately, so that the gateway sees its own writes. */
-  void learn(String key, Fact fact, long position) {
+  void learn(String key, IdentityState fact, long position) {
     put(key, fact, position);
     reads.remove(key);
   }
@@ -124,12 +125,12 @@ final class IdentityCache implements AutoCloseable {
     }
   }
 
-  private synchronized Fact keep(String key, LatestPage page) {
-    Fact fact = Fact.of(key, page);
+  private synchronized IdentityState keep(String key, LatestPage page) {
+    IdentityState fact = IdentityState.of(key, page);
     // Do not cache a missing client: its registration through any gateway must be visible
     // immediately.
     boolean lasting =
-        fact != Fact.Nothing.INSTANCE || !key.startsWith(IdentityRecords.CLIENT_PREFIX);
+        fact != IdentityState.Nothing.INSTANCE || !key.startsWith(IdentityRecords.CLIENT_PREFIX);
     if (lasting && page.asOf() >= shown) {
       put(key, fact, page.asOf());
     }
@@ -137,7 +138,7 @@ final class IdentityCache implements AutoCloseable {
   }
 
   /** Caches a state unless the cached one is at least as recent. */
-  private void put(String key, Fact fact, long asOf) {
+  private void put(String key, IdentityState fact, long asOf) {
     Entry entry = new Entry(fact, asOf);
     entries.asMap().merge(key, entry, (old, next) -> old.asOf >= next.asOf ? old : next);
   }
@@ -147,7 +148,7 @@ final class IdentityCache implements AutoCloseable {
       return;
     }
     shown = event.position();
-    learn(event.key(), Fact.of(event), event.position());
+    learn(event.key(), IdentityState.of(event), event.position());
   }
 
   /** Clears the cache and resubscribes. */
@@ -191,7 +192,7 @@ final class IdentityCache implements AutoCloseable {
     subscription =
         client.subscribe(
             SubscribeOptions.builder()
-                .source(OwnSource.IDENTITY.source())
+                .source(SystemSource.IDENTITY.source())
                 .afterPosition(head.position())
                 .build(),
             new SubscriptionListener() {
@@ -241,10 +242,10 @@ final class IdentityCache implements AutoCloseable {
    *
    * @param asOf the position up to which the state is known to be current
    */
-  private record Entry(Fact fact, long asOf) {
+  private record Entry(IdentityState fact, long asOf) {
     int weight() {
       return KEY_BYTES
-          + (fact instanceof Fact.Client client
+          + (fact instanceof IdentityState.Client client
               ? client.record().grants().map(Grants::weight).orElse(0)
               : 0);
     }

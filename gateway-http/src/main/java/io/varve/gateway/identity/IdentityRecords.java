@@ -11,7 +11,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.LatestOptions;
 import io.varve.client.NewEvent;
 import io.varve.client.json.Json;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Encodes the records in {@link OwnSource#IDENTITY}. The newest event with key {@code client/ID} is
- * that client's state; {@code token/ID} and {@code user/ID} record revocations. Payloads are JSON
- * and contain no secrets.
+ * Encodes the records in {@link SystemSource#IDENTITY}. The newest event with key {@code client/ID}
+ * is that client's state; {@code token/ID} and {@code user/ID} record revocations. Payloads are
+ * JSON and contain no secrets.
  *
  * <p>Client events carry the tag {@code client:ID} for optimistic concurrency control ({@link
  * #unchanged}). Thread-safe.
@@ -44,7 +44,7 @@ public final class IdentityRecords {
   /** A token was revoked. */
   public static final String TOKEN_REVOKED = "TokenRevoked";
 
-  /** A token was issued; in the source {@link OwnSource#TOKENS}. */
+  /** A token was issued; in the source {@link SystemSource#TOKENS}. */
   public static final String TOKEN_ISSUED = "TokenIssued";
 
   /** The key prefix of client records. */
@@ -114,14 +114,17 @@ public final class IdentityRecords {
    * empty or holds a longer key with this prefix.
    */
   public static LatestOptions latest(String key) {
-    return LatestOptions.builder(OwnSource.IDENTITY.source()).keyPrefix(key).pageSize(1).build();
+    return LatestOptions.builder(SystemSource.IDENTITY.source()).keyPrefix(key).pageSize(1).build();
   }
 
   /** Returns the condition that a client has not changed since it was read at {@code position}. */
   public static ConcurrencyScope unchanged(String clientId, long position) {
     return new ConcurrencyScope(
         Filter.anyOf(
-            FilterItem.builder().source(OwnSource.IDENTITY.source()).tags(tag(clientId)).build()),
+            FilterItem.builder()
+                .source(SystemSource.IDENTITY.source())
+                .tags(tag(clientId))
+                .build()),
         position);
   }
 
@@ -136,7 +139,7 @@ public final class IdentityRecords {
   }
 
   static NewEvent.Builder building(String type, ClientRecord record) {
-    return NewEvent.builder(OwnSource.IDENTITY.source(), type)
+    return NewEvent.builder(SystemSource.IDENTITY.source(), type)
         .key(clientKey(record.clientId()))
         .tag(tag(record.clientId()))
         .contentType(JSON)
@@ -145,7 +148,7 @@ public final class IdentityRecords {
 
   /** The event that revokes a token. */
   public static NewEvent event(TokenRevocation revocation) {
-    return NewEvent.builder(OwnSource.IDENTITY.source(), TOKEN_REVOKED)
+    return NewEvent.builder(SystemSource.IDENTITY.source(), TOKEN_REVOKED)
         .key(tokenKey(revocation.tokenId()))
         .contentType(JSON)
         .data(
@@ -162,7 +165,7 @@ public final class IdentityRecords {
 
   /** Returns the event that records issuing a token. It does not contain the token. */
   static NewEvent tokenIssued(String clientId, UUID tokenId, Instant expires) {
-    return NewEvent.builder(OwnSource.TOKENS.source(), TOKEN_ISSUED)
+    return NewEvent.builder(SystemSource.TOKENS.source(), TOKEN_ISSUED)
         .key(clientId)
         .contentType(JSON)
         .data(

@@ -13,9 +13,9 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServerBuilder;
 import io.varve.client.json.Json;
 import io.varve.gateway.identity.TokenAuthenticator.Identified;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Bodies;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Operation;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
@@ -327,7 +327,7 @@ final class IdentityRoutes {
   }
 
   private static HttpResponse json(Json.Writing fields, Consumer<ResponseHeadersBuilder> further) {
-    return Answers.bytes(
+    return HttpResponses.bytes(
         MediaType.JSON,
         HttpData.ofUtf8(Json.object(fields)),
         headers -> {

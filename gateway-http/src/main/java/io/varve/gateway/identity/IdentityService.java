@@ -75,7 +75,7 @@ public final class IdentityService implements Authenticator, AutoCloseable {
       } else {
         SigningKeys keys =
             SigningKeys.open(options.signingKeys().orElseThrow(), options.createSigningKeys());
-        SignedTexts texts = new SignedTexts(keys, options.audience(), clock);
+        JwtCodec texts = new JwtCodec(keys, options.audience(), clock);
         IdentityCache identities = new IdentityCache(cluster, timer);
         TokenAuthenticator tokens =
             new TokenAuthenticator(texts, identities, options.defaultGrants(), logins);

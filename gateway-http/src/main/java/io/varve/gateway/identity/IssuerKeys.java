@@ -9,7 +9,7 @@ import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jose.util.ResourceRetriever;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingTrustManager;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URI;
@@ -46,10 +46,12 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
             TIMEOUT_MILLIS,
             MAX_BYTES,
             true,
-            Trust.of(issuer.trustedCertificates()).context(Optional.empty()).getSocketFactory());
+            ReloadingTrustManager.of(issuer.trustedCertificates())
+                .context(Optional.empty())
+                .getSocketFactory());
     this.keys =
         JWKSourceBuilder.<SecurityContext>create(
-                url(issuer.url()), any -> http.retrieveResource(whereKeysAre()))
+                url(issuer.url()), any -> http.retrieveResource(resolveJwksUrl()))
             .refreshAheadCache(false)
             .rateLimited(BETWEEN_FETCHES.toMillis())
             .outageTolerant(OUTAGE.toMillis())
@@ -61,7 +63,7 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
     return keys.get(selector, context);
   }
 
-  private URL whereKeysAre() throws IOException {
+  private URL resolveJwksUrl() throws IOException {
     if (issuer.jwksUri().isPresent()) {
       return url(issuer.jwksUri().get());
     }

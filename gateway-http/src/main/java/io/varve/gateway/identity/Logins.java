@@ -106,7 +106,7 @@ final class Logins implements AutoCloseable {
   }
 
   /** Whether issuers are configured and the token claims an external issuer. */
-  boolean isMeant(String token) {
+  boolean isExternal(String token) {
     return hasIssuers()
         && (verified.getIfPresent(token) != null
             || issuerOf(token).filter(url -> url.contains("://")).isPresent());

@@ -4,8 +4,8 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.linecorp.armeria.common.RequestHeaders;
 import io.varve.client.VarveException;
-import io.varve.gateway.identity.SignedTexts.Claims;
-import io.varve.gateway.identity.SignedTexts.Kind;
+import io.varve.gateway.identity.JwtCodec.Claims;
+import io.varve.gateway.identity.JwtCodec.Kind;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Problem;
@@ -36,7 +36,7 @@ final class TokenAuthenticator implements Authenticator {
   private static final CompletableFuture<Optional<Login>> NO_LOGIN =
       CompletableFuture.completedFuture(Optional.empty());
 
-  private final SignedTexts texts;
+  private final JwtCodec texts;
   private final IdentityCache identities;
   private final Grants defaultGrants;
   private final Logins logins;
@@ -48,7 +48,7 @@ final class TokenAuthenticator implements Authenticator {
       Caffeine.newBuilder().maximumSize(MAX_RENEWALS).build();
 
   TokenAuthenticator(
-      SignedTexts texts, IdentityCache identities, Grants defaultGrants, Logins logins) {
+      JwtCodec texts, IdentityCache identities, Grants defaultGrants, Logins logins) {
     this.logins = logins;
     this.texts = texts;
     this.identities = identities;
@@ -65,7 +65,7 @@ final class TokenAuthenticator implements Authenticator {
     Claims claims;
     try {
       String token = Credentials.token(headers).orElseThrow(() -> Credentials.missing(headers));
-      if (verified.getIfPresent(token) == null && logins.isMeant(token)) {
+      if (verified.getIfPresent(token) == null && logins.isExternal(token)) {
         return logins.verify(token).thenCompose(this::withoutKey);
       }
       claims = verify(token);
@@ -85,7 +85,7 @@ final class TokenAuthenticator implements Authenticator {
         .thenCompose(this::unlessUserIsRevoked)
         .exceptionally(
             failure -> {
-              throw cannotTell(failure);
+              throw lookupFailure(failure);
             });
   }
 
@@ -110,8 +110,8 @@ final class TokenAuthenticator implements Authenticator {
             });
   }
 
-  static void requireNotRevoked(String user, Fact fact) {
-    if (fact != Fact.Nothing.INSTANCE) {
+  static void requireNotRevoked(String user, IdentityState fact) {
+    if (fact != IdentityState.Nothing.INSTANCE) {
       throw new ProblemException(
           Problem.of(ProblemCode.CLIENT_REVOKED, "user '" + user + "' was revoked"));
     }
@@ -123,7 +123,7 @@ final class TokenAuthenticator implements Authenticator {
   }
 
   /** Logs a malformed record and returns the error for the caller. */
-  static ProblemException unreadable(Fact.Unreadable record) {
+  static ProblemException unreadable(IdentityState.Unreadable record) {
     LOG.error("denying access because of a malformed identity record: {}", record.why());
     return new ProblemException(
         Problem.of(ProblemCode.INTERNAL, "the client's record in the log cannot be read"));
@@ -157,17 +157,17 @@ final class TokenAuthenticator implements Authenticator {
         .thenCombine(
             identities.newest(IdentityRecords.clientKey(clientId)),
             (client, fact) -> {
-              if (fact instanceof Fact.Unreadable unreadable) {
+              if (fact instanceof IdentityState.Unreadable unreadable) {
                 throw unreadable(unreadable);
               }
-              if (fact instanceof Fact.Client known && known.record().revoked()) {
+              if (fact instanceof IdentityState.Client known && known.record().revoked()) {
                 throw revoked(clientId);
               }
               return client;
             })
         .exceptionally(
             failure -> {
-              throw cannotTell(failure);
+              throw lookupFailure(failure);
             });
   }
 
@@ -184,11 +184,11 @@ final class TokenAuthenticator implements Authenticator {
     return newest;
   }
 
-  private Identified identified(Claims claims, Fact client, Fact token) {
-    if (client instanceof Fact.Unreadable unreadable) {
+  private Identified identified(Claims claims, IdentityState client, IdentityState token) {
+    if (client instanceof IdentityState.Unreadable unreadable) {
       throw unreadable(unreadable);
     }
-    if (!(client instanceof Fact.Client known)) {
+    if (!(client instanceof IdentityState.Client known)) {
       // The log was replaced after the token was issued; the client may get a new token.
       throw Kind.TOKEN.refused("is of a client that is not registered in this log");
     }
@@ -199,7 +199,7 @@ final class TokenAuthenticator implements Authenticator {
     if (claims.all().path("gen").asLong(-1) != record.generation()) {
       throw Kind.TOKEN.refused("is from before its client was revoked");
     }
-    if (token != Fact.Nothing.INSTANCE) {
+    if (token != IdentityState.Nothing.INSTANCE) {
       throw Kind.TOKEN.refused("was revoked");
     }
     return new Identified(
@@ -212,7 +212,7 @@ final class TokenAuthenticator implements Authenticator {
   }
 
   /** Fails closed: maps a failed lookup to a retryable error. */
-  private static CompletionException cannotTell(Throwable failure) {
+  private static CompletionException lookupFailure(Throwable failure) {
     Throwable cause = Problems.unwrap(failure);
     if (cause instanceof VarveException varve) {
       return new CompletionException(
@@ -248,7 +248,7 @@ final class TokenAuthenticator implements Authenticator {
           Optional.of(expires),
           user,
           ungranted,
-          claims.filter(token -> TokenIssuer.lastEnd(token).isAfter(expires)).isPresent());
+          claims.filter(token -> TokenIssuer.maxExpiry(token).isAfter(expires)).isPresent());
     }
   }
 }

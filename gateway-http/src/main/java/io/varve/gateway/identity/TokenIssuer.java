@@ -14,13 +14,13 @@ import io.varve.client.OutOfRangeException;
 import io.varve.client.ReadConsistency;
 import io.varve.client.VarveClient;
 import io.varve.gateway.cluster.Cluster;
-import io.varve.gateway.identity.SignedTexts.Claims;
-import io.varve.gateway.identity.SignedTexts.Kind;
+import io.varve.gateway.identity.JwtCodec.Claims;
+import io.varve.gateway.identity.JwtCodec.Kind;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
 import io.varve.gateway.web.Problems;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ final class TokenIssuer {
   static final String UNGRANTED = "why";
 
   /** The claim that holds a login-based token's renewal limit, in seconds since 1970. */
-  private static final String LAST_END = "max";
+  private static final String MAX_EXPIRY = "max";
 
   /** The maximum attempts at an exchange when the client's record changes concurrently. */
   private static final int ATTEMPTS = 5;
@@ -56,7 +56,7 @@ final class TokenIssuer {
 
   private final Cluster cluster;
   private final IdentityOptions options;
-  private final SignedTexts texts;
+  private final JwtCodec texts;
   private final IdentityCache identities;
   private final TokenAuthenticator authenticator;
   private final Clock clock;
@@ -64,7 +64,7 @@ final class TokenIssuer {
   TokenIssuer(
       Cluster cluster,
       IdentityOptions options,
-      SignedTexts texts,
+      JwtCodec texts,
       IdentityCache identities,
       TokenAuthenticator authenticator,
       Clock clock) {
@@ -137,20 +137,20 @@ final class TokenIssuer {
   }
 
   /** Returns the time beyond which renewals cannot extend the token. */
-  static Instant lastEnd(Claims token) {
+  static Instant maxExpiry(Claims token) {
     return Instant.ofEpochSecond(
-        token.all().path(LAST_END).asLong(token.expires().getEpochSecond()));
+        token.all().path(MAX_EXPIRY).asLong(token.expires().getEpochSecond()));
   }
 
   /**
-   * Extends a login-based token to the expiry of a newer login, up to {@link #lastEnd}. The id is
+   * Extends a login-based token to the expiry of a newer login, up to {@link #maxExpiry}. The id is
    * kept, so nothing is appended unless the grants changed. The token may have expired, since the
    * login authenticates the request.
    */
   CompletableFuture<Token> renew(String text, Login login) {
     Claims token = texts.verifySignature(Kind.TOKEN, text);
-    Instant lastEnd = lastEnd(token);
-    if (!token.all().has(LAST_END) || !now().isBefore(lastEnd)) {
+    Instant maxExpiry = maxExpiry(token);
+    if (!token.all().has(MAX_EXPIRY) || !now().isBefore(maxExpiry)) {
       throw Kind.TOKEN.refused("cannot be renewed: get a new one");
     }
     return authenticator
@@ -166,14 +166,14 @@ final class TokenIssuer {
             })
         .thenApply(
             granted -> {
-              Instant expires = end(Optional.of(login), lastEnd);
+              Instant expires = end(Optional.of(login), maxExpiry);
               String renewed =
                   sign(
                       token.id(),
                       token.clientId(),
                       token.all().path("gen").asLong(),
                       token.issued(),
-                      lastEnd,
+                      maxExpiry,
                       Optional.of(login));
               authenticator.renewed(texts.verifySignature(Kind.TOKEN, renewed));
               return new Token(
@@ -189,7 +189,7 @@ final class TokenIssuer {
                 .readLatestPageAsync(IdentityRecords.latest(key))
                 .thenCompose(
                     page -> {
-                      if (!(Fact.of(key, page) instanceof Fact.Client known)
+                      if (!(IdentityState.of(key, page) instanceof IdentityState.Client known)
                           || known.record().revoked()) {
                         throw TokenAuthenticator.revoked(token.clientId());
                       }
@@ -206,13 +206,13 @@ final class TokenIssuer {
                               result ->
                                   identities.learn(
                                       key,
-                                      new Fact.Client(record),
+                                      new IdentityState.Client(record),
                                       result.orThrow().lastPosition()));
                     }));
   }
 
-  private static Instant end(Optional<Login> login, Instant lastEnd) {
-    return login.map(Login::expires).filter(lastEnd::isAfter).orElse(lastEnd);
+  private static Instant end(Optional<Login> login, Instant maxExpiry) {
+    return login.map(Login::expires).filter(maxExpiry::isAfter).orElse(maxExpiry);
   }
 
   CompletableFuture<Void> revoke(Claims token) {
@@ -220,7 +220,7 @@ final class TokenIssuer {
         new TokenRevocation(
             token.id(),
             Optional.of(token.clientId()),
-            lastEnd(token).plusSeconds(SignedTexts.SKEW_SECONDS));
+            maxExpiry(token).plusSeconds(JwtCodec.SKEW_SECONDS));
     return swept()
         .thenCompose(
             old -> {
@@ -233,7 +233,7 @@ final class TokenIssuer {
             result ->
                 identities.learn(
                     IdentityRecords.tokenKey(token.id()),
-                    new Fact.RevokedToken(revocation),
+                    new IdentityState.RevokedToken(revocation),
                     result.orThrow().lastPosition()));
   }
 
@@ -251,7 +251,7 @@ final class TokenIssuer {
         .thenCompose(
             page -> {
               Instant now = now();
-              Instant lastEnd = now.plus(options.tokenLifetime());
+              Instant maxExpiry = now.plus(options.tokenLifetime());
               ClientRecord before = admit(exchange.key, exchange.login, page, now);
               ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
               boolean changed =
@@ -259,7 +259,7 @@ final class TokenIssuer {
               List<NewEvent> events = new ArrayList<>();
               // The token id is random, so a replay has different events and is not taken for a
               // retry.
-              events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, lastEnd));
+              events.add(IdentityRecords.tokenIssued(clientId, exchange.tokenId, maxExpiry));
               if (page.events().isEmpty()) {
                 events.add(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record));
               } else if (changed) {
@@ -285,11 +285,11 @@ final class TokenIssuer {
                         if (changed) {
                           identities.learn(
                               IdentityRecords.clientKey(clientId),
-                              new Fact.Client(record),
+                              new IdentityState.Client(record),
                               result.orThrow().lastPosition());
                         }
                         return CompletableFuture.completedFuture(
-                            token(exchange, record, now, lastEnd));
+                            token(exchange, record, now, maxExpiry));
                       });
             });
   }
@@ -302,7 +302,9 @@ final class TokenIssuer {
     return client
         .readLatestPageAsync(IdentityRecords.latest(key))
         .thenAccept(
-            page -> TokenAuthenticator.requireNotRevoked(login.get().user(), Fact.of(key, page)));
+            page ->
+                TokenAuthenticator.requireNotRevoked(
+                    login.get().user(), IdentityState.of(key, page)));
   }
 
   /** Retries after a concurrent change, such as a registration or revocation. */
@@ -318,8 +320,8 @@ final class TokenIssuer {
   }
 
   private ClientRecord admit(ClientKey key, Optional<Login> login, LatestPage page, Instant now) {
-    Fact fact = Fact.of(IdentityRecords.clientKey(key.clientId()), page);
-    if (fact instanceof Fact.Client known) {
+    IdentityState fact = IdentityState.of(IdentityRecords.clientKey(key.clientId()), page);
+    if (fact instanceof IdentityState.Client known) {
       if (known.record().revoked()) {
         throw TokenAuthenticator.revoked(key.clientId());
       }
@@ -329,7 +331,7 @@ final class TokenIssuer {
       }
       return known.record();
     }
-    if (fact instanceof Fact.Unreadable unreadable) {
+    if (fact instanceof IdentityState.Unreadable unreadable) {
       throw TokenAuthenticator.unreadable(unreadable);
     }
     if (!options.selfRegistration() && login.isEmpty()) {
@@ -353,12 +355,17 @@ final class TokenIssuer {
                 + "' belongs to a user whose login did not come with it: log in as that user, or sign out"));
   }
 
-  private Token token(Exchange exchange, ClientRecord record, Instant now, Instant lastEnd) {
+  private Token token(Exchange exchange, ClientRecord record, Instant now, Instant maxExpiry) {
     return new Token(
         record.clientId(),
         sign(
-            exchange.tokenId, record.clientId(), record.generation(), now, lastEnd, exchange.login),
-        end(exchange.login, lastEnd),
+            exchange.tokenId,
+            record.clientId(),
+            record.generation(),
+            now,
+            maxExpiry,
+            exchange.login),
+        end(exchange.login, maxExpiry),
         authenticator.grants(record));
   }
 
@@ -367,18 +374,18 @@ final class TokenIssuer {
       String clientId,
       long generation,
       Instant issued,
-      Instant lastEnd,
+      Instant maxExpiry,
       Optional<Login> login) {
     return texts.sign(
         Kind.TOKEN,
         id,
         clientId,
         issued,
-        end(login, lastEnd),
+        end(login, maxExpiry),
         out -> {
           out.writeNumberField("gen", generation);
           if (login.isPresent()) {
-            out.writeNumberField(LAST_END, lastEnd.getEpochSecond());
+            out.writeNumberField(MAX_EXPIRY, maxExpiry.getEpochSecond());
             out.writeStringField(UNGRANTED, login.get().ungranted());
           }
         });
@@ -406,7 +413,7 @@ final class TokenIssuer {
   private CompletableFuture<List<NewEvent>> swept() {
     Instant before = clock.instant().minus(SWEPT_AFTER);
     LatestOptions some =
-        LatestOptions.builder(OwnSource.IDENTITY.source())
+        LatestOptions.builder(SystemSource.IDENTITY.source())
             .keyPrefix(IdentityRecords.TOKEN_PREFIX)
             .afterKey(IdentityRecords.tokenKey(UUID.randomUUID()))
             .pageSize(SWEEP)
@@ -421,7 +428,7 @@ final class TokenIssuer {
                     .map(
                         event ->
                             NewEvent.builder(
-                                    OwnSource.IDENTITY.source(), IdentityRecords.TOKEN_REVOKED)
+                                    SystemSource.IDENTITY.source(), IdentityRecords.TOKEN_REVOKED)
                                 .key(event.key())
                                 .tombstone(true)
                                 .build())
@@ -431,7 +438,7 @@ final class TokenIssuer {
   }
 
   private static boolean endedBefore(Event event, Instant time) {
-    return Fact.of(event) instanceof Fact.RevokedToken token
+    return IdentityState.of(event) instanceof IdentityState.RevokedToken token
         && token.revocation().expires().isBefore(time);
   }
 

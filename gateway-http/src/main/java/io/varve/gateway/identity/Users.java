@@ -13,7 +13,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
 import io.varve.client.json.Json;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ public final class Users {
 
   private static NewEvent.Builder record(String user, String type) {
     String key = IdentityRecords.userKey(user);
-    return NewEvent.builder(OwnSource.IDENTITY.source(), type)
+    return NewEvent.builder(SystemSource.IDENTITY.source(), type)
         .key(key)
         .tag(key)
         .contentType("application/json");
@@ -100,7 +100,7 @@ public final class Users {
     return new ConcurrencyScope(
         Filter.anyOf(
             FilterItem.builder()
-                .source(OwnSource.IDENTITY.source())
+                .source(SystemSource.IDENTITY.source())
                 .tags(IdentityRecords.userKey(user))
                 .build()),
         position);
@@ -128,12 +128,12 @@ public final class Users {
   private List<String> devices(String user) {
     List<String> devices = new ArrayList<>();
     LatestOptions all =
-        LatestOptions.builder(OwnSource.IDENTITY.source())
+        LatestOptions.builder(SystemSource.IDENTITY.source())
             .keyPrefix(IdentityRecords.CLIENT_PREFIX)
             .build();
     try (Paged<Event> events = client.readLatest(all)) {
       for (Event event : events) {
-        if (Fact.of(event) instanceof Fact.Client known
+        if (IdentityState.of(event) instanceof IdentityState.Client known
             && known.record().user().equals(Optional.of(user))) {
           devices.add(known.record().clientId());
         }

@@ -51,7 +51,7 @@ final class ClientStream {
   private final StreamContext streams;
   private final Fetcher fetcher;
   private final LogHistory history;
-  private final Selection selection;
+  private final FeedSelection selection;
   private final Omissions omissions;
   private final boolean takesMissing;
   private final long head;
@@ -72,7 +72,7 @@ final class ClientStream {
   private long told;
   private long toldNanos = System.nanoTime();
   private boolean wantsCaughtUp = true;
-  private long liveBehind = Long.MAX_VALUE;
+  private long liveAfter = Long.MAX_VALUE;
   private boolean scheduled;
   private boolean gathering;
   private long writtenNanos = System.nanoTime() - GATHER_NANOS;
@@ -110,7 +110,7 @@ final class ClientStream {
     this.out = out;
   }
 
-  Selection selection() {
+  FeedSelection selection() {
     return selection;
   }
 
@@ -200,7 +200,7 @@ final class ClientStream {
       }
       frames.forEach(this::add);
       upTo = Math.max(upTo, feedUpTo);
-      liveBehind = upTo;
+      liveAfter = upTo;
       mode = Mode.LIVE;
       if (feedCaughtUp) {
         tellCaughtUp();
@@ -227,7 +227,7 @@ final class ClientStream {
       int held = queue.bytes();
       if (held > 0 && held + frame.size() > streams.memory().share()) {
         upTo = frame.position() - 1;
-        liveBehind = Long.MAX_VALUE;
+        liveAfter = Long.MAX_VALUE;
         wantsCaughtUp = true;
         mode = Mode.BEHIND;
       } else {
@@ -448,7 +448,7 @@ final class ClientStream {
       if (!taken.isEmpty()) {
         writtenNanos = System.nanoTime();
       }
-      live = liveBehind;
+      live = liveAfter;
       if (mode == Mode.ENDING && queue.isEmpty()) {
         mode = Mode.ENDED;
         close = true;

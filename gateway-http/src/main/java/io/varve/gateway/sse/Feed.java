@@ -33,10 +33,10 @@ final class Feed {
   private final StreamContext streams;
   private final Fetcher fetcher;
   private final LogHistory history;
-  private final Selection selection;
+  private final FeedSelection selection;
   private final long ringBytes;
   private final int sweepPositions;
-  private final Members members;
+  private final FeedMembers members;
   private final List<ClientStream> waiting = new ArrayList<>();
   private final Backoff backoff = new Backoff(Retries.POLICY);
 
@@ -58,7 +58,7 @@ final class Feed {
       StreamContext streams,
       Fetcher fetcher,
       LogHistory history,
-      Selection selection,
+      FeedSelection selection,
       long ringBytes) {
     this.streams = streams;
     this.fetcher = fetcher;
@@ -66,7 +66,7 @@ final class Feed {
     this.selection = selection;
     this.ringBytes = ringBytes;
     this.sweepPositions = Math.max(1, streams.options().checkpointPositions() / 4);
-    this.members = new Members(selection);
+    this.members = new FeedMembers(selection);
   }
 
   // ---- for streams ----
@@ -230,7 +230,7 @@ final class Feed {
     history.noticed(failure);
     if (history.isOver()) {
       close();
-    } else if (Retries.isWorthwhile(failure)) {
+    } else if (Retries.isRetryable(failure)) {
       LOG.info(
           "an upstream subscription failed, retrying: {}", Problems.unwrap(failure).toString());
       streams.thread().later(again, backoff.nextSpaced());

@@ -15,18 +15,18 @@ import java.util.Map;
  * <p>Confined to the stream thread, except for {@link #count}.
  */
 final class Feeds {
-  private static final Selection WHOLE_LOG = new Selection.WholeLog();
+  private static final FeedSelection WHOLE_LOG = new FeedSelection.WholeLog();
 
   private final int maxSelections;
   private final long ringBytes;
   private final Maker maker;
-  private final Map<Selection, Feed> bySelection = new HashMap<>();
+  private final Map<FeedSelection, Feed> bySelection = new HashMap<>();
   private volatile int count;
 
   /** Creates an unopened feed that buffers {@code ringBytes} of recent events. */
   @FunctionalInterface
   interface Maker {
-    Feed make(Selection selection, long ringBytes);
+    Feed make(FeedSelection selection, long ringBytes);
   }
 
   /** The limits for one log's feeds, as passed to the constructor. */
@@ -43,7 +43,7 @@ final class Feeds {
   }
 
   /** Returns the feed for a selection, opening one if necessary. */
-  Feed of(Selection selection) {
+  Feed of(FeedSelection selection) {
     Feed existing = bySelection.get(selection);
     if (existing != null) {
       return existing;
@@ -61,7 +61,7 @@ final class Feeds {
     return open(bySelection.size() < maxSelections ? selection : WHOLE_LOG);
   }
 
-  private Feed open(Selection selection) {
+  private Feed open(FeedSelection selection) {
     long bytes =
         selection.equals(WHOLE_LOG) ? ringBytes / 2 : ringBytes / 2 / Math.max(1, maxSelections);
     Feed feed = maker.make(selection, bytes);
@@ -93,7 +93,7 @@ final class Feeds {
   }
 
   /** Removes a feed that has closed. */
-  void closed(Selection selection, Feed feed) {
+  void closed(FeedSelection selection, Feed feed) {
     bySelection.remove(selection, feed);
     count = bySelection.size();
   }

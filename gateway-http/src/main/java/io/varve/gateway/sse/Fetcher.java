@@ -87,7 +87,7 @@ final class Fetcher {
           .thread()
           .execute(
               () -> {
-                if (Retries.isWorthwhile(failure)) {
+                if (Retries.isRetryable(failure)) {
                   stream.history().noticed(failure);
                   streams.thread().later(() -> fetch(stream), stream.backoff.nextSpaced());
                 } else {

@@ -14,12 +14,12 @@ import java.util.List;
 final class FrameQueue {
 
   /** The maximum chunk size. A larger frame is sent alone. */
-  private static final int PIECE_BYTES = 64 << 10;
+  private static final int CHUNK_BYTES = 64 << 10;
 
   private final StreamMemory memory;
   private final Deque<Frame> waiting = new ArrayDeque<>();
   private int waitingBytes;
-  private int pieceBytes;
+  private int chunkBytes;
   private long activeNanos = System.nanoTime();
 
   FrameQueue(StreamMemory memory) {
@@ -38,40 +38,40 @@ final class FrameQueue {
 
   /** Whether nothing is queued or in flight. */
   boolean isEmpty() {
-    return waiting.isEmpty() && pieceBytes == 0;
+    return waiting.isEmpty() && chunkBytes == 0;
   }
 
   /** Returns the bytes queued or in flight. */
   int bytes() {
-    return waitingBytes + pieceBytes;
+    return waitingBytes + chunkBytes;
   }
 
   /** Dequeues the next chunk, or nothing while the previous one is in flight. */
   List<Frame> take() {
-    List<Frame> piece = new ArrayList<>();
-    if (pieceBytes > 0) {
-      return piece;
+    List<Frame> chunk = new ArrayList<>();
+    if (chunkBytes > 0) {
+      return chunk;
     }
     int bytes = 0;
     for (Frame next = waiting.peekFirst(); next != null; next = waiting.peekFirst()) {
-      if (bytes > 0 && bytes + next.size() > PIECE_BYTES) {
+      if (bytes > 0 && bytes + next.size() > CHUNK_BYTES) {
         break;
       }
-      piece.add(waiting.removeFirst());
+      chunk.add(waiting.removeFirst());
       bytes += next.size();
     }
     waitingBytes -= bytes;
-    pieceBytes = bytes;
+    chunkBytes = bytes;
     if (bytes > 0) {
       activeNanos = System.nanoTime();
     }
-    return piece;
+    return chunk;
   }
 
   /** Marks the chunk in flight as consumed. */
   void taken() {
-    memory.add(-pieceBytes);
-    pieceBytes = 0;
+    memory.add(-chunkBytes);
+    chunkBytes = 0;
     activeNanos = System.nanoTime();
   }
 
@@ -84,7 +84,7 @@ final class FrameQueue {
 
   /** Returns how long the current chunk has been in flight. */
   long stalledNanos(long nowNanos) {
-    return pieceBytes > 0 ? nowNanos - activeNanos : 0;
+    return chunkBytes > 0 ? nowNanos - activeNanos : 0;
   }
 
   /** Whether the queue has been empty for the given time. */
@@ -93,17 +93,17 @@ final class FrameQueue {
   }
 
   /** Concatenates a chunk's frames. A single frame's bytes are shared, not copied. */
-  static HttpData joined(List<Frame> piece) {
-    if (piece.size() == 1) {
-      return piece.get(0).data();
+  static HttpData joined(List<Frame> chunk) {
+    if (chunk.size() == 1) {
+      return chunk.get(0).data();
     }
     int length = 0;
-    for (Frame frame : piece) {
+    for (Frame frame : chunk) {
       length += frame.data().length();
     }
     byte[] all = new byte[length];
     int at = 0;
-    for (Frame frame : piece) {
+    for (Frame frame : chunk) {
       byte[] part = frame.data().array();
       System.arraycopy(part, 0, all, at, part.length);
       at += part.length;

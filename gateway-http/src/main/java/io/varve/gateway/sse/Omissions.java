@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The events and payloads that one client asked to omit. Unlike a {@link Selection}, omissions do
- * not affect reads, so streams that differ only here share a feed and its frames.
+ * The events and payloads that one client asked to omit. Unlike a {@link FeedSelection}, omissions
+ * do not affect reads, so streams that differ only here share a feed and its frames.
  *
  * @param parts the keys wanted from each source and prefix; empty if all are wanted
  * @param own the buffer whose payloads the client already has
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 record Omissions(List<Part> parts, Optional<Own> own) {
 
   /** Smaller payloads are always sent, since omitting them saves almost nothing. */
-  static final int LEAST_PAYLOAD_BYTES = 64;
+  static final int MIN_PAYLOAD_BYTES = 64;
 
   /** The keys that begin with {@code keyPrefix} in a source, or in all sources of a prefix. */
   record Part(String name, boolean isPrefix, String keyPrefix) {
@@ -52,7 +52,7 @@ record Omissions(List<Part> parts, Optional<Own> own) {
       return Optional.empty();
     }
     boolean hasIt =
-        event.payloadBytes() >= LEAST_PAYLOAD_BYTES && own.isPresent() && own.get().has(event);
+        event.payloadBytes() >= MIN_PAYLOAD_BYTES && own.isPresent() && own.get().has(event);
     return Optional.of(hasIt ? frame.withoutPayload() : frame);
   }
 

@@ -24,13 +24,13 @@ final class Retries {
   private Retries() {}
 
   /** Whether the gateway should retry a failed cluster call. */
-  static boolean isWorthwhile(Throwable failure) {
+  static boolean isRetryable(Throwable failure) {
     return Problems.unwrap(failure) instanceof VarveException varve
         && PASSING.contains(varve.code());
   }
 
   /** Whether an HTTP client should retry after this problem. */
-  static boolean isWorthwhile(Problem problem) {
+  static boolean isRetryable(Problem problem) {
     return PASSING_PROBLEMS.contains(problem.code());
   }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The memory budget for all streams' send queues, and each stream's share. Thread-safe. */
 final class StreamMemory {
   private final long limit;
-  private final int mostOfOne;
+  private final int maxShare;
   private final AtomicLong bytes = new AtomicLong();
   private volatile int share;
 
@@ -13,18 +13,18 @@ final class StreamMemory {
    * Creates an empty memory budget.
    *
    * @param limit the soft limit for all streams, in bytes
-   * @param mostOfOne the maximum share of one stream, in bytes
+   * @param maxShare the maximum share of one stream, in bytes
    */
-  StreamMemory(long limit, int mostOfOne) {
+  StreamMemory(long limit, int maxShare) {
     this.limit = limit;
-    this.mostOfOne = mostOfOne;
-    this.share = mostOfOne;
+    this.maxShare = maxShare;
+    this.share = maxShare;
   }
 
   /** Recomputes the share, keeping it large enough for every stream to make progress. */
   void divideAmong(int streams) {
-    long each = Math.min(limit / Math.max(1, streams), mostOfOne);
-    share = (int) Math.max(StreamOptions.LEAST_SHARE_BYTES, each);
+    long each = Math.min(limit / Math.max(1, streams), maxShare);
+    share = (int) Math.max(StreamOptions.MIN_SHARE_BYTES, each);
   }
 
   /** Returns the current per-stream limit in bytes. */

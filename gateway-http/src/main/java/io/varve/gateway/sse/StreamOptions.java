@@ -50,7 +50,7 @@ public record StreamOptions(
     Duration drain) {
 
   /** The minimum buffer share of a stream. */
-  static final int LEAST_SHARE_BYTES = 4 << 10;
+  static final int MIN_SHARE_BYTES = 4 << 10;
 
   private static final int MIB = 1 << 20;
 
@@ -58,8 +58,8 @@ public record StreamOptions(
     requireAtLeast(maxStreams, 1, "maxStreams");
     requireAtLeast(maxStreamsPerClient, 1, "maxStreamsPerClient");
     requireAtLeast(maxSelections, 0, "maxSelections");
-    requireAtLeast(bufferBytes, LEAST_SHARE_BYTES, "bufferBytes");
-    requireAtLeast(streamBufferBytes, LEAST_SHARE_BYTES, "streamBufferBytes");
+    requireAtLeast(bufferBytes, MIN_SHARE_BYTES, "bufferBytes");
+    requireAtLeast(streamBufferBytes, MIN_SHARE_BYTES, "streamBufferBytes");
     requireAtLeast(ringBytes, 0, "ringBytes");
     requireAtLeast(readers, 1, "readers");
     requirePositive(heartbeat, "heartbeat");
@@ -163,9 +163,9 @@ public record StreamOptions(
     return with(copy -> copy.drain = newDrain);
   }
 
-  private static void requireAtLeast(long value, long least, String name) {
-    if (value < least) {
-      throw new IllegalArgumentException(name + " must be at least " + least + ": " + value);
+  private static void requireAtLeast(long value, long min, String name) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + " must be at least " + min + ": " + value);
     }
   }
 

@@ -24,7 +24,7 @@ import java.util.UUID;
  * @param missing whether to send gap markers for expired events
  */
 record StreamQuery(
-    Selection selection,
+    FeedSelection selection,
     Optional<Filter> filter,
     OptionalLong after,
     String afterField,
@@ -133,17 +133,17 @@ record StreamQuery(
     return names;
   }
 
-  private static Selection selection(
+  private static FeedSelection selection(
       SortedSet<String> sources,
       SortedSet<String> prefixes,
       Optional<Filter> filter,
       boolean notices) {
     if (filter.isPresent()) {
-      return new Selection.Matching(filter.get(), notices);
+      return new FeedSelection.Matching(filter.get(), notices);
     }
     return sources.isEmpty() && prefixes.isEmpty()
-        ? new Selection.WholeLog()
-        : new Selection.Sources(sources, prefixes);
+        ? new FeedSelection.WholeLog()
+        : new FeedSelection.Sources(sources, prefixes);
   }
 
   private static String source(String value, String field) {

@@ -17,11 +17,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.varve.gateway.cluster.Cluster;
 import io.varve.gateway.cluster.ServedLogs;
-import io.varve.gateway.web.Answers;
 import io.varve.gateway.web.Authenticator;
 import io.varve.gateway.web.Caller;
 import io.varve.gateway.web.Endpoint;
 import io.varve.gateway.web.Exchange;
+import io.varve.gateway.web.HttpResponses;
 import io.varve.gateway.web.Problem;
 import io.varve.gateway.web.ProblemCode;
 import io.varve.gateway.web.ProblemException;
@@ -48,14 +48,14 @@ public final class StreamService implements Endpoint {
       MediaType.EVENT_STREAM.withParameter("charset", "utf-8");
 
   /** The reconnect delay is jittered from 1 to 3 s to avoid a thundering herd. */
-  private static final long RETRY_LEAST_MILLIS = 1_000;
+  private static final long MIN_RETRY_MILLIS = 1_000;
 
-  private static final long RETRY_MOST_MILLIS = 3_000;
+  private static final long MAX_RETRY_MILLIS = 3_000;
 
   private final StreamOptions options;
   private final ServedLogs logs;
   private final Streams streams;
-  private final StreamPlaces places;
+  private final StreamSlots places;
 
   /**
    * Creates the service for one cluster.
@@ -77,7 +77,7 @@ public final class StreamService implements Endpoint {
     this.options = options;
     this.logs = logs;
     this.streams = new Streams(logs.own(), authenticator, options, metrics, clock);
-    this.places = new StreamPlaces(options.maxStreams(), options.maxStreamsPerClient());
+    this.places = new StreamSlots(options.maxStreams(), options.maxStreamsPerClient());
   }
 
   /** Adds the stream route to a server. */
@@ -106,8 +106,8 @@ public final class StreamService implements Endpoint {
               .retryAfter(Duration.ofSeconds(1)));
     }
     Cluster log = ServedLogs.of(exchange);
-    streams.requireRoomFor(log);
-    Runnable place = takePlace(exchange.caller());
+    streams.requireCapacityFor(log);
+    Runnable place = acquireSlot(exchange.caller());
     return StreamStart.find(() -> streams.history(log), query)
         .thenApply(start -> begin(exchange, query, start, place))
         .whenComplete(
@@ -118,7 +118,7 @@ public final class StreamService implements Endpoint {
             });
   }
 
-  private Runnable takePlace(Caller caller) {
+  private Runnable acquireSlot(Caller caller) {
     try {
       return places.take(caller);
     } catch (ProblemException full) {
@@ -141,7 +141,7 @@ public final class StreamService implements Endpoint {
             && (!request.contains(HttpHeaderNames.AUTHORIZATION) || polyfill);
     boolean resumes = polyfill || !request.get(StreamQuery.LAST_EVENT_ID, "").isEmpty();
     Frame last;
-    if (eventSource && Retries.isWorthwhile(problem)) {
+    if (eventSource && Retries.isRetryable(problem)) {
       last = Frame.reconnect(problem.detail());
     } else if (eventSource && resumes && problem.code() == ProblemCode.UNAUTHENTICATED) {
       last = Frame.reauthenticate(Instant.now());
@@ -163,13 +163,13 @@ public final class StreamService implements Endpoint {
   }
 
   private static long retryMillis() {
-    return ThreadLocalRandom.current().nextLong(RETRY_LEAST_MILLIS, RETRY_MOST_MILLIS + 1);
+    return ThreadLocalRandom.current().nextLong(MIN_RETRY_MILLIS, MAX_RETRY_MILLIS + 1);
   }
 
   private HttpResponse begin(
       Exchange exchange, StreamQuery query, StreamStart start, Runnable place) {
     HttpResponseWriter out = HttpResponse.streaming();
-    out.write(stream().set(Answers.LOG_IDENTITY, start.logIdentity().toString()).build());
+    out.write(stream().set(HttpResponses.LOG_IDENTITY, start.logIdentity().toString()).build());
     ClientStream stream =
         new ClientStream(
             streams.context(),
@@ -180,7 +180,7 @@ public final class StreamService implements Endpoint {
             start.head(),
             exchange.context().eventLoop().withoutContext(),
             out);
-    bearSlowness(exchange.context());
+    applyStallTimeout(exchange.context());
     List<Frame> first = new ArrayList<>();
     first.add(Frame.retry(retryMillis()));
     first.add(Frame.hello(start.logIdentity(), start.head()));
@@ -209,7 +209,7 @@ public final class StreamService implements Endpoint {
    * Sets TCP_USER_TIMEOUT to {@link StreamOptions#stallLimit}. Otherwise the kernel would drop a
    * stalled client after the idle timeout.
    */
-  private void bearSlowness(ServiceRequestContext ctx) {
+  private void applyStallTimeout(ServiceRequestContext ctx) {
     if (!ctx.log().isAvailable(RequestLogProperty.SESSION)) {
       return;
     }

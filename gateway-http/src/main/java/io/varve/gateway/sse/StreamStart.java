@@ -23,11 +23,11 @@ record StreamStart(
     LogHistory history, UUID logIdentity, long head, long after, Optional<String> reset) {
 
   /** The maximum attempts when the log is replaced concurrently. */
-  private static final int LOOKS = 2;
+  private static final int CHECKS = 2;
 
   /** Fetches the head and validates the query's filter. */
   static CompletableFuture<StreamStart> find(Supplier<LogHistory> current, StreamQuery query) {
-    return find(current, query, LOOKS);
+    return find(current, query, CHECKS);
   }
 
   private static CompletableFuture<StreamStart> find(
@@ -85,7 +85,7 @@ record StreamStart(
         .headAsync(ReadConsistency.linearizable())
         .exceptionallyCompose(
             failure ->
-                Retries.isWorthwhile(failure)
+                Retries.isRetryable(failure)
                     ? history.client.headAsync(ReadConsistency.local())
                     : CompletableFuture.failedFuture(failure))
         .thenApply(

@@ -42,7 +42,7 @@ final class Streams {
   private static final Duration SLOW = Duration.ofSeconds(10);
 
   /** The maximum number of other logs with open streams; each needs a subscription. */
-  private static final int MOST_FOLLOWED = 1_000;
+  private static final int MAX_FOLLOWED = 1_000;
 
   /** The timeout for fetching a replaced log's new identity. */
   private static final Duration IDENTITY_LIMIT = Duration.ofSeconds(5);
@@ -124,18 +124,18 @@ final class Streams {
     StreamOptions options = context.options();
     return log == own
         ? new Feeds.Share(options.maxSelections(), options.ringBytes())
-        : new Feeds.Share(0, 2 * options.ringBytes() / MOST_FOLLOWED);
+        : new Feeds.Share(0, 2 * options.ringBytes() / MAX_FOLLOWED);
   }
 
   /** Rejects a stream on an additional log if too many logs have streams. */
-  void requireRoomFor(Cluster log) {
-    if (log != own && followedLogs >= MOST_FOLLOWED && history(log).feeds.count() == 0) {
+  void requireCapacityFor(Cluster log) {
+    if (log != own && followedLogs >= MAX_FOLLOWED && history(log).feeds.count() == 0) {
       context.metrics().refused();
       throw new ProblemException(
           Problem.of(
                   ProblemCode.OVERLOADED,
                   "this gateway has streams of "
-                      + MOST_FOLLOWED
+                      + MAX_FOLLOWED
                       + " logs already; there may be others")
               .retryAfter(context.options().linger()));
     }

@@ -5,7 +5,7 @@ import io.varve.client.FilterItem;
 import io.varve.client.NewEvent;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.util.Optional;
 import java.util.Set;
 
@@ -52,8 +52,9 @@ public final class Access {
     if (caller.clientId().map(id -> Intents.VERDICT_SOURCES + id).equals(Optional.of(source))) {
       return;
     }
-    if (OwnSource.isReserved(source)) {
-      requireReadEverything(caller, "to read a source that begins with '" + OwnSource.PREFIX + "'");
+    if (SystemSource.isReserved(source)) {
+      requireReadEverything(
+          caller, "to read a source that begins with '" + SystemSource.PREFIX + "'");
     } else if (!caller.grants().mayRead(source)) {
       throw ungranted(caller, "no grant lets this client read source '" + source + "'", field);
     }
@@ -108,10 +109,10 @@ public final class Access {
   public static void requireAppend(Caller caller, NewEvent event, String path) {
     String source = event.source();
     String field = path + ".source";
-    if (OwnSource.isReserved(source)) {
+    if (SystemSource.isReserved(source)) {
       throw denied(
           "sources that begin with '"
-              + OwnSource.PREFIX
+              + SystemSource.PREFIX
               + "' are the gateway's own: '"
               + source
               + "'",

@@ -23,7 +23,7 @@ final class Cors implements DecoratingHttpServiceFunction {
       "Authorization, Content-Type, Idempotency-Key, If-Match, If-None-Match, Last-Event-ID,"
           + " Varve-Known-Position";
   private static final String EXPOSED =
-      "ETag, Retry-After, " + Answers.LOG_IDENTITY + ", " + Answers.APPEND_ID;
+      "ETag, Retry-After, " + HttpResponses.LOG_IDENTITY + ", " + HttpResponses.APPEND_ID;
   private static final String MAX_AGE_SECONDS = "600";
 
   /** Matches only a numeric port; browsers send nothing else after the host. */

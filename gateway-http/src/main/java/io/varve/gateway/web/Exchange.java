@@ -111,12 +111,12 @@ public final class Exchange {
   public CompletableFuture<byte[]> bytes() {
     Bodies.requirePlain(request.headers());
     long declared = request.headers().contentLength();
-    long most = context.maxRequestLength();
-    if (declared > most) {
-      throw new ProblemException(tooLarge(most));
+    long max = context.maxRequestLength();
+    if (declared > max) {
+      throw new ProblemException(tooLarge(max));
     }
     // Reserved until the request completes, since the parsed form is about as large as the body.
-    Runnable release = bodies.take(declared >= 0 ? declared : most);
+    Runnable release = bodies.take(declared >= 0 ? declared : max);
     var unused = context.log().whenComplete().thenRun(release);
     return SlowLinks.whileReceiving(context, request)
         .aggregate()
@@ -126,14 +126,14 @@ public final class Exchange {
                 return whole.content().array();
               }
               if (Problems.unwrap(failure) instanceof ContentTooLargeException) {
-                throw new ProblemException(tooLarge(most));
+                throw new ProblemException(tooLarge(max));
               }
               throw ProblemException.invalid("", "the body did not arrive whole");
             });
   }
 
-  static Problem tooLarge(long most) {
+  static Problem tooLarge(long max) {
     return Problem.of(
-        ProblemCode.PAYLOAD_TOO_LARGE, "a body here has at most " + most + " bytes", Bodies.BODY);
+        ProblemCode.PAYLOAD_TOO_LARGE, "a body here has at most " + max + " bytes", Bodies.BODY);
   }
 }

@@ -101,9 +101,9 @@ public record Operation(
   }
 
   /** Returns a copy with the given body size limit. */
-  public Operation withBodyBytes(long most) {
+  public Operation withBodyBytes(long max) {
     return new Operation(
-        name, parameters, repeatable, open, readsQuery, streams, OptionalLong.of(most), endpoint);
+        name, parameters, repeatable, open, readsQuery, streams, OptionalLong.of(max), endpoint);
   }
 
   /** Returns a copy whose response is a stream. */

@@ -86,7 +86,7 @@ final class Route implements HttpService {
 
   private CompletableFuture<HttpResponse> begin(
       ServiceRequestContext context, HttpRequest request, Operation operation) {
-    operation.bodyBytes().ifPresent(most -> bound(context, request, most));
+    operation.bodyBytes().ifPresent(max -> bound(context, request, max));
     // EventSource cannot send headers, so callers may try a token in the URL. Validate the query
     // first, so that the error names the unsupported parameter.
     Optional<Query> checked =
@@ -110,12 +110,12 @@ final class Route implements HttpService {
         operation.repeatable());
   }
 
-  private static void bound(ServiceRequestContext context, HttpRequest request, long most) {
-    if (request.headers().contentLength() > most) {
+  private static void bound(ServiceRequestContext context, HttpRequest request, long max) {
+    if (request.headers().contentLength() > max) {
       // Check before setting the limit, which would make Armeria close the connection.
-      throw new ProblemException(Exchange.tooLarge(most));
+      throw new ProblemException(Exchange.tooLarge(max));
     }
-    context.setMaxRequestLength(most);
+    context.setMaxRequestLength(max);
   }
 
   private static <T> CompletableFuture<T> attempt(Supplier<CompletableFuture<T>> call) {

@@ -59,12 +59,12 @@ public final class Router {
       ServerBuilder server,
       Function<ServiceRequestContext, Optional<UUID>> logIdentity,
       Set<String> allowedOrigins) {
-    server.errorHandler(new ErrorAnswers());
-    server.decorator(new AnswerHeaders(logIdentity));
+    server.errorHandler(new ErrorResponses());
+    server.decorator(new CommonHeaders(logIdentity));
     server.decorator(new Cors(allowedOrigins));
     server.decorator(
         (next, context, request) -> {
-          ResetFloods.watch(context);
+          RapidResetGuard.watch(context);
           SlowLinks.whileSending(context);
           return next.serve(context, request);
         });

@@ -14,7 +14,7 @@ import org.reactivestreams.Publisher;
  * body that stalls or arrives at under 4 kbit/s still times out.
  */
 final class SlowLinks {
-  private static final long MILLIS_A_BYTE = 2;
+  private static final long MILLIS_PER_BYTE = 2;
 
   /** A smaller body crosses any link within the timeout, and is not watched. */
   private static final int SMALL_BYTES = 4 << 10;
@@ -35,7 +35,7 @@ final class SlowLinks {
               // Cap the extension at the elapsed time, so that a stall still fails within one
               // timeout.
               long passed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-              long more = Math.min(data.length() * MILLIS_A_BYTE, passed - granted.get());
+              long more = Math.min(data.length() * MILLIS_PER_BYTE, passed - granted.get());
               if (more > 0) {
                 granted.addAndGet(more);
                 extend(context, more);
@@ -57,7 +57,7 @@ final class SlowLinks {
                 log -> {
                   long bytes = log.responseHeaders().contentLength();
                   if (bytes > SMALL_BYTES) {
-                    extend(context, bytes * MILLIS_A_BYTE);
+                    extend(context, bytes * MILLIS_PER_BYTE);
                   }
                 });
   }

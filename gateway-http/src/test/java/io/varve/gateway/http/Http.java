@@ -126,7 +126,7 @@ public final class Http {
       String method, String path, Optional<byte[]> body, String... headers) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
-            .timeout(Eventually.PATIENCE)
+            .timeout(Eventually.TIMEOUT)
             .method(method, body.map(BodyPublishers::ofByteArray).orElse(BodyPublishers.noBody()));
     if (!token.isEmpty()) {
       request.header("Authorization", "Bearer " + token);

@@ -24,8 +24,8 @@ final class IdentityFixture implements AutoCloseable {
     gateway = TestGateway.withIdentity(clients, options, clock);
     http =
         WebClient.builder("http://127.0.0.1:" + gateway.port())
-            .responseTimeout(Eventually.PATIENCE)
-            .writeTimeout(Eventually.PATIENCE)
+            .responseTimeout(Eventually.TIMEOUT)
+            .writeTimeout(Eventually.TIMEOUT)
             .build();
   }
 

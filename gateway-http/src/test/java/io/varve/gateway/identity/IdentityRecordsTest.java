@@ -71,10 +71,11 @@ class IdentityRecordsTest {
   void whatCannotBeReadLetsNobodyIn() {
     NewEvent good = IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, client);
 
-    assertThat(Fact.of(recorded(good))).isEqualTo(new Fact.Client(client));
-    assertThat(Fact.of(recorded(with(good, "{}")))).isInstanceOf(Fact.Unreadable.class);
-    assertThat(Fact.of(recorded(NewEvent.builder("_varve/identity", "X").build())))
-        .isInstanceOf(Fact.Unreadable.class);
+    assertThat(IdentityState.of(recorded(good))).isEqualTo(new IdentityState.Client(client));
+    assertThat(IdentityState.of(recorded(with(good, "{}"))))
+        .isInstanceOf(IdentityState.Unreadable.class);
+    assertThat(IdentityState.of(recorded(NewEvent.builder("_varve/identity", "X").build())))
+        .isInstanceOf(IdentityState.Unreadable.class);
   }
 
   @Test

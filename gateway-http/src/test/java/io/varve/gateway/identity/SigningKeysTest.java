@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.JWKSet;
-import io.varve.gateway.identity.SignedTexts.Kind;
+import io.varve.gateway.identity.JwtCodec.Kind;
 import io.varve.gateway.web.ProblemException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,7 +166,7 @@ class SigningKeysTest {
   }
 
   private String token(SigningKeys keys) {
-    return new SignedTexts(keys, "varve", clock)
+    return new JwtCodec(keys, "varve", clock)
         .sign(
             Kind.TOKEN,
             UUID.randomUUID(),
@@ -177,7 +177,7 @@ class SigningKeysTest {
   }
 
   private void verify(SigningKeys keys, String token) {
-    assertThat(new SignedTexts(keys, "varve", clock).verify(Kind.TOKEN, token).clientId())
+    assertThat(new JwtCodec(keys, "varve", clock).verify(Kind.TOKEN, token).clientId())
         .isEqualTo(clientId);
   }
 }

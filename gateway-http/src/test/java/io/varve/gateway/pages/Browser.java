@@ -38,7 +38,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
 public final class Browser implements AutoCloseable {
 
   /** How long a page may take to get anywhere: the machine is slow and shared. */
-  public static final Duration PATIENCE = Eventually.PATIENCE;
+  public static final Duration TIMEOUT = Eventually.TIMEOUT;
 
   private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
@@ -132,7 +132,7 @@ public final class Browser implements AutoCloseable {
     ChromeDriver driver = new ChromeDriver(service, options);
     Browser browser = new Browser(driver, home);
     try {
-      driver.manage().timeouts().pageLoadTimeout(PATIENCE).scriptTimeout(PATIENCE);
+      driver.manage().timeouts().pageLoadTimeout(TIMEOUT).scriptTimeout(TIMEOUT);
       browser.look(look);
       return browser;
     } catch (RuntimeException e) {
@@ -241,7 +241,7 @@ public final class Browser implements AutoCloseable {
   public void await(Supplier<String> what, BooleanSupplier holds) {
     Eventually.holds(
         "the page",
-        PATIENCE,
+        TIMEOUT,
         () -> {
           try {
             return holds.getAsBoolean();

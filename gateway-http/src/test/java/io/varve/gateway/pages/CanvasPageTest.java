@@ -48,7 +48,7 @@ class CanvasPageTest {
   }
 
   @BeforeEach
-  void beginAnew() {
+  void startOver() {
     site.start();
     browser.forget(site.uri());
   }

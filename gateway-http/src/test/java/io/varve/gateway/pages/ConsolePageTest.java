@@ -83,7 +83,7 @@ class ConsolePageTest {
   static void start() {
     Browser.require();
     nodes = TestCluster.whole(directory.resolve("nodes"), 3).start().awaitReady();
-    client = VarveClient.builder().target(nodes.target()).deadline(Eventually.PATIENCE).build();
+    client = VarveClient.builder().target(nodes.target()).deadline(Eventually.TIMEOUT).build();
     gateway = ConsoleGateways.open(nodes);
     // The sign for "live" pulses without end, and a browser without a GPU would draw every frame.
     browser =
@@ -240,7 +240,7 @@ class ConsolePageTest {
     try (TestCluster node =
             TestCluster.whole(directory.resolve("erasing"), 1).start().awaitReady();
         VarveClient log =
-            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+            VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
         Gateway keys =
             ConsoleGateways.keys(
                 node, signingKeys, port, letThisBrowserIn(node, log, signingKeys, port))) {
@@ -308,7 +308,7 @@ class ConsolePageTest {
   void aGroupShowsWhyASourceIsParkedAndResumesAndSkipsIt() {
     try (TestCluster node = TestCluster.whole(directory.resolve("groups"), 1).start().awaitReady();
         VarveClient log =
-            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+            VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
         Gateway open = ConsoleGateways.open(node)) {
       List.of("order-1", "order-1", "order-2")
           .forEach(source -> log.append(NewEvent.builder(source, "T").build()));
@@ -342,7 +342,7 @@ class ConsolePageTest {
     try (TestCluster node =
             TestCluster.whole(directory.resolve("schemas"), 1).start().awaitReady();
         VarveClient log =
-            VarveClient.builder().target(node.target()).deadline(Eventually.PATIENCE).build();
+            VarveClient.builder().target(node.target()).deadline(Eventually.TIMEOUT).build();
         Gateway open = ConsoleGateways.open(node)) {
       log.append(NewEvent.builder(HOSTILE, "SeatSold").data("{}").build());
       ConsolePage there = new ConsolePage(browser, open.uri()).open("/schemas", "Schemas");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 @VarveTest
 class FeedsTest {
-  private static final Selection WHOLE_LOG = new Selection.WholeLog();
+  private static final FeedSelection WHOLE_LOG = new FeedSelection.WholeLog();
 
   private final StreamContext streams =
       new StreamContext(
@@ -64,7 +64,7 @@ class FeedsTest {
   }
 
   /** The feed that a new stream of a selection follows. */
-  private Feed follow(Selection selection) {
+  private Feed follow(FeedSelection selection) {
     return onTheirThread(
         () -> {
           Feed feed = feeds.of(selection);
@@ -73,8 +73,8 @@ class FeedsTest {
         });
   }
 
-  private static Selection source(String name) {
-    return new Selection.Sources(new TreeSet<>(Set.of(name)));
+  private static FeedSelection source(String name) {
+    return new FeedSelection.Sources(new TreeSet<>(Set.of(name)));
   }
 
   @Test
@@ -94,8 +94,8 @@ class FeedsTest {
 
   @Test
   void whatOneSubscriptionCannotNameIsPickedOutOfTheWholeLog() {
-    Selection many =
-        new Selection.Sources(
+    FeedSelection many =
+        new FeedSelection.Sources(
             IntStream.range(0, 17)
                 .mapToObj(i -> "s" + i)
                 .collect(Collectors.toCollection(TreeSet::new)));

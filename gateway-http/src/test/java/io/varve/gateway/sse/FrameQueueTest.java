@@ -39,9 +39,9 @@ class FrameQueueTest {
     small.forEach(queue::add);
     queue.add(large);
 
-    List<Frame> piece = queue.take();
-    assertThat(piece).isEqualTo(small);
-    assertThat(FrameQueue.joined(piece).toStringUtf8())
+    List<Frame> chunk = queue.take();
+    assertThat(chunk).isEqualTo(small);
+    assertThat(FrameQueue.joined(chunk).toStringUtf8())
         .isEqualTo(small.get(0).data().toStringUtf8() + small.get(1).data().toStringUtf8());
     queue.taken();
     assertThat(queue.take()).containsExactly(large);

@@ -33,9 +33,9 @@ public interface SseClient extends AutoCloseable {
       if (wanted.test(said.get())) {
         return said;
       }
-      if (System.nanoTime() - begin > Eventually.PATIENCE.toNanos()) {
+      if (System.nanoTime() - begin > Eventually.TIMEOUT.toNanos()) {
         throw new AssertionError(
-            "not within " + Eventually.PATIENCE + "; the last was " + said.get());
+            "not within " + Eventually.TIMEOUT + "; the last was " + said.get());
       }
     }
     return Optional.empty();

@@ -17,7 +17,7 @@ class StreamMemoryTest {
     memory.divideAmong(16);
     assertThat(memory.share()).isEqualTo(MIB / 4);
     memory.divideAmong(1_000_000);
-    assertThat(memory.share()).isEqualTo(StreamOptions.LEAST_SHARE_BYTES);
+    assertThat(memory.share()).isEqualTo(StreamOptions.MIN_SHARE_BYTES);
     memory.divideAmong(0);
     assertThat(memory.share()).isEqualTo(MIB);
   }

@@ -32,7 +32,7 @@ class StreamQueryTest {
   @Test
   void nothingNamedIsTheWholeLogFromItsFirstEvent() {
     StreamQuery query = query("", NONE);
-    assertThat(query.selection()).isEqualTo(new Selection.WholeLog());
+    assertThat(query.selection()).isEqualTo(new FeedSelection.WholeLog());
     assertThat(query.after()).hasValue(0);
     assertThat(query.logIdentity()).isEmpty();
     assertThat(StreamQuery.of(Query.of("/v1/stream", Set.of(), Set.of()), NONE)).isEqualTo(query);
@@ -48,7 +48,8 @@ class StreamQueryTest {
                 + identity,
             NONE);
     assertThat(query.selection())
-        .isEqualTo(new Selection.Sources(new TreeSet<>(Set.of("a/../b", "100%", "€ x", "a=b"))));
+        .isEqualTo(
+            new FeedSelection.Sources(new TreeSet<>(Set.of("a/../b", "100%", "€ x", "a=b"))));
     assertThat(query.after()).isEqualTo(OptionalLong.empty());
     assertThat(query.logIdentity()).contains(identity);
   }
@@ -99,7 +100,7 @@ class StreamQueryTest {
   @Test
   void aSourceOfMoreThan512BytesIsRefused() {
     assertThat(query("source=" + "x".repeat(512), NONE).selection())
-        .isInstanceOf(Selection.Sources.class);
+        .isInstanceOf(FeedSelection.Sources.class);
     assertThatExceptionOfType(ProblemException.class)
         .isThrownBy(() -> query("source=" + "x".repeat(513), NONE))
         .withMessageContaining("1 to 512 bytes of UTF-8: 513");

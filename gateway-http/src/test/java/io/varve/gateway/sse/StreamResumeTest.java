@@ -70,9 +70,9 @@ class StreamResumeTest {
             TestGateway.withStreams(() -> varve.clientBuilder().build(), OPEN, wholeLog)) {
       List<TestGateway> gateways = List.of(one, two, three);
       AtomicLong end = new AtomicLong(Long.MAX_VALUE);
-      List<Selection> selections = selections(random);
+      List<FeedSelection> selections = selections(random);
       List<CompletableFuture<List<Long>>> followers = new ArrayList<>();
-      for (Selection selection : selections) {
+      for (FeedSelection selection : selections) {
         long own = random.nextLong();
         followers.add(
             CompletableFuture.supplyAsync(
@@ -86,7 +86,7 @@ class StreamResumeTest {
         all.forEach(log::add);
       }
       for (int i = 0; i < selections.size(); i++) {
-        Selection selection = selections.get(i);
+        FeedSelection selection = selections.get(i);
         assertThat(followers.get(i).join())
             .as(selection.toString())
             .isEqualTo(log.stream().filter(selection::includes).map(Event::position).toList());
@@ -101,13 +101,13 @@ class StreamResumeTest {
     return "source-" + number;
   }
 
-  private static List<Selection> selections(Random random) {
-    List<Selection> selections = new ArrayList<>();
-    selections.add(new Selection.WholeLog());
-    selections.add(new Selection.WholeLog());
+  private static List<FeedSelection> selections(Random random) {
+    List<FeedSelection> selections = new ArrayList<>();
+    selections.add(new FeedSelection.WholeLog());
+    selections.add(new FeedSelection.WholeLog());
     for (int count : new int[] {1, 1, 2, 5, 16, 20}) {
       selections.add(
-          new Selection.Sources(
+          new FeedSelection.Sources(
               random
                   .ints(0, SOURCES)
                   .distinct()
@@ -115,16 +115,16 @@ class StreamResumeTest {
                   .mapToObj(StreamResumeTest::source)
                   .collect(Collectors.toCollection(TreeSet::new))));
     }
-    selections.add(new Selection.Matching(Filter.types("Type0", "Type3")));
+    selections.add(new FeedSelection.Matching(Filter.types("Type0", "Type3")));
     selections.add(
-        new Selection.Matching(
+        new FeedSelection.Matching(
             Filter.anyOf(
                 FilterItem.builder().types("Type1").tags("even").build(),
                 FilterItem.builder().source(source(3)).build())));
-    selections.add(new Selection.Matching(Filter.anyEvent().except("Type0", "Type3")));
-    selections.add(new Selection.Matching(Filter.tags("even").except("Type1")));
+    selections.add(new FeedSelection.Matching(Filter.anyEvent().except("Type0", "Type3")));
+    selections.add(new FeedSelection.Matching(Filter.tags("even").except("Type1")));
     selections.add(
-        new Selection.Matching(
+        new FeedSelection.Matching(
             new Filter(
                 IntStream.range(0, SOURCES + 20)
                     .filter(i -> i % 2 == 0 || i >= SOURCES)
@@ -158,7 +158,7 @@ class StreamResumeTest {
   }
 
   private static List<Long> follow(
-      Selection selection,
+      FeedSelection selection,
       Random random,
       List<TestGateway> gateways,
       ClientFactory factory,
@@ -207,13 +207,13 @@ class StreamResumeTest {
         : new Http2Sse(factory, port, query, "last-event-id", last);
   }
 
-  private static String query(Selection selection) {
-    if (selection instanceof Selection.Sources sources) {
+  private static String query(FeedSelection selection) {
+    if (selection instanceof FeedSelection.Sources sources) {
       return sources.names().stream()
           .map(name -> "source=" + name)
           .collect(Collectors.joining("&", "?", ""));
     }
-    if (selection instanceof Selection.Matching matching) {
+    if (selection instanceof FeedSelection.Matching matching) {
       String items =
           matching.filter().anyOf().stream()
               .map(

@@ -165,7 +165,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
   // ---- time ----
 
   /** Sends a character every now and then until the connection is closed. */
-  private static Optional<RawHttp.Answer> dawdle(RawHttp connection, String begin, String piece)
+  private static Optional<RawHttp.Answer> dawdle(RawHttp connection, String begin, String chunk)
       throws InterruptedException {
     long start = System.nanoTime();
     connection.write(begin);
@@ -173,7 +173,7 @@ class ConnectionSecurityTest extends WholeGatewayTest {
         new Thread(
             () -> {
               try {
-                while (connection.write(piece)) {
+                while (connection.write(chunk)) {
                   TimeUnit.MILLISECONDS.sleep(100);
                 }
               } catch (InterruptedException e) {

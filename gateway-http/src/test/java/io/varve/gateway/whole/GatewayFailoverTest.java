@@ -53,7 +53,7 @@ class GatewayFailoverTest {
   @BeforeAll
   void startNodes(@TempDir Path directory) {
     nodes = TestCluster.whole(directory.resolve("nodes"), 3).start().awaitReady();
-    log = VarveClient.builder().target(nodes.target()).deadline(Eventually.PATIENCE).build();
+    log = VarveClient.builder().target(nodes.target()).deadline(Eventually.TIMEOUT).build();
     keys = directory.resolve("keys.json");
   }
 

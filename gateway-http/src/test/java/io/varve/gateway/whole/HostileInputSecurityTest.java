@@ -359,8 +359,8 @@ class HostileInputSecurityTest extends WholeGatewayTest {
       WebClient h2 =
           WebClient.builder("h2c://127.0.0.1:" + gateway.port())
               .factory(factory)
-              .responseTimeout(Eventually.PATIENCE)
-              .writeTimeout(Eventually.PATIENCE)
+              .responseTimeout(Eventually.TIMEOUT)
+              .writeTimeout(Eventually.TIMEOUT)
               .build();
       RequestHeaders headers =
           RequestHeaders.builder(HttpMethod.POST, "/v1/push")

@@ -292,7 +292,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
         .as("a retry")
         .isEqualTo(position);
     try (GroupConsumer unused = boxOffice()) {
-      AwaitGroup.idle(log.groups(), "box-office", Eventually.PATIENCE);
+      AwaitGroup.idle(log.groups(), "box-office", Eventually.TIMEOUT);
       log.groups().skip("box-office", own, 1);
     }
   }

@@ -226,7 +226,7 @@ class LoginTest extends WholeGatewayTest {
     ProgramRun run =
         ProgramRun.of(
             packages,
-            Eventually.PATIENCE,
+            Eventually.TIMEOUT,
             "node",
             "app.mjs",
             address.toString(),

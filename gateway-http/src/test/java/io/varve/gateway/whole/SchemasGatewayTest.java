@@ -141,7 +141,7 @@ class SchemasGatewayTest extends WholeGatewayTest {
     ProgramRun run =
         ProgramRun.of(
             directory,
-            Eventually.PATIENCE,
+            Eventually.TIMEOUT,
             "node",
             "--input-type=module",
             "-e",

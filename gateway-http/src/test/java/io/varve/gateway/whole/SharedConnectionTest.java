@@ -46,7 +46,7 @@ class SharedConnectionTest extends WholeGatewayTest {
 
     Connection() throws IOException {
       socket.setTcpNoDelay(true);
-      socket.setSoTimeout((int) Eventually.PATIENCE.toMillis());
+      socket.setSoTimeout((int) Eventually.TIMEOUT.toMillis());
       out.writeBytes("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n");
       frame(SETTINGS, 0, 0, new byte[0]);
       frame(WINDOW, 0, 0, ByteBuffer.allocate(4).putInt(1 << 30).array());

@@ -97,7 +97,7 @@ class SlowLinkTest extends WholeGatewayTest {
       try (LocalBuffer reader = open.apply("fay@example.com")) {
         LocalSource<?> refused = reader.source("secret/x");
         var source = reader.source("canvas/slow");
-        assertThat(source.caughtUp()).succeedsWithin(Eventually.PATIENCE);
+        assertThat(source.caughtUp()).succeedsWithin(Eventually.TIMEOUT);
         assertThat(source.state()).hasSize(20);
         assertThat(refused.problem()).map(LocalProblem::code).contains("PERMISSION_DENIED");
         assertThat(source.problem()).isEmpty();

@@ -8,7 +8,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.varve.node.metrics.Metrics;
-import io.varve.node.operations.Handlers;
+import io.varve.node.operations.RpcHandlers;
 import io.varve.node.read.LogReads;
 import io.varve.node.routing.AppendRouter;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -37,21 +37,21 @@ public final class ApiServer implements AutoCloseable {
       LogGates gates,
       AppendRouter router,
       LogReads reads,
-      Handlers handlers,
+      RpcHandlers handlers,
       ClusterHeaders headers,
       List<BindableService> internal,
       BindableService health) {}
 
   private final ForwardedConsumers consumers = new ForwardedConsumers();
   private final ApiOptions options;
-  private final ToLeader leader;
+  private final LeaderRouter leader;
   private final Dispatcher dispatcher;
   private final Server server;
 
   private ApiServer(NettyServerBuilder transport, Services services, ApiOptions options)
       throws IOException {
     this.options = options;
-    this.leader = new ToLeader(services.router());
+    this.leader = new LeaderRouter(services.router());
     this.dispatcher = new Dispatcher(services.handlers(), leader, options.blockingThreads());
     addServices(transport, services);
     this.server = transport.build().start();
@@ -67,7 +67,7 @@ public final class ApiServer implements AutoCloseable {
   public static ApiServer start(
       InetSocketAddress listen,
       Services services,
-      Optional<Admission> admission,
+      Optional<AuthInterceptor> admission,
       ApiOptions options,
       Metrics metrics) {
     Statuses.load();
@@ -104,7 +104,7 @@ public final class ApiServer implements AutoCloseable {
 
   private void addServices(NettyServerBuilder transport, Services services) {
     CallContext context = new CallContext(options.gateways());
-    Handlers handlers = services.handlers();
+    RpcHandlers handlers = services.handlers();
     List<ServerServiceDefinition> forClients =
         List.of(
             new LogService(services.gates(), services.router(), services.reads()).definition(),

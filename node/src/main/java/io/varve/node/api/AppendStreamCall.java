@@ -39,7 +39,7 @@ final class AppendStreamCall extends ServerCall.Listener<AppendStreamRequest>
   private final ServerCall<AppendStreamRequest, AppendStreamResponse> call;
   private final LogGates gates;
   private final boolean fromGateway = CallContext.isGateway();
-  private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
+  private final Optional<AuthenticatedCall<?, ?>> caller = AuthenticatedCall.current();
   private final InboundWindow window;
   private final AppendSession session;
 

@@ -2,7 +2,7 @@ package io.varve.node.api;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.varve.node.backup.BackupLog;
+import io.varve.node.backup.BackupRecords;
 import io.varve.node.backup.CopyCall;
 import io.varve.node.backup.StoreCopies;
 import io.varve.node.routing.AppendRouter;
@@ -88,7 +88,7 @@ public final class BackupService extends BackupServiceGrpc.BackupServiceImplBase
     }
     UnaryAppend.start(
         Destination.DEFAULT,
-        BackupLog.note(request),
+        BackupRecords.note(request),
         (ServerCallStreamObserver<NoteBackupResponse>) responses,
         appended -> NoteBackupResponse.getDefaultInstance(),
         router);

@@ -51,12 +51,12 @@ final class CallContext implements ServerInterceptor {
 
   static VisibleLogs visibleLogs() {
     return new VisibleLogs(
-        AdmittedCall.current().map(call -> call.grant().visibleLogs()).orElse(Grant.EVERY_LOG),
+        AuthenticatedCall.current().map(call -> call.grant().visibleLogs()).orElse(Grant.EVERY_LOG),
         CALLER.get().logs());
   }
 
   static Optional<String> tokenName() {
-    return AdmittedCall.current().flatMap(AdmittedCall::tokenName);
+    return AuthenticatedCall.current().flatMap(AuthenticatedCall::tokenName);
   }
 
   /** A subscriber's name in logs and metrics: its token's, or else its address. */
@@ -85,7 +85,7 @@ final class CallContext implements ServerInterceptor {
     // Where access tokens are checked, their rights decide.
     boolean isGateway =
         !tokens.required()
-            || AdmittedCall.current().isPresent()
+            || AuthenticatedCall.current().isPresent()
             || BearerHeader.token(headers).filter(tokens::include).isPresent();
     String logs = headers.get(VISIBLE_LOGS);
     String method = call.getMethodDescriptor().getFullMethodName();

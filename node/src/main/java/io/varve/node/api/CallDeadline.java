@@ -2,7 +2,7 @@ package io.varve.node.api;
 
 import io.grpc.Context;
 import io.grpc.Deadline;
-import io.varve.node.routing.Deadlines;
+import io.varve.node.routing.DeadlineMargin;
 import java.util.concurrent.TimeUnit;
 
 /** Computes call deadlines on the {@link System#nanoTime()} scale. */
@@ -23,7 +23,7 @@ final class CallDeadline {
       return inMillis(DEFAULT_MILLIS);
     }
     long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
-    return inMillis(left - Deadlines.marginMillis(left));
+    return inMillis(left - DeadlineMargin.marginMillis(left));
   }
 
   /** Returns the deadline of a streamed append that has just arrived. */

@@ -3,8 +3,8 @@ package io.varve.node.api;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -31,7 +31,7 @@ public final class ClientAddresses {
 
   private final String domain;
   private final String ownHost;
-  private final Optional<OwnCertificate> own;
+  private final Optional<ReloadingKeyManager> own;
 
   /** Cached, because every response names the leader and the members. */
   private final LoadingCache<String, String> lengthened =
@@ -47,7 +47,7 @@ public final class ClientAddresses {
    * @param own this node's certificate. While it lacks the qualified name, which clients would then
    *     reject, short names are advertised
    */
-  public ClientAddresses(String domain, String ownHost, Optional<OwnCertificate> own) {
+  public ClientAddresses(String domain, String ownHost, Optional<ReloadingKeyManager> own) {
     this.domain = domain;
     this.ownHost = ownHost;
     this.own = own;
@@ -78,7 +78,7 @@ public final class ClientAddresses {
       known =
           new Fit(
               certificate,
-              Trust.names(certificate).stream()
+              ReloadingTrustManager.names(certificate).stream()
                   .anyMatch(one -> one.equalsIgnoreCase(name) || one.equalsIgnoreCase(wildcard)));
       fit = known;
       if (!known.fits()) {

@@ -23,12 +23,12 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
   private static final Attributes.Key<Place> PLACE = Attributes.Key.create("varve-place");
 
   private final int maxConnections;
-  private final Semaphore room;
+  private final Semaphore capacity;
   private final AtomicInteger connections = new AtomicInteger();
 
   ConnectionLimit(int maxConnections, Metrics metrics) {
     this.maxConnections = maxConnections;
-    this.room = new Semaphore(maxConnections);
+    this.capacity = new Semaphore(maxConnections);
     metrics.gauge(
         "varve_grpc_connections_open", "Connections to the gRPC server.", connections::get);
   }
@@ -78,7 +78,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
         return true;
       }
       synchronized (this) {
-        taken = taken || (!left && room.tryAcquire());
+        taken = taken || (!left && capacity.tryAcquire());
         return taken;
       }
     }
@@ -86,7 +86,7 @@ final class ConnectionLimit extends ServerTransportFilter implements ServerInter
     synchronized void leave() {
       left = true;
       if (taken) {
-        room.release();
+        capacity.release();
       }
     }
   }

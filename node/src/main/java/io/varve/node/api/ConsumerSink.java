@@ -13,7 +13,7 @@ import java.util.Optional;
 final class ConsumerSink<T> implements MessageSink<T> {
   private final ServerCallStreamObserver<T> call;
   private final ObserverSink<T> sink;
-  private final Optional<AdmittedCall<?, ?>> caller = AdmittedCall.current();
+  private final Optional<AuthenticatedCall<?, ?>> caller = AuthenticatedCall.current();
 
   private boolean over;
   private volatile Runnable onBroken = () -> {};
@@ -31,7 +31,7 @@ final class ConsumerSink<T> implements MessageSink<T> {
   @Override
   public synchronized void next(T message) {
     if (!over) {
-      caller.ifPresent(AdmittedCall::review);
+      caller.ifPresent(AuthenticatedCall::review);
       sink.next(message);
     }
   }

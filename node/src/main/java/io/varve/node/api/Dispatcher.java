@@ -9,8 +9,8 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCalls;
-import io.varve.node.operations.Handlers;
 import io.varve.node.operations.Rpc;
+import io.varve.node.operations.RpcHandlers;
 import io.varve.node.operations.RpcTable;
 import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
@@ -27,8 +27,8 @@ final class Dispatcher implements AutoCloseable {
 
   private static final int MAX_QUEUED_CALLS = 256;
 
-  private final Handlers handlers;
-  private final ToLeader leader;
+  private final RpcHandlers handlers;
+  private final LeaderRouter leader;
   private final ExecutorService priority;
   private final ExecutorService direct;
 
@@ -37,7 +37,7 @@ final class Dispatcher implements AutoCloseable {
    */
   private final ExecutorService forwarded;
 
-  Dispatcher(Handlers handlers, ToLeader leader, int threads) {
+  Dispatcher(RpcHandlers handlers, LeaderRouter leader, int threads) {
     this.handlers = handlers;
     this.leader = leader;
     this.priority = ThreadPools.bounded("cluster-call", threads, MAX_QUEUED_CALLS);
@@ -49,7 +49,7 @@ final class Dispatcher implements AutoCloseable {
   ServerServiceDefinition bind(ServerServiceDefinition service) {
     var bound = ServerServiceDefinition.builder(service.getServiceDescriptor());
     service.getMethods().forEach(method -> bound.addMethod(bind(method)));
-    return WellFormed.of(bound.build());
+    return MalformedRequestGuard.of(bound.build());
   }
 
   private <Q, A> ServerMethodDefinition<Q, A> bind(ServerMethodDefinition<Q, A> method) {

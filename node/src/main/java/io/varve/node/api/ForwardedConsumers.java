@@ -6,7 +6,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.varve.node.groups.Groups;
+import io.varve.node.groups.GroupManager;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
@@ -27,10 +27,10 @@ final class ForwardedConsumers implements AutoCloseable {
   private volatile boolean closed;
 
   /** Forwards a Consume stream. */
-  Groups.Call consume(Channel leader, ConsumerSink<ConsumeResponse> caller) {
+  GroupManager.Call consume(Channel leader, ConsumerSink<ConsumeResponse> caller) {
     Relay<ConsumeRequest, ConsumeResponse> relay =
         start(leader, GroupServiceGrpc.getConsumeMethod(), caller);
-    return new Groups.Call() {
+    return new GroupManager.Call() {
       @Override
       public void hear(ConsumeRequest request, Runnable taken) {
         relay.send(request, taken);

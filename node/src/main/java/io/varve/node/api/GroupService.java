@@ -5,8 +5,8 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.varve.node.groups.GroupManager;
 import io.varve.node.groups.GroupRequests;
-import io.varve.node.groups.Groups;
 import io.varve.node.read.MessageSink;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
@@ -26,13 +26,16 @@ import java.util.function.Predicate;
  */
 final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
 
-  private final Groups groups;
+  private final GroupManager groups;
   private final GroupRequests requests;
-  private final ToLeader leader;
+  private final LeaderRouter leader;
   private final ForwardedConsumers forwarded;
 
   GroupService(
-      Groups groups, GroupRequests requests, ToLeader leader, ForwardedConsumers forwarded) {
+      GroupManager groups,
+      GroupRequests requests,
+      LeaderRouter leader,
+      ForwardedConsumers forwarded) {
     this.groups = groups;
     this.requests = requests;
     this.leader = leader;
@@ -46,7 +49,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     ConsumerSink<ConsumeResponse> sink = new ConsumerSink<>(call);
     Predicate<String> mayUse = CallContext.visibleLogs();
     Optional<Channel> elsewhere = leader.elsewhere();
-    return new ConsumeCall(
+    return new ConsumeServerCall(
         call,
         sink,
         requests,

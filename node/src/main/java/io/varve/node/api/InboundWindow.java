@@ -64,9 +64,9 @@ final class InboundWindow {
     if (more < ahead / 4) {
       return;
     }
-    if (!hasRoom()) {
+    if (!hasCapacity()) {
       stopped = true;
-      if (!hasRoom()) {
+      if (!hasCapacity()) {
         return; // retried on the next response, or when the transport is writable again
       }
     }
@@ -78,7 +78,7 @@ final class InboundWindow {
     }
   }
 
-  private boolean hasRoom() {
+  private boolean hasCapacity() {
     return unanswered.get() < maxUnanswered
         && bytes.get() < maxBytes
         && takesAnswers.getAsBoolean();

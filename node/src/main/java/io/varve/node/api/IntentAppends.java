@@ -36,7 +36,7 @@ final class IntentAppends {
 
   private static Optional<String> checkIntent(Append append, NewEvent intent, int level) {
     if (!FormatLevel.LOGS.isIn(level)) {
-      return Optional.of("it is a source of intents; " + FormatLevel.LOGS.lackedAt(level));
+      return Optional.of("it is a source of intents; " + FormatLevel.LOGS.inactiveMessage(level));
     }
     return append.hasOrigin()
             && intent.getSource().equals(Intents.SOURCES + append.getOrigin().getClientId())

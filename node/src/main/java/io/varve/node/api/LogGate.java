@@ -8,8 +8,8 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
-import io.varve.sources.OwnSource;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
@@ -24,7 +24,7 @@ final class LogGate {
   private final String name;
   private final LogReader reader;
   private final AppendValidator validator;
-  private final Lineage lineage;
+  private final RestoreHistory lineage;
   private volatile ByteString identity = ByteString.EMPTY;
 
   /**
@@ -36,7 +36,7 @@ final class LogGate {
     this.name = name;
     this.reader = reader;
     this.validator = validator;
-    this.lineage = new Lineage(reader);
+    this.lineage = new RestoreHistory(reader);
   }
 
   /** Returns the log identity, or empty while it is unknown. It never changes once known. */
@@ -70,7 +70,7 @@ final class LogGate {
    */
   Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
-        .or(() -> checkOwnSources(log, append))
+        .or(() -> checkSystemSources(log, append))
         .or(() -> IntentAppends.check(append, reader::formatLevel))
         .or(
             () ->
@@ -116,30 +116,30 @@ final class LogGate {
               "append.origin", "append.origin is set; with gateway tokens on, only gateways may"));
     }
     for (int i = 0; i < append.getEventsCount(); i++) {
-      if (OwnSource.hasRecords(append.getEvents(i).getSource())) {
+      if (SystemSource.hasRecords(append.getEvents(i).getSource())) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             denied(
                 field,
                 field
                     + " begins with "
-                    + OwnSource.PREFIX
+                    + SystemSource.PREFIX
                     + "; with gateway tokens on, only gateways may write there"));
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<Error> checkOwnSources(String log, Append append) {
+  private static Optional<Error> checkSystemSources(String log, Append append) {
     for (int i = 0; i < append.getEventsCount(); i++) {
       String source = append.getEvents(i).getSource();
       String type = append.getEvents(i).getType();
-      if (OwnType.isOwn(type)) {
+      if (SystemType.isSystem(type)) {
         String field = "append.events[" + i + "].type";
         return Optional.of(
             Errors.invalid(field, field + " is " + type + ", which only Varve itself writes"));
       }
-      if (!log.isEmpty() && OwnSource.hasRecords(source)) {
+      if (!log.isEmpty() && SystemSource.hasRecords(source)) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             Errors.of(
@@ -147,10 +147,10 @@ final class LogGate {
                 field,
                 field
                     + " begins with "
-                    + OwnSource.PREFIX
+                    + SystemSource.PREFIX
                     + "; Varve keeps its records in the log \"default\""));
       }
-      if (OwnSource.writerOf(source).equals(Optional.of(OwnSource.Writer.CLUSTER))) {
+      if (SystemSource.writerOf(source).equals(Optional.of(SystemSource.Writer.CLUSTER))) {
         String field = "append.events[" + i + "].source";
         return Optional.of(
             Errors.of(
@@ -160,7 +160,7 @@ final class LogGate {
                     + " is "
                     + source
                     + ", which only the cluster itself writes"
-                    + (source.equals(OwnSource.MEMBERS.source())
+                    + (source.equals(SystemSource.MEMBERS.source())
                         ? "; to change its members, use varve cluster add and remove"
                         : "")));
       }
@@ -180,7 +180,7 @@ final class LogGate {
         Errors.of(
             ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
             field,
-            field + " is set; " + level.lackedAt(reader.formatLevel())));
+            field + " is set; " + level.inactiveMessage(reader.formatLevel())));
   }
 
   private static Error denied(String field, String message) {

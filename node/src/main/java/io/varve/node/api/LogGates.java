@@ -9,10 +9,10 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.function.Function;
  * up-to-date state: after a read index for reads, and by the state machine for appends.
  */
 public final class LogGates {
-  private static final int MOST_KEPT = 4_096;
+  private static final int MAX_KEPT = 4_096;
 
   /**
    * The result of checking an append.
@@ -35,16 +35,16 @@ public final class LogGates {
   record Admitted(Destination destination, Optional<Error> refusal) {}
 
   private final LogReader defaultLog;
-  private final Logs logs;
+  private final LogCatalog logs;
   private final AppendValidator validator;
   private final LogGate defaultGate;
   private final Cache<String, LogGate> others =
       CacheBuilder.newBuilder()
-          .maximumSize(MOST_KEPT)
+          .maximumSize(MAX_KEPT)
           .expireAfterAccess(Duration.ofMinutes(1))
           .build();
 
-  public LogGates(LogReader defaultLog, Logs logs, AppendValidator validator) {
+  public LogGates(LogReader defaultLog, LogCatalog logs, AppendValidator validator) {
     this.defaultLog = defaultLog;
     this.logs = logs;
     this.validator = validator;
@@ -79,7 +79,7 @@ public final class LogGates {
 
   private boolean canExist(String name) {
     return LogNames.isName(name)
-        && !LogNames.isOwn(name)
+        && !LogNames.isSystem(name)
         && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
   }
 
@@ -115,7 +115,7 @@ public final class LogGates {
             gate.get().destination(),
             gate.get().checkAppend(expectedIdentity, append, fromGateway));
       }
-      if (!canExist(name) || logs.find(name).filter(LogEntry::dropped).isPresent()) {
+      if (!canExist(name) || logs.find(name).filter(CatalogEntry::dropped).isPresent()) {
         return new Admitted(unknown, Optional.of(Errors.noLog(name)));
       }
       if (!expectedIdentity.isEmpty()) {

@@ -103,7 +103,7 @@ final class LogService extends LogServiceGrpc.LogServiceImplBase {
     } else {
       UnaryAppend.start(
           admitted.destination(),
-          AdmittedCall.current()
+          AuthenticatedCall.current()
               .map(caller -> caller.attributed(request.getAppend()))
               .orElse(request.getAppend()),
           (ServerCallStreamObserver<AppendResponse>) responses,

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopyCall {
 
   /** The timeout for a caller that neither sends requests nor reads responses. */
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private static final int MESSAGE_BYTES = 1 << 20;
 
@@ -142,7 +142,7 @@ public final class CopyCall {
   }
 
   private synchronized void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (!gone && !condition.getAsBoolean()) {
       long left = deadline - System.nanoTime();
       if (left <= 0) {

@@ -10,7 +10,7 @@ import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.LogSettings;
@@ -33,7 +33,7 @@ final class CopyMaker {
   private static final String SALVAGED_FILE = "salvaged-events";
 
   /** Caches the computed checksums of older tables that have no stored checksum. */
-  private volatile Map<StoreFile, WholeFile> read = Map.of();
+  private volatile Map<StoreFile, FileChecksum> read = Map.of();
 
   /**
    * Applies the rest of the node's Raft log to a copy.
@@ -85,7 +85,7 @@ final class CopyMaker {
   /** Completes a copy's description from its files. */
   Copy describe(Path files, StoreCopy.Builder copy, Instant made) throws IOException {
     copy.setMade(Timestamps.ofMicros(ChronoUnit.MICROS.between(Instant.EPOCH, made)));
-    Map<Path, WholeFile> known = new HashMap<>();
+    Map<Path, FileChecksum> known = new HashMap<>();
     try (StoreContents contents = StoreContents.open(files, row -> {})) {
       LogSettings settings =
           contents
@@ -102,7 +102,7 @@ final class CopyMaker {
       }
       contents.tables().forEach(table -> known.put(table.path().getFileName(), table));
     }
-    Map<StoreFile, WholeFile> nowRead = new HashMap<>();
+    Map<StoreFile, FileChecksum> nowRead = new HashMap<>();
     for (Path path : FileTrees.children(files)) {
       if (path.endsWith(SALVAGED_FILE)) {
         continue;
@@ -113,10 +113,10 @@ final class CopyMaker {
               .setBytes(Files.size(path))
               .setWritten(Files.getLastModifiedTime(path).to(TimeUnit.NANOSECONDS))
               .build();
-      WholeFile whole = known.get(path.getFileName());
+      FileChecksum whole = known.get(path.getFileName());
       if (whole == null) {
         whole = read.get(file);
-        whole = whole == null ? WholeFile.of(path) : whole;
+        whole = whole == null ? FileChecksum.of(path) : whole;
         nowRead.put(file, whole);
       }
       copy.addFiles(file.toBuilder().setCrc32C((int) whole.crc32c()));

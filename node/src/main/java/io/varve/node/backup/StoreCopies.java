@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class StoreCopies implements AutoCloseable {
 
   /** The maximum number of concurrent copies. */
-  static final int MOST = 2;
+  static final int MAX_COPIES = 2;
 
   /** The timeout of the read barrier before a copy. */
   private static final long BARRIER_SECONDS = 10;
@@ -44,7 +44,7 @@ public final class StoreCopies implements AutoCloseable {
 
   private final CopyMaker maker = new CopyMaker();
 
-  private final ExecutorService threads = ThreadPools.bounded("store-copy", MOST, 0);
+  private final ExecutorService threads = ThreadPools.bounded("store-copy", MAX_COPIES, 0);
 
   /** Deletes leftover copies from the node's data directory. */
   public StoreCopies(ClusterNode cluster, String nodeId, Path dataDirectory) {
@@ -74,7 +74,9 @@ public final class StoreCopies implements AutoCloseable {
           ErrorCode.ERROR_CODE_OVERLOADED,
           threads.isShutdown()
               ? "this node is shutting down"
-              : "this node hands out " + MOST + " copies of its store at a time, and does already");
+              : "this node hands out "
+                  + MAX_COPIES
+                  + " copies of its store at a time, and does already");
     }
   }
 

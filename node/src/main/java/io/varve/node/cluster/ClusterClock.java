@@ -22,10 +22,10 @@ public final class ClusterClock implements InstantSource {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
   /** How far a timestamp may be ahead of a majority's clocks. */
-  static final Duration MOST_AHEAD = Duration.ofMinutes(1);
+  static final Duration MAX_AHEAD = Duration.ofMinutes(1);
 
   /** The largest forward jump of the wall clock that is accepted when no majority time is known. */
-  static final Duration LONGEST_LEAP = Duration.ofDays(1);
+  static final Duration MAX_CLOCK_JUMP = Duration.ofDays(1);
 
   private final InstantSource wall;
   private final LongSupplier nanoTime;
@@ -60,7 +60,7 @@ public final class ClusterClock implements InstantSource {
     long nanos = nanoTime.getAsLong();
     Optional<Instant> majority = majorityTime(own);
     Instant trusted = majority.orElse(last.plusNanos(nanos - lastNanos));
-    boolean ahead = own.isAfter(trusted.plus(majority.isPresent() ? MOST_AHEAD : LONGEST_LEAP));
+    boolean ahead = own.isAfter(trusted.plus(majority.isPresent() ? MAX_AHEAD : MAX_CLOCK_JUMP));
     if (ahead != distrust.isPresent()) {
       distrust =
           ahead ? Optional.of(explain(own, trusted, majority.isPresent())) : Optional.empty();

@@ -4,15 +4,15 @@ import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.config.OwnQuota;
-import io.varve.node.disk.Abstention;
+import io.varve.node.config.QuotaOverride;
 import io.varve.node.disk.DiskDamage;
 import io.varve.node.disk.DiskProbe;
-import io.varve.node.disk.DiskRoom;
+import io.varve.node.disk.DiskSpaceMonitor;
 import io.varve.node.disk.NodeIdentity;
+import io.varve.node.disk.StandAsideState;
+import io.varve.node.formation.DiskNodeState;
 import io.varve.node.formation.Formation;
 import io.varve.node.formation.JoiningSteps;
-import io.varve.node.formation.OwnNodeOnDisk;
 import io.varve.node.formation.PeerEndpoint;
 import io.varve.node.membership.Activation;
 import io.varve.node.membership.Administration;
@@ -22,7 +22,7 @@ import io.varve.node.membership.PeerClocks;
 import io.varve.node.membership.Peers;
 import io.varve.node.membership.Replicator;
 import io.varve.node.membership.Replicator.NotAppendedException;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.membership.RosterRecords;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.ThreadWaits;
 import io.varve.node.metrics.Metrics;
@@ -43,11 +43,11 @@ import io.varve.proto.v1.DescribeResponse;
 import io.varve.proto.v1.Member;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CorruptStoreException;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.ratis.Halt;
@@ -104,7 +104,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   private final ClusterWatch watch;
   private final RestoreWait restore;
   private final DiskDamage damage;
-  private final DiskRoom room;
+  private final DiskSpaceMonitor diskSpace;
   private final StallDetector stall = new StallDetector(System::nanoTime);
   private volatile PurgeProgress purge = PurgeProgress.getDefaultInstance();
   private boolean closed;
@@ -113,7 +113,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       ClusterConfig config,
       Optional<NodeIdentity> identity,
       LiveStore store,
-      DiskRoom room,
+      DiskSpaceMonitor diskSpace,
       DiskDamage damage,
       Halt halt,
       Metrics metrics,
@@ -121,14 +121,14 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
     this.config = config;
     this.store = store;
     this.damage = damage;
-    this.room = room;
+    this.diskSpace = diskSpace;
     AppliedIndexWaiters applied = new AppliedIndexWaiters(store.core().appliedIndex());
     this.pending = new PendingEntries(applied);
     this.members =
         new Members(
             config,
-            () -> store.reader().version(RosterLog.SOURCE),
-            () -> RosterLog.read(store.reader()));
+            () -> store.reader().version(RosterRecords.SOURCE),
+            () -> RosterRecords.read(store.reader()));
     this.peerClocks = new PeerClocks(metrics, wall);
     this.peers = new Peers(config, members, peerClocks);
     this.clock =
@@ -150,7 +150,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 config,
                 members,
                 peers,
-                new OwnNodeOnDisk(
+                new DiskNodeState(
                     config,
                     members,
                     store,
@@ -161,8 +161,9 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
                 reads,
                 settings,
                 damage,
-                new Abstention(
-                    () -> room.state().level(), () -> DiskProbe.failure(config.dataDirectory())),
+                new StandAsideState(
+                    () -> diskSpace.state().level(),
+                    () -> DiskProbe.failure(config.dataDirectory())),
                 new ThreadWaits(),
                 new SecureRandom(),
                 halt),
@@ -173,7 +174,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
             config,
             members,
             peers,
-            room,
+            diskSpace,
             this::raft,
             answers -> {
               raft().ifPresentOrElse(member -> observeProgress(member, answers), stall::reset);
@@ -267,13 +268,13 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
       throw historyWithoutIdentity(config);
     }
     try {
-      DiskRoom room =
-          new DiskRoom(
+      DiskSpaceMonitor diskSpace =
+          new DiskSpaceMonitor(
               config.dataDirectory(),
               config.tuning().diskReserveBytes(),
               store.reader()::statistics);
       ClusterNode node =
-          new ClusterNode(config, identity, store, room, damage, halt, metrics, wall);
+          new ClusterNode(config, identity, store, diskSpace, damage, halt, metrics, wall);
       node.formation.start();
       node.watch.start();
       return node;
@@ -335,7 +336,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /** Gives access to the non-default logs. */
-  public Logs logs() {
+  public LogCatalog logs() {
     return store.logs();
   }
 
@@ -390,7 +391,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   public List<String> clockRemarks() {
     List<String> remarks = new ArrayList<>(clock.distrust().stream().toList());
     Instant recorded = Instant.EPOCH.plus(store.reader().recordedMicros(), ChronoUnit.MICROS);
-    if (recorded.isAfter(clock.instant().plus(ClusterClock.MOST_AHEAD))) {
+    if (recorded.isAfter(clock.instant().plus(ClusterClock.MAX_AHEAD))) {
       remarks.add(
           "the newest event is recorded in the future by this node's clock, at "
               + recorded
@@ -463,8 +464,8 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   /** This node's Raft role, leader and term; empty if Raft is not running. Never blocks. */
-  public Optional<Standing> standing() {
-    return raft().map(member -> new Standing(member.role(), member.leader(), member.term()));
+  public Optional<RaftStatus> standing() {
+    return raft().map(member -> new RaftStatus(member.role(), member.leader(), member.term()));
   }
 
   @Override
@@ -483,7 +484,7 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(Command command) {
+  public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
     Optional<RaftMember> raft = raft();
     if (raft.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -550,12 +551,12 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
 
   /** The disk space that appends must leave free. Never blocks. */
   public long reservedBytes() {
-    return room.state().neededBytes();
+    return diskSpace.state().neededBytes();
   }
 
   /** The space on the data directory's file system. */
-  public DiskRoom disk() {
-    return room;
+  public DiskSpaceMonitor disk() {
+    return diskSpace;
   }
 
   /** A member's client address; empty for an unknown id. Never blocks. */
@@ -657,11 +658,11 @@ public final class ClusterNode implements Replicator, Administration, AutoClosea
   }
 
   @Override
-  public OwnQuota quotaOf(String log) {
+  public QuotaOverride quotaOf(String log) {
     try {
-      return OwnQuota.of(log, reader());
+      return QuotaOverride.of(log, reader());
     } catch (LogClosedException | StoreException unreadable) {
-      return OwnQuota.NONE;
+      return QuotaOverride.NONE;
     }
   }
 

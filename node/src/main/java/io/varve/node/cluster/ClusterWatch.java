@@ -1,7 +1,7 @@
 package io.varve.node.cluster;
 
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.disk.DiskRoom;
+import io.varve.node.disk.DiskSpaceMonitor;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.raft.RaftMember;
@@ -39,12 +39,12 @@ final class ClusterWatch implements AutoCloseable {
    * Checks without sync progress before the disk counts as hung: 5 s, far longer than a slow sync.
    * Counts checks rather than time because the process may have been paused.
    */
-  private static final int HANGING_LOOKS = 10;
+  private static final int HUNG_DISK_CHECKS = 10;
 
   private final ClusterConfig config;
   private final Members members;
   private final PeerCalls peers;
-  private final DiskRoom room;
+  private final DiskSpaceMonitor diskSpace;
   private final Supplier<Optional<RaftMember>> raft;
   private final Consumer<Map<String, ProbeResponse>> listener;
   private final Consumer<Boolean> pauseCompactions;
@@ -58,9 +58,9 @@ final class ClusterWatch implements AutoCloseable {
   /** The synced Raft index at the previous check. */
   private long syncedIndex;
 
-  private int hangingLooks;
+  private int hungDiskChecks;
 
-  private DiskRoom.Level told = DiskRoom.Level.ROOM;
+  private DiskSpaceMonitor.Level told = DiskSpaceMonitor.Level.AMPLE;
 
   /**
    * @param raft the running Raft server, if there is one
@@ -70,7 +70,7 @@ final class ClusterWatch implements AutoCloseable {
       ClusterConfig config,
       Members members,
       PeerCalls peers,
-      DiskRoom room,
+      DiskSpaceMonitor diskSpace,
       Supplier<Optional<RaftMember>> raft,
       Consumer<Map<String, ProbeResponse>> listener,
       Consumer<Boolean> pauseCompactions) {
@@ -78,7 +78,7 @@ final class ClusterWatch implements AutoCloseable {
     this.config = config;
     this.members = members;
     this.peers = peers;
-    this.room = room;
+    this.diskSpace = diskSpace;
     this.raft = raft;
     this.listener = listener;
   }
@@ -101,14 +101,14 @@ final class ClusterWatch implements AutoCloseable {
       answers = peers.probe(PROBE_DEADLINE);
       members.refresh().learn(answers.values());
       listener.accept(answers);
-      DiskRoom.State own = room.look();
+      DiskSpaceMonitor.State own = diskSpace.look();
       tell(own);
       full = judge(own);
-      if (own.level() != DiskRoom.Level.ROOM && full.isEmpty()) {
+      if (own.level() != DiskSpaceMonitor.Level.AMPLE && full.isEmpty()) {
         raft.get().ifPresent(member -> makeWay(member, own));
       }
-      raft.get().ifPresent(this::leaveToOthersWhileDiskHangs);
-      pauseCompactions.accept(own.level() != DiskRoom.Level.ROOM);
+      raft.get().ifPresent(this::transferLeadershipIfDiskHangs);
+      pauseCompactions.accept(own.level() != DiskSpaceMonitor.Level.AMPLE);
     } catch (IOException e) {
       LOG.warn("cannot determine the free disk space of {}", config.dataDirectory(), e);
     } catch (LogClosedException | StoreException e) {
@@ -116,53 +116,53 @@ final class ClusterWatch implements AutoCloseable {
     }
   }
 
-  private void tell(DiskRoom.State own) {
+  private void tell(DiskSpaceMonitor.State own) {
     if (own.level() == told) {
       return;
     }
     told = own.level();
     switch (told) {
-      case ROOM -> LOG.info("the disk has room again: {}", own.text());
+      case AMPLE -> LOG.info("the disk has room again: {}", own.text());
       case LOW -> LOG.warn("the disk has no room for more appends: {}", own.text());
       case OUT -> LOG.error("the disk is about to run out: {}", own.text());
     }
   }
 
-  private Optional<String> judge(DiskRoom.State own) {
-    int withRoom = own.level() == DiskRoom.Level.ROOM ? 1 : 0;
-    int without = 1 - withRoom;
+  private Optional<String> judge(DiskSpaceMonitor.State own) {
+    int withSpace = own.level() == DiskSpaceMonitor.Level.AMPLE ? 1 : 0;
+    int without = 1 - withSpace;
     for (ProbeResponse answer : answers.values()) {
       if (answer.getDiskFull()) {
         without++;
       } else if (Members.votes(answer)) {
-        withRoom++;
+        withSpace++;
       }
     }
     int majority = members.voters() / 2 + 1;
     // Unreachable members alone do not count as full: at least one disk must be.
-    return without > 0 && withRoom < majority
+    return without > 0 && withSpace < majority
         ? Optional.of(
             "no majority of the nodes has room on its disks: %d of %d have; here, %s"
-                .formatted(withRoom, members.voters(), own.text()))
+                .formatted(withSpace, members.voters(), own.text()))
         : Optional.empty();
   }
 
   /** Handles low local disk space while a majority can continue without this node. */
-  private void makeWay(RaftMember member, DiskRoom.State own) {
+  private void makeWay(RaftMember member, DiskSpaceMonitor.State own) {
     if (member.leads()) {
       handOver(member, "the disk has no room for more appends");
-    } else if (own.level() == DiskRoom.Level.OUT) {
+    } else if (own.level() == DiskSpaceMonitor.Level.OUT) {
       member.disk().onDiskFailure("the disk is full", new IOException(own.text()));
     }
   }
 
   /** No append succeeds while the leader cannot sync, but other disks may be healthy. */
-  private void leaveToOthersWhileDiskHangs(RaftMember member) {
+  private void transferLeadershipIfDiskHangs(RaftMember member) {
     long synced = member.syncedIndex();
     boolean hangs = member.leads() && synced == syncedIndex && synced < member.lastIndex();
-    hangingLooks = hangs ? hangingLooks + 1 : 0;
+    hungDiskChecks = hangs ? hungDiskChecks + 1 : 0;
     syncedIndex = synced;
-    if (hangingLooks >= HANGING_LOOKS) {
+    if (hungDiskChecks >= HUNG_DISK_CHECKS) {
       handOver(member, "no disk sync has completed for several seconds");
     }
   }

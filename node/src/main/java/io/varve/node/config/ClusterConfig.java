@@ -25,7 +25,7 @@ public record ClusterConfig(
     Path dataDirectory,
     Optional<HostAndPort> peerListen,
     List<MemberConfig> members,
-    Optional<Joining> joining,
+    Optional<JoinConfig> joining,
     FoundingSettings founding,
     RaftTuning tuning,
     Optional<NodeTls> tls) {
@@ -64,7 +64,7 @@ public record ClusterConfig(
       Path dataDirectory,
       Optional<HostAndPort> peerListen,
       List<MemberConfig> members,
-      Optional<Joining> joining,
+      Optional<JoinConfig> joining,
       FoundingSettings founding,
       RaftTuning tuning) {
     this(nodeId, dataDirectory, peerListen, members, joining, founding, tuning, Optional.empty());
@@ -82,7 +82,7 @@ public record ClusterConfig(
 
   /** This node's id and advertised addresses. */
   public MemberConfig self() {
-    return member(nodeId).or(() -> joining.map(Joining::self)).orElseThrow();
+    return member(nodeId).or(() -> joining.map(JoinConfig::self)).orElseThrow();
   }
 
   /** Whether this node is a founding member. */

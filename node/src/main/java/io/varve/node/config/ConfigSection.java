@@ -248,7 +248,7 @@ public final class ConfigSection implements AutoCloseable {
                 + ": unknown key '"
                 + at(entry.getKey())
                 + "'; "
-                + Nearest.to(entry.getKey(), known)
+                + NameSuggestions.to(entry.getKey(), known)
                     .map(near -> "did you mean '" + near + "'? ")
                     .orElse("")
                 + "Known here: "
@@ -264,7 +264,7 @@ public final class ConfigSection implements AutoCloseable {
   private ConfigException required(String key, @Nullable ConfigValue value) {
     Set<String> others = new TreeSet<>(section.values().keySet());
     others.removeAll(known);
-    Optional<String> meant = value == null ? Nearest.to(key, others) : Optional.empty();
+    Optional<String> meant = value == null ? NameSuggestions.to(key, others) : Optional.empty();
     if (meant.isPresent()) {
       return new ConfigException(
           section.values().get(meant.get()).origin()

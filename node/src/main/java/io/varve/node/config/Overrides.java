@@ -77,7 +77,7 @@ public final class Overrides {
                 throw new ConfigException(
                     variable
                         + ": no key has this environment variable"
-                        + Nearest.to(variable, paths.keySet())
+                        + NameSuggestions.to(variable, paths.keySet())
                             .map(near -> "; did you mean " + near + "?")
                             .orElse("; docs/configuration.md lists those there are"));
               }
@@ -100,7 +100,7 @@ public final class Overrides {
               + ": unknown key '"
               + path
               + "'"
-              + Nearest.to(path, paths)
+              + NameSuggestions.to(path, paths)
                   .map(near -> "; did you mean '" + near + "'?")
                   .orElse("; docs/configuration.md lists those there are"));
     }

@@ -63,7 +63,7 @@ public record DataDirectory(Path path) {
    * @param configured {@code tuning.diskReserveBytes}; 0 = a fraction of the file system
    */
   public long reserveBytes(long configured) throws IOException {
-    return DiskRoom.reserveBytes(Files.getFileStore(path), configured);
+    return DiskSpaceMonitor.reserveBytes(Files.getFileStore(path), configured);
   }
 
   /** The total size of all files. */

@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.disk.Abstention;
 import io.varve.node.disk.DiskDamage;
 import io.varve.node.disk.DiskFailure;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.disk.StandAsideState;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.Membership;
 import io.varve.node.membership.PeerCalls;
-import io.varve.node.membership.Reads;
+import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.SharedSettings;
 import io.varve.node.membership.Waits;
 import io.varve.proto.peer.v1.Belonging;
@@ -82,18 +82,18 @@ public final class Formation {
   private static final int ENDINGS_A_MINUTE = 5;
 
   /** How often a voter that has not caught up checks its peers' cluster ids. */
-  private static final long STRANGERS_MILLIS = 5_000;
+  private static final long FOREIGN_PEERS_MILLIS = 5_000;
 
   /** The formation's dependencies. */
   public record Parts(
       ClusterConfig config,
       Members members,
       PeerCalls peers,
-      OwnNode own,
-      Reads reads,
+      LocalNodeState own,
+      ReadIndexProvider reads,
       SharedSettings settings,
       DiskDamage damage,
-      Abstention abstention,
+      StandAsideState abstention,
       Waits waits,
       Random random,
       Halt halt) {}
@@ -101,20 +101,20 @@ public final class Formation {
   private final ClusterConfig config;
   private final Members members;
   private final PeerCalls peers;
-  private final OwnNode own;
-  private final Reads reads;
+  private final LocalNodeState own;
+  private final ReadIndexProvider reads;
   private final DiskDamage damage;
-  private final Abstention abstention;
+  private final StandAsideState abstention;
   private final Waits waits;
   private final Halt halt;
-  private final Progress progress;
+  private final FormationState progress;
   private final FoundingSteps founding;
   private final JoiningSteps joining;
-  private final Strangers strangers;
+  private final ForeignPeers foreignPeers;
   private final PeerRequests requests;
   private final Thread thread;
 
-  private volatile @Nullable GroupMember member;
+  private volatile @Nullable LocalRaftServer member;
   private volatile @Nullable Membership membership;
   private volatile boolean caughtUp;
   private volatile Optional<String> diverged = Optional.empty();
@@ -138,18 +138,18 @@ public final class Formation {
     this.abstention = parts.abstention();
     this.waits = parts.waits();
     this.halt = parts.halt();
-    this.progress = new Progress(identity, own, waits);
+    this.progress = new FormationState(identity, own, waits);
     this.founding =
         new FoundingSteps(config, peers, own, parts.settings(), progress, parts.random());
     this.joining = new JoiningSteps(config, peers, progress, waits, () -> closed);
-    this.strangers = new Strangers(peers, members);
+    this.foreignPeers = new ForeignPeers(peers, members);
     this.requests =
         new PeerRequests(
             config,
             members,
             own,
             parts.settings(),
-            abstention::isShortOfRoom,
+            abstention::isLowOnSpace,
             founding,
             progress,
             reads,
@@ -168,7 +168,7 @@ public final class Formation {
   }
 
   /** The running Raft server, if there is one. */
-  public Optional<GroupMember> member() {
+  public Optional<LocalRaftServer> member() {
     return Optional.ofNullable(member);
   }
 
@@ -248,7 +248,7 @@ public final class Formation {
           nextStep();
         } catch (UncheckedIOException | StoreDiskException e) {
           String why = "the disk failed: " + e.getMessage();
-          GroupMember running = member;
+          LocalRaftServer running = member;
           if (running != null) {
             abstention.begin(why, e);
             leaveGroup(running);
@@ -282,7 +282,7 @@ public final class Formation {
       }
       case VOTER, LISTENER -> resume(now);
       case JOINING -> {
-        own.beginAnew(now);
+        own.startOver(now);
         progress.become(now, now.at(Stage.LISTENER));
       }
     }
@@ -334,7 +334,7 @@ public final class Formation {
     if (staysOutIfDiverged()) {
       return;
     }
-    Collection<ProbeResponse> answers = strangers.refuse(now);
+    Collection<ProbeResponse> answers = foreignPeers.refuse(now);
     members.learn(answers);
     if (waitsWhileRemoved(now, answers)) {
       return;
@@ -363,11 +363,11 @@ public final class Formation {
     if (closingSoon) {
       return;
     }
-    GroupMember started;
+    LocalRaftServer started;
     try {
       started = own.start(now, waits::wake);
     } catch (IllegalStateException e) {
-      if (own.mendLog(now)) {
+      if (own.repairLog(now)) {
         return;
       }
       if (!comesFromDisk(e) && abstention.mayEnd()) {
@@ -462,8 +462,8 @@ public final class Formation {
   // ---- with a running Raft server ----
 
   /** A listener's main loop; returns whether it was promoted. */
-  private boolean catchUp(GroupMember started, NodeIdentity now) throws InterruptedException {
-    while (!closed && started.isWell() && !isLetGo(started, now)) {
+  private boolean catchUp(LocalRaftServer started, NodeIdentity now) throws InterruptedException {
+    while (!closed && started.isWell() && !isRemovalComplete(started, now)) {
       if (joining.winVote(started, now)) {
         return true;
       }
@@ -477,10 +477,10 @@ public final class Formation {
   }
 
   /** A voter's main loop. On the leader, also founds the log if necessary. */
-  private void watch(GroupMember started, NodeIdentity now) throws InterruptedException {
+  private void watch(LocalRaftServer started, NodeIdentity now) throws InterruptedException {
     long askedNanos = waits.nanoTime();
     long triedNanos = askedNanos;
-    while (!closed && started.isWell() && !isLetGo(started, now)) {
+    while (!closed && started.isWell() && !isRemovalComplete(started, now)) {
       started.disk().noteSynced();
       if (started.leader().isEmpty()
           && waits.nanoTime() - triedNanos > TimeUnit.MILLISECONDS.toNanos(DISK_MILLIS)) {
@@ -507,8 +507,8 @@ public final class Formation {
       }
       // Peers that were down at start-up may turn out to belong to another cluster.
       if (!caughtUp
-          && waits.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(STRANGERS_MILLIS)) {
-        members.learn(strangers.refuse(now));
+          && waits.nanoTime() - askedNanos > TimeUnit.MILLISECONDS.toNanos(FOREIGN_PEERS_MILLIS)) {
+        members.learn(foreignPeers.refuse(now));
         askedNanos = waits.nanoTime();
       }
       waits.pause(caughtUp ? RETRY_MILLIS : WATCH_MILLIS);
@@ -517,7 +517,7 @@ public final class Formation {
   }
 
   /** Whether a leader of this term or a later one reports a configuration without this node. */
-  private boolean isOutsideGroup(GroupMember started, NodeIdentity now) {
+  private boolean isOutsideGroup(LocalRaftServer started, NodeIdentity now) {
     long term = started.term();
     return isOutsideGroup(
         now, probe().values().stream().filter(answer -> answer.getTerm() >= term).toList());
@@ -527,7 +527,7 @@ public final class Formation {
    * Whether this voter is outside the leader's configuration; if so, declares its disk lost. It may
    * have been removed and added again while it was unreachable.
    */
-  private boolean isLeftBehind(GroupMember started, NodeIdentity now) {
+  private boolean isLeftBehind(LocalRaftServer started, NodeIdentity now) {
     boolean outside = isOutsideGroup(started, now);
     if (outside) {
       own.declareLost(now, "the cluster removed this node and took it back meanwhile");
@@ -539,11 +539,11 @@ public final class Formation {
    * Whether this node is removed and outside the Raft configuration. Until then its vote may be
    * needed to commit the removal.
    */
-  private boolean isLetGo(GroupMember started, NodeIdentity now) {
+  private boolean isRemovalComplete(LocalRaftServer started, NodeIdentity now) {
     return isRemoved() && isOutsideGroup(started, now);
   }
 
-  private void foundLog(GroupMember started, Founding settings) throws InterruptedException {
+  private void foundLog(LocalRaftServer started, Founding settings) throws InterruptedException {
     int level = Math.max(FormatLevel.FIRST.number(), settings.getFormatLevel());
     Command command = Command.newBuilder().setFormat(level).setFounding(settings).build();
     try {
@@ -578,7 +578,7 @@ public final class Formation {
    * the configuration, as a listener can after missing a change; that server is restarted. After a
    * disk failure the server keeps answering peers from memory until it is closed here.
    */
-  private void leave(GroupMember ended) throws InterruptedException {
+  private void leave(LocalRaftServer ended) throws InterruptedException {
     if (closed) {
       return;
     }
@@ -626,7 +626,7 @@ public final class Formation {
     waits.pause(RETRY_MILLIS);
   }
 
-  private void leaveGroup(GroupMember ended) {
+  private void leaveGroup(LocalRaftServer ended) {
     caughtUp = false;
     member = null;
     membership = null;
@@ -642,7 +642,7 @@ public final class Formation {
    * Leaves the group for a refill if a majority remains without this node. Until then, only reads
    * of the corrupt data fail.
    */
-  private boolean leftForRepair(GroupMember started, NodeIdentity now) {
+  private boolean leftForRepair(LocalRaftServer started, NodeIdentity now) {
     Map<String, ProbeResponse> answers = probe();
     if (!othersCanSpareThisNode(answers)) {
       // An earlier attempt may have lost its leader after declaring the disk lost.
@@ -708,7 +708,7 @@ public final class Formation {
     } catch (InterruptedException e) {
       interrupted = true;
     }
-    GroupMember running = member;
+    LocalRaftServer running = member;
     if (running != null && !running.closeWithin(Duration.ofMinutes(1))) {
       LOG.error("the Raft server did not stop within a minute");
     }

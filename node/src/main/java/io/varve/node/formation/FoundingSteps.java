@@ -37,17 +37,17 @@ final class FoundingSteps {
 
   private final ClusterConfig config;
   private final PeerCalls peers;
-  private final OwnNode own;
+  private final LocalNodeState own;
   private final SharedSettings settings;
-  private final Progress progress;
+  private final FormationState progress;
   private final Random random;
 
   FoundingSteps(
       ClusterConfig config,
       PeerCalls peers,
-      OwnNode own,
+      LocalNodeState own,
       SharedSettings settings,
-      Progress progress,
+      FormationState progress,
       Random random) {
     this.config = config;
     this.peers = peers;

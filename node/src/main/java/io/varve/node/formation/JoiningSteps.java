@@ -5,7 +5,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.membership.FormatLevels;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.Peers.PeerException;
 import io.varve.node.membership.Waits;
@@ -33,18 +33,18 @@ public final class JoiningSteps {
   private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final Duration STEP_DEADLINE = Duration.ofSeconds(15);
-  private static final long LOOK_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   private final ClusterConfig config;
   private final PeerCalls peers;
-  private final Progress progress;
+  private final FormationState progress;
   private final Waits waits;
   private final BooleanSupplier closed;
 
   JoiningSteps(
       ClusterConfig config,
       PeerCalls peers,
-      Progress progress,
+      FormationState progress,
       Waits waits,
       BooleanSupplier closed) {
     this.closed = closed;
@@ -109,7 +109,7 @@ public final class JoiningSteps {
    *
    * @return whether this node is now a voter
    */
-  boolean winVote(GroupMember started, NodeIdentity now) throws InterruptedException {
+  boolean winVote(LocalRaftServer started, NodeIdentity now) throws InterruptedException {
     if (started.leads()) {
       // The reply to the promotion was lost, and this node has since been elected.
       return vote(now);
@@ -124,7 +124,7 @@ public final class JoiningSteps {
       while (!closed.getAsBoolean()
           && started.isWell()
           && started.appliedIndex() < joined.getReadIndex()) {
-        waits.pause(LOOK_MILLIS);
+        waits.pause(POLL_MILLIS);
       }
       if (closed.getAsBoolean() || !started.isWell()) {
         return false;

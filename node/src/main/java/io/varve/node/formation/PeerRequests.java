@@ -8,7 +8,7 @@ import io.varve.node.disk.NodeIdentity;
 import io.varve.node.membership.FormatLevels;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.Membership;
-import io.varve.node.membership.Reads;
+import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.SharedSettings;
 import io.varve.proto.peer.v1.FoundRequest;
 import io.varve.proto.peer.v1.JoinRequest;
@@ -26,23 +26,23 @@ public final class PeerRequests {
 
   private final ClusterConfig config;
   private final Members members;
-  private final OwnNode own;
+  private final LocalNodeState own;
   private final SharedSettings settings;
   private final BooleanSupplier diskFull;
   private final FoundingSteps founding;
-  private final Progress progress;
-  private final Reads reads;
+  private final FormationState progress;
+  private final ReadIndexProvider reads;
   private final Formation formation;
 
   PeerRequests(
       ClusterConfig config,
       Members members,
-      OwnNode own,
+      LocalNodeState own,
       SharedSettings settings,
       BooleanSupplier diskFull,
       FoundingSteps founding,
-      Progress progress,
-      Reads reads,
+      FormationState progress,
+      ReadIndexProvider reads,
       Formation formation) {
     this.config = config;
     this.members = members;

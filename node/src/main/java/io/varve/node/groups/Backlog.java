@@ -5,14 +5,14 @@ import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.ParkedSource;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import java.util.function.ToLongFunction;
  * thread-safe.
  */
 final class Backlog {
-  private static final int MOST_LISTED = 1_000;
+  private static final int MAX_LISTED = 1_000;
 
   private final GroupRecords records;
   private final Group group;
@@ -49,8 +49,8 @@ final class Backlog {
    * searches for the oldest events.
    */
   static DescribeGroupResponse.Builder of(
-      GroupRecords records, Group group, Reach reach, long parkedOffset, Duration patience) {
-    long end = System.nanoTime() + patience.toNanos();
+      GroupRecords records, Group group, GroupTarget reach, long parkedOffset, Duration timeout) {
+    long end = System.nanoTime() + timeout.toNanos();
     Backlog backlog = new Backlog(records, group, parkedOffset, () -> System.nanoTime() - end > 0);
     records.logs(reach).forEach(backlog::addUnlessDropped);
     if (backlog.oldestMicros != Long.MAX_VALUE) {
@@ -100,20 +100,20 @@ final class Backlog {
     }
     addUnscanned(events, progress.scanned(), parked);
     parked.values().forEach(this::list);
-    if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MOST_LISTED) {
+    if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MAX_LISTED) {
       counts.addStalledLogs(logName);
     }
   }
 
   private static long firstPosition(SourceBehind source, LogReader log) {
-    return source.getSource().equals(Behind.EXPIRED)
+    return source.getSource().equals(PendingSource.EXPIRED)
         ? source.getNext()
         : log.position(source.getSource(), source.getNext()).orElseThrow();
   }
 
   /** Counts a source's matching events that are scanned but unacknowledged. */
   private long count(SourceBehind source, GroupEvents events) {
-    if (source.getSource().equals(Behind.EXPIRED) || source.getNext() == source.getLast()) {
+    if (source.getSource().equals(PendingSource.EXPIRED) || source.getNext() == source.getLast()) {
       return 1;
     }
     if (events.isUnfiltered()) {
@@ -162,10 +162,10 @@ final class Backlog {
         if (!foundOldest) {
           foundOldest = true;
           waits(event);
-          holdsCheckpoint(event.isMissing() ? StandIns.firstPosition(event) : event.position());
+          holdsCheckpoint(event.isMissing() ? GapMarkers.firstPosition(event) : event.position());
           if (events.isUnfiltered()
               && events.log().gone().newestExpired() <= event.position()
-              && !ownSources(events.log()).more()) {
+              && !systemSources(events.log()).more()) {
             addAllAfter(event.position(), events.log(), parked);
             return;
           }
@@ -178,11 +178,11 @@ final class Backlog {
   private void addAllAfter(long position, LogReader log, Map<String, ParkedSource.Builder> parked) {
     ToLongFunction<String> after =
         source ->
-            source.equals(Behind.EXPIRED)
+            source.equals(PendingSource.EXPIRED)
                 ? 0
                 : log.version(source) - log.versionAt(source, position, Direction.BACKWARD);
     long others =
-        ownSources(log).sources().stream().map(ListedSource::source).mapToLong(after).sum();
+        systemSources(log).sources().stream().map(ListedSource::source).mapToLong(after).sum();
     for (ParkedSource.Builder source : parked.values()) {
       long its = after.applyAsLong(source.getSource());
       source.setEvents(source.getEvents() + its);
@@ -191,8 +191,8 @@ final class Backlog {
     counts.setWaiting(counts.getWaiting() + log.head() - position - others);
   }
 
-  private static SourcePage ownSources(LogReader log) {
-    return log.sources(OwnSource.PREFIX, "", MOST_LISTED);
+  private static SourcePage systemSources(LogReader log) {
+    return log.sources(SystemSource.PREFIX, "", MAX_LISTED);
   }
 
   private boolean givesUp() {
@@ -212,7 +212,7 @@ final class Backlog {
   private void list(ParkedSource.Builder source) {
     counts.setParkedSources(counts.getParkedSources() + 1);
     counts.setParkedEvents(counts.getParkedEvents() + source.getEvents());
-    if (toLeaveOut-- <= 0 && counts.getParkedCount() < MOST_LISTED) {
+    if (toLeaveOut-- <= 0 && counts.getParkedCount() < MAX_LISTED) {
       counts.addParked(source);
     }
   }

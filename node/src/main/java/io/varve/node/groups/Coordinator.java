@@ -1,7 +1,7 @@
 package io.varve.node.groups;
 
 import com.google.common.collect.Sets;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ConsumeRequest;
@@ -35,19 +35,19 @@ final class Coordinator {
   /** Maximum pause between rounds, which send heartbeats and detect lost leadership. */
   static final long LONGEST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private final Leading leader;
+  private final LeaderContext leader;
   private final LongSupplier nanoTime;
   private final GroupCounters counters;
 
   /** In the order in which they use a round's budget. */
   private final Map<GroupKey, RunningGroup> running = new LinkedHashMap<>();
 
-  private @Nullable Journal journal;
+  private @Nullable GroupJournal journal;
   private boolean hasWritten;
   private long seenIndex;
   private long seenDefaultHead;
 
-  Coordinator(Leading leader, LongSupplier nanoTime, GroupCounters counters) {
+  Coordinator(LeaderContext leader, LongSupplier nanoTime, GroupCounters counters) {
     this.leader = leader;
     this.nanoTime = nanoTime;
     this.counters = counters;
@@ -56,7 +56,7 @@ final class Coordinator {
   // ---- consumers ----
 
   /** Handles a consumer's message. A rejected message fails the call. */
-  void hear(Worker worker, ConsumeRequest request) {
+  void hear(ConsumerSession worker, ConsumeRequest request) {
     if (worker.isOver()) {
       return;
     }
@@ -71,15 +71,15 @@ final class Coordinator {
     }
   }
 
-  void leave(Worker worker) {
+  void leave(ConsumerSession worker) {
     groupOf(worker).ifPresent(group -> group.leave(worker));
   }
 
-  void lose(Worker worker) {
+  void lose(ConsumerSession worker) {
     groupOf(worker).ifPresent(group -> group.lose(worker, nanoTime.getAsLong()));
   }
 
-  private Optional<RunningGroup> groupOf(Worker worker) {
+  private Optional<RunningGroup> groupOf(ConsumerSession worker) {
     return ifRunning(worker.reach.key());
   }
 
@@ -113,12 +113,12 @@ final class Coordinator {
   }
 
   /** Returns the writer of the groups log, which must exist. */
-  Journal journal() {
-    Journal begun = journal;
+  GroupJournal journal() {
+    GroupJournal begun = journal;
     if (begun == null) {
       leader.requireLead();
       GroupRecords records = GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow();
-      begun = new Journal(leader, records);
+      begun = new GroupJournal(leader, records);
       journal = begun;
       // A former leader may have stopped partway through a deletion.
       records.removeOrphans(leader::replicate);
@@ -153,7 +153,7 @@ final class Coordinator {
       return LONGEST_REST_NANOS;
     }
     Optional<Set<String>> moved = moved();
-    Budget budget = new Budget();
+    RoundBudget budget = new RoundBudget();
     long planned = nanoTime.getAsLong();
     for (RunningGroup group : running.values()) {
       group.lanes().moved(moved);

@@ -1,7 +1,7 @@
 package io.varve.node.groups;
 
-import io.varve.node.leader.Leading;
-import io.varve.node.records.Stamps;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Timestamps;
@@ -21,7 +21,7 @@ import io.varve.proto.v1.RewindGroupResponse;
 import io.varve.proto.v1.SkipEventsResponse;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,15 +35,15 @@ import java.util.function.ToIntFunction;
  */
 final class GroupChanges {
   /** Per log or log prefix. */
-  private static final int MOST_GROUPS = 1_000;
+  private static final int MAX_GROUPS = 1_000;
 
   private static final Error CHANGED =
       Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the group was changed: join again");
 
-  private final Leading leader;
+  private final LeaderContext leader;
   private final Coordinator coordinator;
 
-  GroupChanges(Leading leader, Coordinator coordinator) {
+  GroupChanges(LeaderContext leader, Coordinator coordinator) {
     this.leader = leader;
     this.coordinator = coordinator;
   }
@@ -57,30 +57,32 @@ final class GroupChanges {
       update(key, existing.get(), group, request.getUpdate());
       return CreateGroupResponse.newBuilder().setGroup(group).build();
     }
-    if (!key.isPrefix() && Leading.find(key.logs(), leader.defaultLog(), leader.logs()).isEmpty()) {
+    if (!key.isPrefix()
+        && LeaderContext.find(key.logs(), leader.defaultLog(), leader.logs()).isEmpty()) {
       throw new ErrorException(Errors.noLog(key.logs()));
     }
-    leader.requireRoom();
-    makeOwnLog();
-    Journal journal = coordinator.journal();
-    if (journal.records().all(key.storedPrefix()).count() >= MOST_GROUPS) {
-      throw precondition("a log, or a prefix of logs, has at most " + MOST_GROUPS + " groups");
+    leader.requireCapacity();
+    createGroupsLog();
+    GroupJournal journal = coordinator.journal();
+    if (journal.records().all(key.storedPrefix()).count() >= MAX_GROUPS) {
+      throw precondition("a log, or a prefix of logs, has at most " + MAX_GROUPS + " groups");
     }
-    Group group = wanted.setId(Stamps.seed()).build();
+    Group group = wanted.setId(CommandFactory.seed()).build();
     // Write the definition last, because it makes the group visible.
-    List<NewEvent> events = new ArrayList<>(starts(group, Reach.whole(key), request.getStart()));
+    List<NewEvent> events =
+        new ArrayList<>(starts(group, GroupTarget.whole(key), request.getStart()));
     events.add(GroupRecords.defined(group));
     journal.commit(events);
     return CreateGroupResponse.newBuilder().setGroup(group).setCreated(true).build();
   }
 
-  private void makeOwnLog() {
+  private void createGroupsLog() {
     if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
-      leader.replicate(Stamps.create(List.of(LogNames.GROUPS), leader.now()));
+      leader.replicate(CommandFactory.create(List.of(LogNames.GROUPS), leader.now()));
     }
     if (leader.logs().find(LogNames.GROUPS).isEmpty()) {
       throw precondition(
-          "groups need a log of their own, and a cluster makes at most " + LogEntry.MOST);
+          "groups need a log of their own, and a cluster makes at most " + CatalogEntry.MAX_LOGS);
     }
   }
 
@@ -104,7 +106,7 @@ final class GroupChanges {
     }
   }
 
-  RewindGroupResponse rewind(Reach reach, GroupStart start) {
+  RewindGroupResponse rewind(GroupTarget reach, GroupStart start) {
     Group group = coordinator.find(reach.key()).orElseThrow(reach.key()::notFound);
     requireLog(reach);
     List<NewEvent> events = starts(group, reach, start);
@@ -117,7 +119,7 @@ final class GroupChanges {
    * Builds the progress records for {@code start}. Without a record, a group starts at the first
    * event.
    */
-  private List<NewEvent> starts(Group group, Reach reach, GroupStart start) {
+  private List<NewEvent> starts(Group group, GroupTarget reach, GroupStart start) {
     GroupRecords records = coordinator.journal().records();
     List<NewEvent> events = new ArrayList<>();
     for (String name : records.logs(reach).toList()) {
@@ -151,13 +153,13 @@ final class GroupChanges {
     };
   }
 
-  ResumeSourcesResponse resume(Reach reach, Optional<String> source) {
+  ResumeSourcesResponse resume(GroupTarget reach, Optional<String> source) {
     return ResumeSourcesResponse.newBuilder()
         .setResumed(change(reach, lane -> lane.resume(source)))
         .build();
   }
 
-  SkipEventsResponse skip(Reach reach, String source, long upToVersion) {
+  SkipEventsResponse skip(GroupTarget reach, String source, long upToVersion) {
     String log = reach.only().orElseThrow();
     BiConsumer<Long, Long> refuseIntents =
         (from, to) -> {
@@ -178,7 +180,7 @@ final class GroupChanges {
   }
 
   /** Durably applies {@code change} to each selected lane and sums the results. */
-  private long change(Reach reach, ToIntFunction<Lane> change) {
+  private long change(GroupTarget reach, ToIntFunction<Lane> change) {
     RunningGroup group = coordinator.group(reach.key());
     requireLog(reach);
     long sum = 0;
@@ -193,7 +195,7 @@ final class GroupChanges {
     return sum;
   }
 
-  private void requireLog(Reach reach) {
+  private void requireLog(GroupTarget reach) {
     if (reach.only().isPresent()
         && coordinator.journal().records().log(reach.only().get()).isEmpty()) {
       throw new ErrorException(Errors.noLog(reach.only().get()));
@@ -208,7 +210,7 @@ final class GroupChanges {
 
   private void delete(Group group) {
     GroupKey key = GroupKey.of(group.getName());
-    Journal journal = coordinator.journal();
+    GroupJournal journal = coordinator.journal();
     coordinator.stop(key, CHANGED);
     // Delete the group before its marks, or a failure in between would let reactions land twice.
     journal.commit(List.of(GroupRecords.deleted(key)));

@@ -5,7 +5,7 @@ import io.varve.node.read.Selections;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.Group;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 final class GroupEvents {
   private final LogReader log;
   private final Selection selection;
-  private final boolean namesOwnSources;
+  private final boolean namesSystemSources;
 
   GroupEvents(Group group, LogReader log) {
     Filter filter = group.getFilter();
     this.log = log;
     this.selection =
         group.hasFilter() ? Selections.matching(filter, true, log) : new Selection.WholeLog();
-    this.namesOwnSources =
+    this.namesSystemSources =
         Stream.concat(
                 Stream.of(
                         filter.getAnyOfList(),
@@ -33,7 +33,7 @@ final class GroupEvents {
                     .flatMap(List::stream)
                     .map(FilterItem::getSource),
                 filter.getPrefixed().getSourcePrefixesList().stream())
-            .anyMatch(OwnSource::isReserved);
+            .anyMatch(SystemSource::isReserved);
   }
 
   LogReader log() {
@@ -52,7 +52,8 @@ final class GroupEvents {
 
   /** Whether to skip an event returned by {@link #after}. */
   boolean leavesOut(StoredEvent event) {
-    return selection.leavesOut(event) || (!namesOwnSources && OwnSource.isReserved(event.source()));
+    return selection.leavesOut(event)
+        || (!namesSystemSources && SystemSource.isReserved(event.source()));
   }
 
   /** Opens a cursor over all of a source's events; filter it with {@link #includes}. */

@@ -28,7 +28,7 @@ record GroupKey(String logs, boolean isPrefix, String name) {
 
   /** Whether the group delivers the events of a log. */
   boolean covers(String log) {
-    return !LogNames.isOwn(log) && (isPrefix ? log.startsWith(logs) : log.equals(logs));
+    return !LogNames.isSystem(log) && (isPrefix ? log.startsWith(logs) : log.equals(logs));
   }
 
   /** The key prefix shared by all groups of the same logs. */

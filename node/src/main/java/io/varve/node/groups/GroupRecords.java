@@ -1,7 +1,7 @@
 package io.varve.node.groups;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.ErrorException;
@@ -14,14 +14,14 @@ import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.store.write.Expiring;
+import io.varve.statemachine.store.write.ExpireOperation;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -81,16 +81,16 @@ public final class GroupRecords {
 
   private final LogReader own;
   private final LogReader defaultLog;
-  private final Logs logs;
+  private final LogCatalog logs;
 
-  private GroupRecords(LogReader own, LogReader defaultLog, Logs logs) {
+  private GroupRecords(LogReader own, LogReader defaultLog, LogCatalog logs) {
     this.own = own;
     this.defaultLog = defaultLog;
     this.logs = logs;
   }
 
   /** Empty until the cluster's first group is made. */
-  static Optional<GroupRecords> of(LogReader defaultLog, Logs logs) {
+  static Optional<GroupRecords> of(LogReader defaultLog, LogCatalog logs) {
     return logs.find(LogNames.GROUPS)
         .map(own -> new GroupRecords(logs.reader(own), defaultLog, logs));
   }
@@ -122,11 +122,11 @@ public final class GroupRecords {
 
   /** Returns a log's reader; empty for an unknown, dropped or system log. */
   Optional<LogReader> log(String name) {
-    return Leading.find(name, defaultLog, logs).filter(any -> !LogNames.isOwn(name));
+    return LeaderContext.find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
   }
 
   /** Lists the names of the selected logs, fetching them in pages. */
-  Stream<String> logs(Reach reach) {
+  Stream<String> logs(GroupTarget reach) {
     if (reach.only().isPresent()) {
       return reach.only().filter(reach::includes).stream();
     }
@@ -136,7 +136,7 @@ public final class GroupRecords {
                 logs.list(prefix, "", PAGE),
                 page -> !page.isEmpty(),
                 page -> logs.list(prefix, page.get(page.size() - 1).name(), PAGE))
-            .flatMap(page -> page.stream().map(LogEntry::name));
+            .flatMap(page -> page.stream().map(CatalogEntry::name));
     return Stream.concat(Stream.of(LogNames.DEFAULT), further).filter(reach::includes);
   }
 
@@ -178,16 +178,16 @@ public final class GroupRecords {
    * returning.
    */
   void remove(String source, Consumer<Command.Builder> apply) {
-    for (List<ListedSource> kept = own.kept(source, 1, Expiring.MOST);
+    for (List<ListedSource> kept = own.kept(source, 1, ExpireOperation.MAX_POSITIONS);
         !kept.isEmpty();
-        kept = own.kept(source, 1, Expiring.MOST)) {
+        kept = own.kept(source, 1, ExpireOperation.MAX_POSITIONS)) {
       List<Long> positions = kept.stream().map(ListedSource::lastPosition).toList();
       apply.accept(
           Command.newBuilder()
               .setExpire(
                   Expire.newBuilder()
                       .setLog(LogNames.GROUPS)
-                      .addAllStretches(own.stretches(positions, ExpiryPass.MOST_BYTES))));
+                      .addAllStretches(own.stretches(positions, ExpiryPass.MAX_BYTES))));
     }
   }
 

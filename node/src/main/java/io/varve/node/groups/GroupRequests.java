@@ -21,7 +21,7 @@ import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.Verdict;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.List;
@@ -34,14 +34,14 @@ public final class GroupRequests {
    * Limit on sources behind per log. With {@link #ERROR_BYTES}, keeps a progress record within one
    * Raft entry.
    */
-  static final int MOST_BEHIND = 4_096;
+  static final int MAX_BEHIND = 4_096;
 
   static final int ERROR_BYTES = 400;
-  static final int MOST_CREDIT = 4_096;
+  static final int MAX_CREDIT = 4_096;
 
-  private static final int MOST_ANSWERS = 4_096;
-  private static final int MOST_BATCH_EVENTS = 1_000;
-  private static final int MOST_ATTEMPTS = 1_000_000;
+  private static final int MAX_ANSWERS = 4_096;
+  private static final int MAX_BATCH_EVENTS = 1_000;
+  private static final int MAX_ATTEMPTS = 1_000_000;
   private static final int CONSUMER_BYTES = 128;
   private static final Duration DAY = Duration.ofDays(1);
 
@@ -95,13 +95,13 @@ public final class GroupRequests {
     if (consume.hasJoin()) {
       check(consume.getJoin());
     }
-    requireRange("credit", consume.getCredit(), MOST_CREDIT);
+    requireRange("credit", consume.getCredit(), MAX_CREDIT);
     check(consume.getAnswersList());
   }
 
   public void check(FetchRequest fetch) {
     check(fetch.getJoin());
-    requireRange("limit", fetch.getLimit(), MOST_CREDIT);
+    requireRange("limit", fetch.getLimit(), MAX_CREDIT);
     requireRange("wait", fetch.getWait(), Duration.ZERO, Duration.ofMinutes(1));
   }
 
@@ -128,7 +128,7 @@ public final class GroupRequests {
     }
     return group
         .setAttempts(given.getAttempts() == 0 ? 10 : given.getAttempts())
-        .setMaxBehind(given.getMaxBehind() == 0 ? MOST_BEHIND : given.getMaxBehind())
+        .setMaxBehind(given.getMaxBehind() == 0 ? MAX_BEHIND : given.getMaxBehind())
         .build();
   }
 
@@ -142,8 +142,8 @@ public final class GroupRequests {
     if (group.hasFilter()) {
       refuseIfPresent(validator.check(group.getFilter(), "group.filter"));
     }
-    requireRange("group.attempts", group.getAttempts(), MOST_ATTEMPTS);
-    requireRange("group.max_behind", group.getMaxBehind(), MOST_BEHIND);
+    requireRange("group.attempts", group.getAttempts(), MAX_ATTEMPTS);
+    requireRange("group.max_behind", group.getMaxBehind(), MAX_BEHIND);
     Group whole = completed(group);
     requireRange("group.time_to_answer", whole.getTimeToAnswer(), Duration.ofMillis(100), DAY);
     requireRange("group.backoff", whole.getBackoff(), Duration.ZERO, DAY);
@@ -169,11 +169,11 @@ public final class GroupRequests {
   private static void check(Join join) {
     check("join.group", join.getGroup());
     Fields.requireAtMost("join.consumer", join.getConsumerBytes().size(), CONSUMER_BYTES, "bytes");
-    requireRange("join.batch_events", join.getBatchEvents(), MOST_BATCH_EVENTS);
+    requireRange("join.batch_events", join.getBatchEvents(), MAX_BATCH_EVENTS);
   }
 
   private static void check(List<Answer> answers) {
-    Fields.requireAtMost("answers", answers.size(), MOST_ANSWERS, "entries");
+    Fields.requireAtMost("answers", answers.size(), MAX_ANSWERS, "entries");
     for (int i = 0; i < answers.size(); i++) {
       Answer answer = answers.get(i);
       Verdict verdict = answer.getVerdict();
@@ -183,7 +183,7 @@ public final class GroupRequests {
             "is required: acknowledge, refuse, hand back or more time");
       }
       if (answer.getHandled() != 0) {
-        requireRange("answers[" + i + "].handled", answer.getHandled(), MOST_BATCH_EVENTS - 1);
+        requireRange("answers[" + i + "].handled", answer.getHandled(), MAX_BATCH_EVENTS - 1);
         if (verdict != Verdict.VERDICT_REFUSE && verdict != Verdict.VERDICT_HAND_BACK) {
           throw Fields.invalid(
               "answers[" + i + "].handled", "is only for refusing and handing back");
@@ -212,7 +212,7 @@ public final class GroupRequests {
   }
 
   private static void checkLog(String field, String log) {
-    if (!log.isEmpty() && (!LogNames.isName(log) || LogNames.isOwn(log))) {
+    if (!log.isEmpty() && (!LogNames.isName(log) || LogNames.isSystem(log))) {
       throw Fields.invalid(
           field, "must be empty, or " + LogNames.RULE + ", not beginning with '_'");
     }
@@ -228,31 +228,31 @@ public final class GroupRequests {
     refuseIfPresent(validator.checkPrefix(source, "source"));
   }
 
-  private static void refuseIfPresent(Optional<Outcome.Refused> refused) {
+  private static void refuseIfPresent(Optional<AppendOutcome.Refused> refused) {
     if (refused.isPresent()) {
       throw new ErrorException(Errors.of(refused.get()));
     }
   }
 
-  private static void requireRange(String field, int unsigned, int most) {
-    if (unsigned < 0 || unsigned > most) {
+  private static void requireRange(String field, int unsigned, int max) {
+    if (unsigned < 0 || unsigned > max) {
       throw Fields.invalid(
-          field, "is " + Integer.toUnsignedString(unsigned) + "; the limit is " + most);
+          field, "is " + Integer.toUnsignedString(unsigned) + "; the limit is " + max);
     }
   }
 
   private static void requireRange(
-      String field, com.google.protobuf.Duration value, Duration least, Duration most) {
+      String field, com.google.protobuf.Duration value, Duration min, Duration max) {
     if (value.getSeconds() < 0
-        || value.getSeconds() > most.toSeconds()
+        || value.getSeconds() > max.toSeconds()
         || value.getNanos() < 0
         || value.getNanos() > 999_999_999
-        || nanos(value) < least.toNanos()
-        || nanos(value) > most.toNanos()) {
+        || nanos(value) < min.toNanos()
+        || nanos(value) > max.toNanos()) {
       throw Fields.invalid(
           field,
           "is %d s and %d ns; it takes %d ms to %d s"
-              .formatted(value.getSeconds(), value.getNanos(), least.toMillis(), most.toSeconds()));
+              .formatted(value.getSeconds(), value.getNanos(), min.toMillis(), max.toSeconds()));
     }
   }
 }

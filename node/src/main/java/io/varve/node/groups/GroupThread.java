@@ -2,7 +2,7 @@ package io.varve.node.groups;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.StatusRuntimeException;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Error;
@@ -22,13 +22,13 @@ final class GroupThread implements AutoCloseable {
   private static final Error STOPS = Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
 
   /** After a round without tasks, the thread pauses for this multiple of its duration. */
-  private static final int REST_AFTER_LOOKING = 3;
+  private static final int IDLE_PAUSE_FACTOR = 3;
 
-  private static final long LONGEST_SUCH_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long MAX_IDLE_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private record Task(Runnable work, Consumer<Error> failed) {}
 
-  private final Leading leader;
+  private final LeaderContext leader;
   private final Coordinator coordinator;
   private final Thread thread = new Thread(this::run, "varve-groups");
 
@@ -39,7 +39,7 @@ final class GroupThread implements AutoCloseable {
   private volatile boolean woken;
   private volatile boolean closed;
 
-  GroupThread(Leading leader, Coordinator coordinator) {
+  GroupThread(LeaderContext leader, Coordinator coordinator) {
     this.leader = leader;
     this.coordinator = coordinator;
     thread.setDaemon(true);
@@ -80,8 +80,7 @@ final class GroupThread implements AutoCloseable {
         long looking =
             hadTasks
                 ? 0
-                : Math.min(
-                    LONGEST_SUCH_REST_NANOS, (System.nanoTime() - began) * REST_AFTER_LOOKING);
+                : Math.min(MAX_IDLE_PAUSE_NANOS, (System.nanoTime() - began) * IDLE_PAUSE_FACTOR);
         rest(Math.min(rest, looking), rest);
       }
     }

@@ -6,8 +6,8 @@ import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,15 +24,16 @@ import java.util.function.BiConsumer;
  * One group's progress in one log. Not thread-safe.
  *
  * <p>A lane scans the log once. Every matching event up to {@code scanned} is done, unless its
- * source is {@link Behind}. For such a source the lane keeps only a version range and rereads the
- * events on delivery, so it holds no copies and never delivers data erased in the meantime.
+ * source is {@link PendingSource}. For such a source the lane keeps only a version range and
+ * rereads the events on delivery, so it holds no copies and never delivers data erased in the
+ * meantime.
  */
 final class Lane {
   /** Scan progress alone is saved only after this many positions. */
   private static final long UNSAVED_POSITIONS = 10_000;
 
   /** Events examined for one delivery before yielding to other lanes. */
-  private static final int LOOKS_IN_A_TURN = 1_024;
+  private static final int MAX_SCANNED_PER_TURN = 1_024;
 
   private static final int PARCEL_BYTES = 256 << 10;
 
@@ -42,7 +43,8 @@ final class Lane {
    * @param firstVersions each event's first version; a gap marker spans several
    * @param lastVersion the last event's version
    */
-  record Parcel(Behind of, List<StoredEvent> events, List<Long> firstVersions, long lastVersion) {}
+  record Parcel(
+      PendingSource of, List<StoredEvent> events, List<Long> firstVersions, long lastVersion) {}
 
   interface Outlet {
     /** The maximum number of events in the next parcel; 0 if the outlet is full. */
@@ -57,10 +59,10 @@ final class Lane {
   private final ByteString logIdentity;
   private final int maxBehind;
 
-  private final Map<String, Behind> behind = new HashMap<>();
+  private final Map<String, PendingSource> behind = new HashMap<>();
 
   /** Sources that are behind and not in flight, backing off or parked. */
-  private final Deque<Behind> ready = new ArrayDeque<>();
+  private final Deque<PendingSource> ready = new ArrayDeque<>();
 
   /** Sources with unsaved changes. */
   private final Set<String> changed = new LinkedHashSet<>();
@@ -88,7 +90,7 @@ final class Lane {
     this.scanned = progress.scanned();
     this.savedScanned = scanned;
     for (SourceBehind message : progress.behind()) {
-      Behind source = new Behind(message);
+      PendingSource source = new PendingSource(message);
       behind.put(source.source, source);
       if (source.isParked()) {
         parked++;
@@ -130,9 +132,9 @@ final class Lane {
   // ---- delivering ----
 
   /** Fills the outlet with parcels: first from waiting sources, then from new events. */
-  void deliver(Outlet outlet, Budget budget) {
+  void deliver(Outlet outlet, RoundBudget budget) {
     for (int turns = ready.size(); turns > 0 && outlet.room() > 0 && !budget.isSpent(); turns--) {
-      Behind source = ready.remove();
+      PendingSource source = ready.remove();
       // After a failure, deliver events singly to isolate the failing one.
       read(source, source.failures > 0 ? 1 : outlet.room(), budget)
           .ifPresentOrElse(outlet::take, () -> goOn(source));
@@ -142,9 +144,9 @@ final class Lane {
     }
   }
 
-  private Optional<Parcel> read(Behind source, int most, Budget budget) {
-    if (source.source.equals(Behind.EXPIRED)) {
-      return Optional.of(parcel(source, StandIns.perhaps(source.last, source.next, source.last)));
+  private Optional<Parcel> read(PendingSource source, int max, RoundBudget budget) {
+    if (source.source.equals(PendingSource.EXPIRED)) {
+      return Optional.of(parcel(source, GapMarkers.perhaps(source.last, source.next, source.last)));
     }
     List<StoredEvent> found = new ArrayList<>();
     List<Long> firstVersions = new ArrayList<>();
@@ -153,9 +155,9 @@ final class Lane {
     budget.spend(8);
     try (EventCursor cursor = events.ofSource(source.source, source.next)) {
       for (int looks = 0;
-          looks < LOOKS_IN_A_TURN
+          looks < MAX_SCANNED_PER_TURN
               && version < source.last
-              && found.size() < most
+              && found.size() < max
               && bytes < PARCEL_BYTES;
           looks++) {
         StoredEvent event = cursor.next().orElseThrow();
@@ -175,13 +177,14 @@ final class Lane {
             new Parcel(source, found, firstVersions, found.get(found.size() - 1).version()));
   }
 
-  private void scan(Outlet outlet, Budget budget) {
+  private void scan(Outlet outlet, RoundBudget budget) {
     budget.spend(8);
     try (EventCursor cursor = events.after(scanned)) {
-      for (int passed = 0; passed < LOOKS_IN_A_TURN && outlet.room() > 0 && !budget.isSpent(); ) {
+      for (int passed = 0;
+          passed < MAX_SCANNED_PER_TURN && outlet.room() > 0 && !budget.isSpent(); ) {
         if (!cursor.look()) {
           scanned = Math.max(scanned, cursor.lookedAt());
-          budget.spend(LOOKS_IN_A_TURN);
+          budget.spend(MAX_SCANNED_PER_TURN);
           return;
         }
         Optional<StoredEvent> next = cursor.next();
@@ -198,10 +201,10 @@ final class Lane {
           extend(behind.get(event.source()), event);
           passed++;
         } else if (behind.size() < maxBehind) {
-          Behind source =
-              new Behind(
+          PendingSource source =
+              new PendingSource(
                   event.source(),
-                  event.isMissing() ? StandIns.firstPosition(event) : event.version());
+                  event.isMissing() ? GapMarkers.firstPosition(event) : event.version());
           behind.put(source.source, source);
           extend(source, event);
           outlet.take(parcel(source, event));
@@ -214,20 +217,20 @@ final class Lane {
     }
   }
 
-  private void extend(Behind source, StoredEvent scannedEvent) {
+  private void extend(PendingSource source, StoredEvent scannedEvent) {
     source.last = scannedEvent.isMissing() ? scannedEvent.position() : scannedEvent.version();
     changed.add(source.source);
   }
 
   /** Builds a parcel of one event that covers the source's whole pending range. */
-  private static Parcel parcel(Behind source, StoredEvent only) {
+  private static Parcel parcel(PendingSource source, StoredEvent only) {
     return new Parcel(source, List.of(only), List.of(source.next), source.last);
   }
 
   // ---- delivery outcomes ----
 
   /** Marks a source's events below {@code version} as done. */
-  void advance(Behind source, long version) {
+  void advance(PendingSource source, long version) {
     if (version > source.next) {
       source.advanceTo(version);
       save(source);
@@ -235,7 +238,7 @@ final class Lane {
   }
 
   /** Requeues a source, or removes it if it has caught up. */
-  void goOn(Behind source) {
+  void goOn(PendingSource source) {
     if (source.next <= source.last) {
       ready.add(source);
     } else {
@@ -245,13 +248,13 @@ final class Lane {
   }
 
   /** Records a failure of the source's next event. */
-  void failed(Behind source, String error) {
+  void failed(PendingSource source, String error) {
     source.failures++;
     source.error = error;
     save(source);
   }
 
-  void park(Behind source, long nowMicros) {
+  void park(PendingSource source, long nowMicros) {
     source.parkedMicros = nowMicros;
     parked++;
     save(source);
@@ -259,7 +262,7 @@ final class Lane {
 
   /** Resumes one parked source, or all; returns how many. */
   int resume(Optional<String> only) {
-    List<Behind> chosen =
+    List<PendingSource> chosen =
         behind.values().stream()
             .filter(source -> source.isParked() && only.map(source.source::equals).orElse(true))
             .toList();
@@ -273,7 +276,7 @@ final class Lane {
    * @param before called with the first and last version before they are skipped
    */
   boolean skip(String name, long upToVersion, BiConsumer<Long, Long> before) {
-    Behind source = behind.get(name);
+    PendingSource source = behind.get(name);
     if (source == null || !source.isParked() || source.next > upToVersion) {
       return false;
     }
@@ -284,7 +287,7 @@ final class Lane {
     return true;
   }
 
-  private void unpark(Behind source) {
+  private void unpark(PendingSource source) {
     source.forgetFailures();
     parked--;
     save(source);
@@ -293,7 +296,7 @@ final class Lane {
 
   // ---- writing ----
 
-  private void save(Behind source) {
+  private void save(PendingSource source) {
     changed.add(source.source);
     mustSave = true;
   }
@@ -310,7 +313,7 @@ final class Lane {
       behind.values().forEach(source -> record.addBehind(source.message()));
     } else {
       for (String name : changed) {
-        Behind source = behind.get(name);
+        PendingSource source = behind.get(name);
         if (source == null) {
           record.addCaughtUp(name);
         } else {

@@ -68,10 +68,10 @@ final class Lanes {
   }
 
   /** Checks the changed logs for work. */
-  void look(Budget budget) {
+  void look(RoundBudget budget) {
     if (lostTrack && !unseen.hasNext()) {
       lostTrack = false;
-      unseen = records.logs(Reach.whole(key)).toList().iterator();
+      unseen = records.logs(GroupTarget.whole(key)).toList().iterator();
     }
     // Leave half of the budget for deliveries.
     for (int looks = 0; looks < 128 && (unseen.hasNext() || !moved.isEmpty()); looks++) {
@@ -144,11 +144,11 @@ final class Lanes {
     return first;
   }
 
-  boolean hasWork(Reach reach) {
+  boolean hasWork(GroupTarget reach) {
     return hasUnseen() || due.stream().anyMatch(lane -> reach.includes(lane.logName()));
   }
 
-  boolean areIdle(Reach reach) {
+  boolean areIdle(GroupTarget reach) {
     return !hasUnseen()
         && lanes.values().stream()
             .allMatch(lane -> lane.isIdle() || !reach.includes(lane.logName()));

@@ -1,6 +1,6 @@
 package io.varve.node.groups;
 
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
@@ -39,7 +39,7 @@ public final class RestoredGroups {
                     .forEach(
                         record ->
                             apply.accept(
-                                Stamps.append(
+                                CommandFactory.append(
                                     LogNames.GROUPS,
                                     Append.newBuilder().addEvents(record),
                                     Instant.now()))));
@@ -62,7 +62,7 @@ public final class RestoredGroups {
       long last =
           Math.min(
               behind.getLast(),
-              behind.getSource().equals(Behind.EXPIRED)
+              behind.getSource().equals(PendingSource.EXPIRED)
                   ? head
                   : log.get().version(behind.getSource()));
       if (behind.getNext() <= last) {

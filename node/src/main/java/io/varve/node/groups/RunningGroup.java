@@ -46,18 +46,18 @@ final class RunningGroup {
   /** Keeps the group loaded between fetch calls. */
   private static final long KEPT_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private static final int MOST_WORKERS = 10_000;
+  private static final int MAX_WORKERS = 10_000;
 
   /** An unanswered delivery, without its events. */
   private static final class Open {
     final Lane lane;
-    final Behind source;
+    final PendingSource source;
     final List<Long> firstVersions;
     final long lastVersion;
-    final Worker worker;
+    final ConsumerSession worker;
     long deadlineNanos;
 
-    Open(Lane lane, Lane.Parcel parcel, Worker worker) {
+    Open(Lane lane, Lane.Parcel parcel, ConsumerSession worker) {
       this.lane = lane;
       this.source = parcel.of();
       this.firstVersions = parcel.firstVersions();
@@ -66,17 +66,17 @@ final class RunningGroup {
     }
   }
 
-  private record Pause(long untilNanos, Lane lane, Behind source) {}
+  private record Pause(long untilNanos, Lane lane, PendingSource source) {}
 
   private final Group group;
-  private final Journal journal;
+  private final GroupJournal journal;
   private final GroupCounters counters;
   private final InstantSource wall;
   private final Lanes lanes;
   private final long answerNanos;
 
   /** In the order in which they are offered deliveries. */
-  private final Deque<Worker> workers = new ArrayDeque<>();
+  private final Deque<ConsumerSession> workers = new ArrayDeque<>();
 
   /** By delivery number. All share one timeout, so insertion order is deadline order. */
   private final Map<Long, Open> open = new LinkedHashMap<>();
@@ -89,7 +89,11 @@ final class RunningGroup {
   private long usedNanos;
 
   RunningGroup(
-      Group group, Journal journal, GroupCounters counters, InstantSource wall, long nowNanos) {
+      Group group,
+      GroupJournal journal,
+      GroupCounters counters,
+      InstantSource wall,
+      long nowNanos) {
     this.group = group;
     this.journal = journal;
     this.counters = counters;
@@ -107,17 +111,17 @@ final class RunningGroup {
     return lanes;
   }
 
-  Collection<Worker> workers() {
+  Collection<ConsumerSession> workers() {
     return workers;
   }
 
   // ---- consumer messages ----
 
-  void join(Worker worker) {
-    if (workers.size() == MOST_WORKERS) {
+  void join(ConsumerSession worker) {
+    if (workers.size() == MAX_WORKERS) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_OVERLOADED,
-          "the group has " + MOST_WORKERS + " consumers, which is the limit");
+          "the group has " + MAX_WORKERS + " consumers, which is the limit");
     }
     workers.add(worker);
     if (worker.fetchesUntil.isEmpty()) {
@@ -125,15 +129,15 @@ final class RunningGroup {
     }
   }
 
-  void hear(Worker worker, ConsumeRequest request, long nowNanos) {
+  void hear(ConsumerSession worker, ConsumeRequest request, long nowNanos) {
     worker.silentIn = Optional.empty();
-    if (worker.credit + request.getCredit() > GroupRequests.MOST_CREDIT) {
+    if (worker.credit + request.getCredit() > GroupRequests.MAX_CREDIT) {
       throw Fields.invalid(
           "credit",
           "makes "
               + (worker.credit + request.getCredit())
               + " unused; the limit is "
-              + GroupRequests.MOST_CREDIT);
+              + GroupRequests.MAX_CREDIT);
     }
     worker.credit += request.getCredit();
     for (int i = 0; i < request.getAnswersCount(); i++) {
@@ -180,13 +184,13 @@ final class RunningGroup {
   }
 
   /** Handles a graceful leave: unanswered deliveries do not count as attempts. */
-  void leave(Worker worker) {
+  void leave(ConsumerSession worker) {
     worker.leaves = true;
     withdraw(worker).forEach(this::goOn);
   }
 
   /** Fails a lost consumer's open deliveries, since one of them may have crashed it. */
-  void lose(Worker worker, long nowNanos) {
+  void lose(ConsumerSession worker, long nowNanos) {
     if (workers.remove(worker)) {
       withdraw(worker)
           .forEach(
@@ -198,7 +202,7 @@ final class RunningGroup {
     }
   }
 
-  private List<Open> withdraw(Worker worker) {
+  private List<Open> withdraw(ConsumerSession worker) {
     List<Open> its = new ArrayList<>();
     if (worker.open > 0) {
       open.values().removeIf(delivery -> delivery.worker.equals(worker) && its.add(delivery));
@@ -206,7 +210,7 @@ final class RunningGroup {
     return its;
   }
 
-  private static String named(Worker worker) {
+  private static String named(ConsumerSession worker) {
     return worker.name.isEmpty() ? "" : "'" + worker.name + "' ";
   }
 
@@ -253,7 +257,7 @@ final class RunningGroup {
   // ---- a round ----
 
   /** Expires overdue deliveries and backoffs, then assigns deliveries as credit allows. */
-  void plan(Budget budget, long nowNanos) {
+  void plan(RoundBudget budget, long nowNanos) {
     for (Iterator<Open> oldest = open.values().iterator(); oldest.hasNext(); ) {
       Open delivery = oldest.next();
       if (delivery.deadlineNanos - nowNanos > 0) {
@@ -290,13 +294,16 @@ final class RunningGroup {
   }
 
   private int room() {
-    return workers.stream().filter(Worker::hasRoom).mapToInt(worker -> worker.credit).sum();
+    return workers.stream()
+        .filter(ConsumerSession::hasCapacity)
+        .mapToInt(worker -> worker.credit)
+        .sum();
   }
 
   /**
    * Each log with work gets an equal share of the credit, so that no tenant waits behind another.
    */
-  private void handOut(Budget budget) {
+  private void handOut(RoundBudget budget) {
     int room = room();
     for (int turns = lanes.dueCount(); turns > 0 && room > 0 && !budget.isSpent(); turns--) {
       Turn turn = new Turn(lanes.takeDue(), Math.max(1, room / turns));
@@ -328,8 +335,8 @@ final class RunningGroup {
     @Override
     public int room() {
       for (int asked = 0; asked < workers.size() && taken < share; asked++) {
-        Worker first = workers.element();
-        if (first.hasRoom() && first.reach.includes(lane.logName())) {
+        ConsumerSession first = workers.element();
+        if (first.hasCapacity() && first.reach.includes(lane.logName())) {
           return first.batchEvents;
         }
         workers.add(workers.remove());
@@ -339,7 +346,7 @@ final class RunningGroup {
 
     @Override
     public void take(Lane.Parcel parcel) {
-      Worker worker = workers.remove();
+      ConsumerSession worker = workers.remove();
       workers.add(worker);
       long number = journal.nextNumber();
       int bytes = 0;
@@ -367,7 +374,7 @@ final class RunningGroup {
   /**
    * Ends a fetch that has deliveries or has timed out; notifies a stream once the group is idle.
    */
-  private void conclude(Worker worker, long nowNanos) {
+  private void conclude(ConsumerSession worker, long nowNanos) {
     if (worker.fetchesUntil.isPresent()) {
       if (worker.hasDeliveries()
           || (worker.fetchesUntil.getAsLong() - nowNanos <= 0 && !lanes.hasWork(worker.reach))) {
@@ -383,7 +390,7 @@ final class RunningGroup {
   }
 
   boolean hasNews() {
-    return workers.stream().anyMatch(Worker::hasNews);
+    return workers.stream().anyMatch(ConsumerSession::hasNews);
   }
 
   /** Sends the round's messages once its progress is durable. */
@@ -395,13 +402,13 @@ final class RunningGroup {
     if (!workers.isEmpty() || !open.isEmpty() || !pauses.isEmpty()) {
       usedNanos = nowNanos;
     }
-    workers.removeIf(Worker::isOver);
+    workers.removeIf(ConsumerSession::isOver);
     lanes.sweep(nowNanos);
   }
 
-  /** The time until work is due, barring new messages or events, capped at {@code most}. */
-  long restNanos(long nowNanos, long most) {
-    if (workers.stream().anyMatch(worker -> worker.hasRoom() && lanes.hasWork(worker.reach))) {
+  /** The time until work is due, barring new messages or events, capped at {@code max}. */
+  long restNanos(long nowNanos, long max) {
+    if (workers.stream().anyMatch(worker -> worker.hasCapacity() && lanes.hasWork(worker.reach))) {
       return 0;
     }
     return Stream.of(
@@ -410,7 +417,7 @@ final class RunningGroup {
             workers.stream().flatMapToLong(worker -> worker.fetchesUntil.stream()))
         .flatMapToLong(times -> times)
         .map(time -> Math.max(0, time - nowNanos))
-        .reduce(most, Math::min);
+        .reduce(max, Math::min);
   }
 
   boolean isUnused(long nowNanos) {

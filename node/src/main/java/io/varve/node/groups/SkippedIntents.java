@@ -1,12 +1,12 @@
 package io.varve.node.groups;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.leader.Leading;
-import io.varve.node.records.Stamps;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.Intents;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
@@ -18,14 +18,14 @@ final class SkippedIntents {
 
   /** Appends a refusal for each intent in the version range that has no verdict. */
   static void refuse(
-      Leading leader, String logName, LogReader log, String source, long from, long to) {
+      LeaderContext leader, String logName, LogReader log, String source, long from, long to) {
     try (EventCursor cursor = log.source(source, from, LogReader.Direction.FORWARD)) {
       for (Optional<StoredEvent> next = cursor.next();
           next.isPresent() && next.get().version() <= to;
           next = cursor.next()) {
         StoredEvent intent = next.get();
-        if (intent.isErased() || !OwnType.isOwn(intent.type())) {
-          leader.replicate(Stamps.append(logName, refusal(log, intent), leader.now()));
+        if (intent.isErased() || !SystemType.isSystem(intent.type())) {
+          leader.replicate(CommandFactory.append(logName, refusal(log, intent), leader.now()));
         }
       }
     }

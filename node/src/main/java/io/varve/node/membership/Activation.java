@@ -28,7 +28,7 @@ public final class Activation {
 
   private static final Logger LOG = LoggerFactory.getLogger(Activation.class);
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CONNECTING = Duration.ofMillis(200);
 
   private final ClusterConfig config;
@@ -112,7 +112,7 @@ public final class Activation {
             .setActivation(io.varve.proto.replicated.v1.Activation.getDefaultInstance())
             .build();
     try {
-      raft.replicate(command).get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      raft.replicate(command).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw Status.UNAVAILABLE
           .withDescription("it is not known whether format level " + level + " is active: " + e)

@@ -7,7 +7,7 @@ import io.varve.node.wire.ErrorException;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.RosterEntry;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Performs membership changes on the leader. Steps block, run one at a time, and can be retried on
  * any leader.
  *
- * <p>The log ({@link RosterLog}) defines the membership; the Raft configuration follows it, one
+ * <p>The log ({@link RosterRecords}) defines the membership; the Raft configuration follows it, one
  * node at a time. Failures are {@link StatusRuntimeException}s: {@code FAILED_PRECONDITION} if
  * permanent, {@code UNAVAILABLE} if transient.
  */
@@ -36,20 +36,25 @@ public final class Membership implements MembershipChanges {
   private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
   /** A step that times out continues in the background; the requesting node retries. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
-  private static final long LOOK_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   private final String nodeId;
   private final Members members;
   private final PeerCalls peers;
-  private final GroupMember raft;
-  private final Reads reads;
+  private final LocalRaftServer raft;
+  private final ReadIndexProvider reads;
   private final Waits waits;
 
   public Membership(
-      String nodeId, Members members, PeerCalls peers, GroupMember raft, Reads reads, Waits waits) {
+      String nodeId,
+      Members members,
+      PeerCalls peers,
+      LocalRaftServer raft,
+      ReadIndexProvider reads,
+      Waits waits) {
     this.nodeId = nodeId;
     this.members = members;
     this.peers = peers;
@@ -72,9 +77,9 @@ public final class Membership implements MembershipChanges {
     requireLeader();
     letIn(asking);
     String id = asking.id();
-    GroupConfiguration now = raft.configuration();
+    RaftMembership now = raft.configuration();
     if (now.has(id)) {
-      GroupConfiguration without = now.without(id);
+      RaftMembership without = now.without(id);
       int left = without.voters().size();
       if (now.voters().contains(id) && left <= members.voters() / 2) {
         throw refused("only " + left + " of " + members.voters() + " members would go on voting");
@@ -136,7 +141,7 @@ public final class Membership implements MembershipChanges {
    */
   public synchronized long listen(String id) {
     requireLeader();
-    GroupConfiguration now = raft.configuration();
+    RaftMembership now = raft.configuration();
     if (!now.has(id)) {
       if (members.refresh().member(id).isEmpty()) {
         throw refused(id + " is no member of this cluster");
@@ -151,7 +156,7 @@ public final class Membership implements MembershipChanges {
   /** Promotes a listener that has applied the given index. */
   public synchronized void promote(String id, long appliedIndex) {
     requireLeader();
-    GroupConfiguration now = raft.configuration();
+    RaftMembership now = raft.configuration();
     if (now.voters().contains(id)) {
       return;
     }
@@ -178,7 +183,7 @@ public final class Membership implements MembershipChanges {
    * it. Replaying older configurations would make it consider itself a voter while still behind.
    */
   private void requireSnapshotPast(long index) {
-    long deadline = waits.nanoTime() + PATIENCE.toNanos();
+    long deadline = waits.nanoTime() + TIMEOUT.toNanos();
     while (raft.snapshotIndex() < index) {
       if (waits.nanoTime() - deadline > 0) {
         throw unavailable("waiting for a snapshot at or after index " + index, null);
@@ -220,12 +225,12 @@ public final class Membership implements MembershipChanges {
       throw refused("there is no member " + id + "; the members are " + ids());
     }
     if (belonging.get() == Belonging.BELONGING_REMOVED) {
-      letGo(id, evenWithoutMajority);
+      removeFromRaft(id, evenWithoutMajority);
       return;
     }
     requireExpected(expected);
-    GroupConfiguration now = raft.configuration();
-    GroupConfiguration left = now.without(id);
+    RaftMembership now = raft.configuration();
+    RaftMembership left = now.without(id);
     if (left.voters().isEmpty()) {
       throw refused(id + " is the only member that votes");
     }
@@ -237,10 +242,10 @@ public final class Membership implements MembershipChanges {
     MemberConfig member = members.member(id).orElseThrow();
     note(List.of(Members.entry(member, Belonging.BELONGING_REMOVED)));
     LOG.info("{} is no member any more", id);
-    letGo(id, evenWithoutMajority);
+    removeFromRaft(id, evenWithoutMajority);
   }
 
-  private void letGo(String id, boolean evenWithoutMajority) {
+  private void removeFromRaft(String id, boolean evenWithoutMajority) {
     try {
       dropRemoved();
     } catch (StatusRuntimeException e) {
@@ -252,7 +257,7 @@ public final class Membership implements MembershipChanges {
     }
   }
 
-  private void requireMajority(String id, GroupConfiguration left, boolean evenWithoutMajority) {
+  private void requireMajority(String id, RaftMembership left, boolean evenWithoutMajority) {
     Map<String, ProbeResponse> answers = peers.probe(PROBE_DEADLINE);
     long answering =
         left.voters().stream()
@@ -308,7 +313,7 @@ public final class Membership implements MembershipChanges {
                 .orElseThrow(() -> refused("no other member could lead"))
             : to;
     raft.handOver(next);
-    long deadline = waits.nanoTime() + PATIENCE.toNanos();
+    long deadline = waits.nanoTime() + TIMEOUT.toNanos();
     while (raft.leader().filter(leader -> !leader.equals(nodeId)).isEmpty()) {
       if (waits.nanoTime() - deadline > 0) {
         throw unavailable(
@@ -327,8 +332,8 @@ public final class Membership implements MembershipChanges {
     if (members.version() == 0 || !raft.leads()) {
       return;
     }
-    GroupConfiguration now = raft.configuration();
-    GroupConfiguration left = now;
+    RaftMembership now = raft.configuration();
+    RaftMembership left = now;
     for (RosterEntry entry : members.roster().getEntriesList()) {
       if (entry.getBelonging() == Belonging.BELONGING_REMOVED && !entry.getId().equals(nodeId)) {
         left = left.without(entry.getId());
@@ -369,24 +374,24 @@ public final class Membership implements MembershipChanges {
           .forEach(entries::add);
     }
     entries.addAll(changes);
-    List<Outcome> outcomes =
+    List<AppendOutcome> outcomes =
         await(
-            raft.replicate(RosterLog.change(version, entries, raft.now()).toByteString()),
+            raft.replicate(RosterRecords.change(version, entries, raft.now()).toByteString()),
             "write the change to the log");
-    if (!(outcomes.get(0) instanceof Outcome.Appended)) {
+    if (!(outcomes.get(0) instanceof AppendOutcome.Appended)) {
       throw unavailable("the membership was changed at the same time: " + outcomes.get(0), null);
     }
     members.refresh();
   }
 
-  private void change(GroupConfiguration from, GroupConfiguration to) {
+  private void change(RaftMembership from, RaftMembership to) {
     raft.keepSending();
     Void unused = await(raft.change(from, to, members), "change the configuration");
   }
 
   private <T> T await(CompletableFuture<T> future, String what) {
     try {
-      return waits.await(future, PATIENCE);
+      return waits.await(future, TIMEOUT);
     } catch (TimeoutException e) {
       throw unavailable("it takes long to " + what, e);
     } catch (ExecutionException e) {
@@ -399,7 +404,7 @@ public final class Membership implements MembershipChanges {
 
   private void sleep() {
     try {
-      waits.sleep(LOOK_MILLIS);
+      waits.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw unavailable("interrupted", e);

@@ -63,7 +63,7 @@ public final class NodeChannels {
    * presents a renewed certificate.
    */
   public static ManagedChannel open(NettyChannelBuilder builder) {
-    AnewWhenRefused anew = new AnewWhenRefused();
+    ReconnectOnAuthFailure anew = new ReconnectOnAuthFailure();
     ManagedChannel channel = builder.intercept(anew).build();
     anew.reconnect = channel::enterIdle;
     return channel;
@@ -75,7 +75,7 @@ public final class NodeChannels {
         || status.getCode() == Status.Code.PERMISSION_DENIED;
   }
 
-  private static final class AnewWhenRefused implements ClientInterceptor {
+  private static final class ReconnectOnAuthFailure implements ClientInterceptor {
     private volatile Runnable reconnect = () -> {};
 
     @Override

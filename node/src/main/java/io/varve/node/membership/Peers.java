@@ -9,7 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.proto.peer.v1.FoundRequest;
 import io.varve.proto.peer.v1.JoinRequest;
@@ -148,7 +148,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
       addresses.add(member.clientAddress());
     }
     String own = config.self().clientAddress();
-    config.joining().map(Joining::contacts).orElse(List.of()).stream()
+    config.joining().map(JoinConfig::contacts).orElse(List.of()).stream()
         .filter(address -> !address.equals(own) && addresses.add(address))
         .forEach(
             address ->

@@ -1,9 +1,9 @@
 package io.varve.node.membership;
 
-import io.varve.node.config.OwnQuota;
+import io.varve.node.config.QuotaOverride;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,8 +31,8 @@ public interface Replicator {
   }
 
   /** The individual quota of a non-default log. */
-  default OwnQuota quotaOf(String log) {
-    return OwnQuota.NONE;
+  default QuotaOverride quotaOf(String log) {
+    return QuotaOverride.NONE;
   }
 
   /** The approximate size of a non-default log's events; 0 for an unknown log. */
@@ -59,7 +59,7 @@ public interface Replicator {
    *
    * @param command the entry; at most 4 MiB and a little
    */
-  CompletableFuture<List<Outcome>> replicate(Command command);
+  CompletableFuture<List<AppendOutcome>> replicate(Command command);
 
   /**
    * Takes a read index from the leader and waits until this node has applied it. Whatever was

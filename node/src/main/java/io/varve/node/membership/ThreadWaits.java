@@ -38,8 +38,8 @@ public final class ThreadWaits implements Waits {
   }
 
   @Override
-  public <T> T await(CompletableFuture<T> result, Duration patience)
+  public <T> T await(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return result.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+    return result.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

@@ -21,6 +21,6 @@ public interface Waits {
   void wake();
 
   /** Waits for a result, with a timeout. */
-  <T> T await(CompletableFuture<T> result, Duration patience)
+  <T> T await(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException;
 }

@@ -12,7 +12,7 @@ public final class JvmFlags {
   private static final long MIB = 1L << 20;
 
   /** A gateway needs little at first, and the JVM rejects a user's -Xmx that is below -Xms. */
-  private static final long MOST_INITIAL_GATEWAY_HEAP = 128 * MIB;
+  private static final long MAX_INITIAL_GATEWAY_HEAP = 128 * MIB;
 
   private JvmFlags() {}
 
@@ -34,7 +34,7 @@ public final class JvmFlags {
       }
       case "gateway" -> {
         MemoryBudget gateway = MemoryBudget.ofGateway(limit);
-        yield flags(gateway, Math.min(MOST_INITIAL_GATEWAY_HEAP, gateway.heap() / 2));
+        yield flags(gateway, Math.min(MAX_INITIAL_GATEWAY_HEAP, gateway.heap() / 2));
       }
       default -> throw new IllegalArgumentException(command);
     };

@@ -19,25 +19,25 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   private static final long JVM = 144 * MIB;
 
   /** Enough for a node's default limits; more would only lengthen GC pauses. */
-  private static final long MOST_NODE_HEAP = 1_024 * MIB;
+  private static final long MAX_NODE_HEAP = 1_024 * MIB;
 
-  private static final long MOST_NODE_DIRECT = 512 * MIB;
-  private static final long MOST_GATEWAY_HEAP = 512 * MIB;
-  private static final long MOST_GATEWAY_DIRECT = 256 * MIB;
-  private static final long LEAST_DIRECT = 24 * MIB;
+  private static final long MAX_NODE_DIRECT = 512 * MIB;
+  private static final long MAX_GATEWAY_HEAP = 512 * MIB;
+  private static final long MAX_GATEWAY_DIRECT = 256 * MIB;
+  private static final long MIN_DIRECT = 24 * MIB;
 
   /** More would make a node slower to start, as the Raft log is replayed from the last flush. */
-  private static final long MOST_WRITE_BUFFERS = 64 * MIB;
+  private static final long MAX_WRITE_BUFFERS = 64 * MIB;
 
   /** Beyond this, reads gain more from the page cache, which holds the data compressed. */
-  private static final long MOST_BLOCK_CACHE = 16L << 30;
+  private static final long MAX_BLOCK_CACHE = 16L << 30;
 
-  private static final long LEAST_STORE = 4 * MIB;
+  private static final long MIN_STORE = 4 * MIB;
 
   /** The budget of an embedded node: full heap limits, and a small block cache. */
   public static MemoryBudget embedded() {
     return new MemoryBudget(
-        2_048 * MIB, MOST_NODE_HEAP, MOST_NODE_DIRECT, 64 * MIB, MOST_WRITE_BUFFERS);
+        2_048 * MIB, MAX_NODE_HEAP, MAX_NODE_DIRECT, 64 * MIB, MAX_WRITE_BUFFERS);
   }
 
   /** The budget for a node whose JVM has yet to start. */
@@ -45,16 +45,16 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     long bounded = bounded(limit);
     return ofNode(
         limit,
-        aligned(Math.min(MOST_NODE_HEAP, bounded * 2 / 3)),
-        aligned(clamp(bounded / 8, LEAST_DIRECT, MOST_NODE_DIRECT)));
+        aligned(Math.min(MAX_NODE_HEAP, bounded * 2 / 3)),
+        aligned(clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT)));
   }
 
   /** The budget for a node whose JVM limits are fixed. RocksDB is sized from the remainder. */
   public static MemoryBudget ofNode(long limit, long heap, long direct) {
     long left = bounded(limit) - heap - direct;
-    long writeBuffers = clamp(left / 4, LEAST_STORE, MOST_WRITE_BUFFERS);
+    long writeBuffers = clamp(left / 4, MIN_STORE, MAX_WRITE_BUFFERS);
     // The other half is for the page cache.
-    long blockCache = clamp((left - 2 * writeBuffers) / 2, LEAST_STORE, MOST_BLOCK_CACHE);
+    long blockCache = clamp((left - 2 * writeBuffers) / 2, MIN_STORE, MAX_BLOCK_CACHE);
     return new MemoryBudget(limit, heap, direct, blockCache, writeBuffers);
   }
 
@@ -63,8 +63,8 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     long bounded = bounded(limit);
     return ofGateway(
         limit,
-        aligned(Math.min(MOST_GATEWAY_HEAP, bounded * 3 / 4)),
-        aligned(clamp(bounded / 4, LEAST_DIRECT, MOST_GATEWAY_DIRECT)));
+        aligned(Math.min(MAX_GATEWAY_HEAP, bounded * 3 / 4)),
+        aligned(clamp(bounded / 4, MIN_DIRECT, MAX_GATEWAY_DIRECT)));
   }
 
   /** The budget for a gateway whose JVM limits are fixed. */
@@ -84,8 +84,8 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
     return size / (4 * MIB) * (4 * MIB);
   }
 
-  private static long clamp(long size, long least, long most) {
-    return Math.max(least, Math.min(most, size));
+  private static long clamp(long size, long min, long most) {
+    return Math.max(min, Math.min(most, size));
   }
 
   /** Returns a copy with explicitly configured RocksDB sizes. */
@@ -99,8 +99,8 @@ public record MemoryBudget(long limit, long heap, long direct, long blockCache, 
   }
 
   /** Returns {@code heap / part}, clamped to the given range. */
-  public long ofHeap(int part, long least, long most) {
-    return clamp(heap / part, least, most);
+  public long ofHeap(int part, long min, long most) {
+    return clamp(heap / part, min, most);
   }
 
   @Override

@@ -13,7 +13,7 @@ public final class ProcessMemory {
   /** The environment variable that limits a process's memory on a shared machine. */
   public static final String VARIABLE = "VARVE_MEMORY";
 
-  private static final long LEAST = 256L << 20;
+  private static final long MIN_BYTES = 256L << 20;
 
   private ProcessMemory() {}
 
@@ -31,11 +31,11 @@ public final class ProcessMemory {
       return there;
     }
     long bytes = ByteSize.parse(said).orElse(0);
-    if (bytes < LEAST) {
+    if (bytes < MIN_BYTES) {
       throw new ConfigException(
           VARIABLE
               + ": must be a number of bytes, at least "
-              + ByteSize.text(LEAST)
+              + ByteSize.text(MIN_BYTES)
               + ", such as 2GiB, not '"
               + said
               + "'");

@@ -2,8 +2,8 @@ package io.varve.node.operations;
 
 import io.varve.node.security.Grant;
 import io.varve.node.security.GroupPermissions;
-import io.varve.node.security.Permissions;
 import io.varve.node.security.Right;
+import io.varve.node.security.TokenPermissions;
 import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
 import io.varve.proto.v1.Error;
@@ -46,13 +46,13 @@ public final class Rpc<Q, A> {
 
   /** Carries out a valid, permitted request. May block. */
   interface Handler<Q, A> {
-    A handle(Handlers node, Q request, VisibleLogs logs);
+    A handle(RpcHandlers node, Q request, VisibleLogs logs);
   }
 
   private final List<BiFunction<Grant, Q, Optional<Error>>> permissions = new ArrayList<>();
   private boolean forNodes;
   private boolean privileged;
-  private BiConsumer<Handlers, Q> validation = (node, request) -> {};
+  private BiConsumer<RpcHandlers, Q> validation = (node, request) -> {};
   private FormatLevel level = FormatLevel.FIRST;
   private Predicate<Q> dryRun = request -> false;
   private BiFunction<Q, String, Q> attribution = (request, token) -> request;
@@ -73,12 +73,12 @@ public final class Rpc<Q, A> {
   }
 
   Rpc<Q, A> right(Right right) {
-    return permit((grant, request) -> Permissions.right(grant, right, ""));
+    return permit((grant, request) -> TokenPermissions.right(grant, right, ""));
   }
 
   /** The token must be for the log that the request names. */
   Rpc<Q, A> log(Function<Q, String> log) {
-    return permit((grant, request) -> Permissions.log(grant, log.apply(request)));
+    return permit((grant, request) -> TokenPermissions.log(grant, log.apply(request)));
   }
 
   /** The token must have a right in one of the logs of the group that the request names. */
@@ -99,7 +99,7 @@ public final class Rpc<Q, A> {
   }
 
   /** The check throws an {@link ErrorException}. It runs before the request is forwarded. */
-  Rpc<Q, A> validate(BiConsumer<Handlers, Q> check) {
+  Rpc<Q, A> validate(BiConsumer<RpcHandlers, Q> check) {
     validation = check;
     return this;
   }
@@ -144,7 +144,7 @@ public final class Rpc<Q, A> {
   /** Returns the error if the token does not permit this request. */
   public Optional<Error> checkPermission(Grant grant, Q request) {
     return permissions.isEmpty()
-        ? Permissions.right(grant, Right.ADMINISTER, "")
+        ? TokenPermissions.right(grant, Right.ADMINISTER, "")
         : permissions.stream().flatMap(check -> check.apply(grant, request).stream()).findFirst();
   }
 
@@ -154,14 +154,14 @@ public final class Rpc<Q, A> {
   }
 
   /** Validates a request, and returns it as it is handled or forwarded. */
-  public Q prepare(Handlers node, Q request, Optional<String> tokenName) {
+  public Q prepare(RpcHandlers node, Q request, Optional<String> tokenName) {
     Q attributed = tokenName.map(name -> attribution.apply(request, name)).orElse(request);
     validation.accept(node, attributed);
     return attributed;
   }
 
   /** Checks the format level, and runs the handler on this node. */
-  public A handle(Handlers node, Q request, VisibleLogs logs) {
+  public A handle(RpcHandlers node, Q request, VisibleLogs logs) {
     node.leader().requireLevel(level);
     return handler.orElseThrow().handle(node, request, logs);
   }

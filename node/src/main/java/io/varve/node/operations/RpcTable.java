@@ -15,8 +15,8 @@ import io.varve.node.removal.RuleChanges;
 import io.varve.node.schemas.SchemaRequests;
 import io.varve.node.security.Grant;
 import io.varve.node.security.GroupPermissions;
-import io.varve.node.security.Permissions;
 import io.varve.node.security.Right;
+import io.varve.node.security.TokenPermissions;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.v1.BackupServiceGrpc;
 import io.varve.proto.v1.ClusterServiceGrpc;
@@ -69,22 +69,22 @@ public final class RpcTable {
 
   private static void events() {
     row(LogServiceGrpc.getAppendMethod())
-        .permit((grant, r) -> Permissions.append(grant, r.getLog(), r.getAppend()));
+        .permit((grant, r) -> TokenPermissions.append(grant, r.getLog(), r.getAppend()));
     // AppendStreamCall checks each append by itself, so that a refusal does not end the stream.
     row(LogServiceGrpc.getAppendStreamMethod())
-        .permit((grant, r) -> Permissions.append(grant, r.getLog(), r.getAppend()));
+        .permit((grant, r) -> TokenPermissions.append(grant, r.getLog(), r.getAppend()));
     row(LogServiceGrpc.getGetAppendMethod()).log(r -> r.getLog()).right(Right.APPEND);
-    row(LogServiceGrpc.getReadMethod()).log(r -> r.getLog()).permit(Permissions::read);
+    row(LogServiceGrpc.getReadMethod()).log(r -> r.getLog()).permit(TokenPermissions::read);
     row(LogServiceGrpc.getReadBatchMethod()).permit(RpcTable::checkEachRead);
-    row(LogServiceGrpc.getSubscribeMethod()).log(r -> r.getLog()).permit(Permissions::read);
-    row(LogServiceGrpc.getReadLatestMethod()).log(r -> r.getLog()).permit(Permissions::read);
+    row(LogServiceGrpc.getSubscribeMethod()).log(r -> r.getLog()).permit(TokenPermissions::read);
+    row(LogServiceGrpc.getReadLatestMethod()).log(r -> r.getLog()).permit(TokenPermissions::read);
     row(LogServiceGrpc.getListSourcesMethod())
         .log(r -> r.getLog())
-        .permit((grant, r) -> Permissions.read(grant, r.getPrefix(), "prefix"));
+        .permit((grant, r) -> TokenPermissions.read(grant, r.getPrefix(), "prefix"));
     // Needs no right: a writer learns the version from a conflict anyway.
     row(LogServiceGrpc.getGetSourceMethod())
         .log(r -> r.getLog())
-        .permit((grant, r) -> Permissions.source(grant, r.getSource(), "source"));
+        .permit((grant, r) -> TokenPermissions.source(grant, r.getSource(), "source"));
     row(LogServiceGrpc.getGetHeadMethod()).log(r -> r.getLog());
     row(LogServiceGrpc.getGetPositionMethod()).log(r -> r.getLog()).right(Right.READ);
     row(LogServiceGrpc.getGetChainHashMethod()).log(r -> r.getLog()).right(Right.READ);
@@ -129,7 +129,7 @@ public final class RpcTable {
   private static void logs() {
     row(ClusterServiceGrpc.getCreateLogsMethod())
         .right(Right.CREATE_LOGS)
-        .permit(Permissions::create)
+        .permit(TokenPermissions::create)
         .validate((node, r) -> LogChanges.check(r))
         .level(FormatLevel.LOGS)
         .audit()
@@ -163,7 +163,7 @@ public final class RpcTable {
         .run(LEADER_UNLESS_DRY_RUN, (node, r, logs) -> node.rules().set(r));
     row(ClusterServiceGrpc.getListRulesMethod())
         .log(r -> r.getLog())
-        .permit((grant, r) -> Permissions.readAllOr(grant, Right.RULES))
+        .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.RULES))
         .run(ANY_NODE, (node, r, logs) -> node.rules().list(r));
     row(ClusterServiceGrpc.getTrimMethod())
         .log(r -> r.getLog())
@@ -231,28 +231,28 @@ public final class RpcTable {
 
   private static void schemas() {
     row(SchemaServiceGrpc.getAddSchemaMethod())
-        .permit((grant, r) -> Permissions.schemaScope(grant, r.getScope()))
+        .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().add(r));
     row(SchemaServiceGrpc.getSetSchemaModeMethod())
-        .permit((grant, r) -> Permissions.schemaScope(grant, r.getScope()))
+        .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
         .right(Right.SCHEMAS)
         .validate((node, r) -> SchemaRequests.check(r))
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.schemas().setMode(r));
     row(SchemaServiceGrpc.getListSchemasMethod())
-        .permit((grant, r) -> Permissions.schemaScope(grant, r.getScope()))
-        .permit((grant, r) -> Permissions.readAllOr(grant, Right.SCHEMAS))
+        .permit((grant, r) -> TokenPermissions.schemaScope(grant, r.getScope()))
+        .permit((grant, r) -> TokenPermissions.readAllOr(grant, Right.SCHEMAS))
         .validate((node, r) -> SchemaRequests.check(r))
         .run(ANY_NODE, (node, r, logs) -> node.schemas().list(r));
     // The result reveals what events hold.
     row(SchemaServiceGrpc.getCheckSchemasMethod())
         .log(r -> r.getLog())
-        .permit((grant, r) -> Permissions.readAll(grant))
+        .permit((grant, r) -> TokenPermissions.readAll(grant))
         .run(ANY_NODE, (node, r, logs) -> node.schemaTrials().check(r));
   }
 

@@ -3,9 +3,9 @@ package io.varve.node.ops;
 import io.varve.node.metrics.MetricType;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.metrics.Samples;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
-import io.varve.statemachine.Logs;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,19 +18,19 @@ public final class LogMetrics {
   static final int SHOWN = 20;
   private static final int LOOKED_AT = 1_000;
 
-  private record Sized(LogEntry log, long bytes) {}
+  private record Sized(CatalogEntry log, long bytes) {}
 
-  private final Logs logs;
+  private final LogCatalog logs;
 
   // Guarded by this.
   private List<Sized> largest = List.of();
   private String after = "";
 
-  private LogMetrics(Logs logs) {
+  private LogMetrics(LogCatalog logs) {
     this.logs = logs;
   }
 
-  public static void register(Metrics metrics, Logs logs) {
+  public static void register(Metrics metrics, LogCatalog logs) {
     LogMetrics of = new LogMetrics(logs);
     metrics.gauge("varve_logs", "The logs beside the default one.", logs::count);
     // Metric families are read in name order, so sizes() selects the logs before heads() runs.
@@ -47,7 +47,7 @@ public final class LogMetrics {
   }
 
   private synchronized Samples sizes() {
-    List<LogEntry> next = logs.list("", after, LOOKED_AT);
+    List<CatalogEntry> next = logs.list("", after, LOOKED_AT);
     after = next.size() < LOOKED_AT ? "" : next.get(LOOKED_AT - 1).name();
     largest =
         Stream.concat(

@@ -2,7 +2,7 @@ package io.varve.node.ops;
 
 import io.varve.node.metrics.Metrics;
 import io.varve.node.security.NodeTls;
-import io.varve.tls.Expiry;
+import io.varve.tls.CertificateExpiry;
 import java.util.Optional;
 
 /** Metrics for the node's identity, certificates and health. */
@@ -21,12 +21,13 @@ public final class NodeMetrics {
     metrics.gauge(
         "varve_certificate_expiry_time_seconds",
         "When the node's certificate ends, in seconds since 1970; 0 = it has none.",
-        () -> Expiry.ofCertificates(tls.stream().map(NodeTls::own)));
+        () -> CertificateExpiry.ofCertificates(tls.stream().map(NodeTls::own)));
     metrics.gauge(
         "varve_authority_expiry_time_seconds",
         "When the first of the node's authorities ends, in seconds since 1970; 0 = it has none.",
         () ->
-            Expiry.ofAuthorities(tls.stream().map(NodeTls::own), tls.stream().map(NodeTls::nodes)));
+            CertificateExpiry.ofAuthorities(
+                tls.stream().map(NodeTls::own), tls.stream().map(NodeTls::nodes)));
     metrics.gauge(
         "varve_node_info",
         "Always 1; its labels say which node this is and what it runs on.",

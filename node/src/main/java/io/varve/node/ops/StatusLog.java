@@ -1,6 +1,6 @@
 package io.varve.node.ops;
 
-import io.varve.node.cluster.Standing;
+import io.varve.node.cluster.RaftStatus;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.v1.MemberRole;
@@ -27,7 +27,7 @@ public final class StatusLog implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(StatusLog.class);
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
    * The minimum interval between logged not-ready reasons. It also delays the first, so that a
@@ -45,12 +45,12 @@ public final class StatusLog implements AutoCloseable {
   private final Supplier<Optional<String>> notReady;
   private final LongSupplier nanoTime;
   private final Job job = Scheduler.SYSTEM.job("status-log");
-  private volatile Supplier<Optional<Standing>> standing = Optional::empty;
+  private volatile Supplier<Optional<RaftStatus>> standing = Optional::empty;
   private volatile Supplier<Map<String, String>> absent = Map::of;
 
   // Confined to the polling thread.
-  private Optional<Standing> seenStanding = Optional.empty();
-  private Optional<Standing> toldStanding = Optional.empty();
+  private Optional<RaftStatus> seenStanding = Optional.empty();
+  private Optional<RaftStatus> toldStanding = Optional.empty();
   private boolean seenReady;
   private boolean toldReady;
   private boolean everReady;
@@ -73,7 +73,7 @@ public final class StatusLog implements AutoCloseable {
    */
   public static StatusLog start(String nodeId, Supplier<Optional<String>> notReady) {
     StatusLog log = new StatusLog(nodeId, notReady, System::nanoTime);
-    log.job.every(LOOK_EVERY, log::look);
+    log.job.every(POLL_INTERVAL, log::look);
     return log;
   }
 
@@ -84,7 +84,7 @@ public final class StatusLog implements AutoCloseable {
    * @param absentMembers a message for each unresponsive member, by id
    */
   public void follow(
-      Supplier<Optional<Standing>> ownStanding, Supplier<Map<String, String>> absentMembers) {
+      Supplier<Optional<RaftStatus>> ownStanding, Supplier<Map<String, String>> absentMembers) {
     standing = ownStanding;
     absent = absentMembers;
   }
@@ -102,12 +102,12 @@ public final class StatusLog implements AutoCloseable {
   }
 
   /** Logs role and leader changes. A missing leader is logged as a readiness change instead. */
-  private void lookAtStanding(Optional<Standing> now) {
+  private void lookAtStanding(Optional<RaftStatus> now) {
     boolean settled = now.equals(seenStanding) && !now.equals(toldStanding);
     seenStanding = now;
     if (settled && now.filter(this::isTelling).isPresent()) {
       toldStanding = now;
-      Standing standing = now.get();
+      RaftStatus standing = now.get();
       String leader = standing.leader().orElse(nodeId);
       LOG.atInfo()
           .addKeyValue("node", nodeId)
@@ -118,7 +118,7 @@ public final class StatusLog implements AutoCloseable {
   }
 
   /** Filters out a leader that has just stepped down and still names itself as the leader. */
-  private boolean isTelling(Standing standing) {
+  private boolean isTelling(RaftStatus standing) {
     return standing.role() == MemberRole.MEMBER_ROLE_LEADER
         || standing.leader().filter(leader -> !leader.equals(nodeId)).isPresent();
   }

@@ -15,7 +15,7 @@ public interface AppendCheck {
         }
 
         @Override
-        public Optional<Objection> check(String log, Append append, int fromEvent) {
+        public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
           return Optional.empty();
         }
       };
@@ -29,5 +29,5 @@ public interface AppendCheck {
    * @param log empty for the default log
    * @param fromEvent the events before this index are ignored
    */
-  Optional<Objection> check(String log, Append append, int fromEvent);
+  Optional<AppendRejection> check(String log, Append append, int fromEvent);
 }

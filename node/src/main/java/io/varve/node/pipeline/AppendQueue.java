@@ -109,7 +109,7 @@ final class AppendQueue {
    * Whether the append's log already uses as much capacity as remains free; never true of the
    * default log. Any number of flooded logs thus leave capacity for a quiet one.
    */
-  boolean hasHadItsShare(PendingAppend append) {
+  boolean exceedsFairShare(PendingAppend append) {
     Long held = shares.get(append.log());
     return held != null
         && held >= Math.min(maxBytes - bytes.get(), (maxAppends - appends.get()) * placeBytes());

@@ -8,8 +8,8 @@ import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Reason;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;
 import io.varve.proto.v1.Append;
-import io.varve.sources.OwnSource;
-import io.varve.statemachine.Outcome;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.AppendOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,8 +52,8 @@ final class Batcher {
   private final PipelineOptions options;
   private final Runnable whenSettled;
   private final AppendQueue queue;
-  private final Screening screening;
-  private final Objections objections;
+  private final AdmissionCheck admission;
+  private final PendingRejections rejections;
   private final EntryBuilder entries;
   private final PipelineMetrics metrics;
   private final ConcurrentLinkedQueue<InFlightEntry> settled = new ConcurrentLinkedQueue<>();
@@ -90,9 +90,9 @@ final class Batcher {
             log -> options.logQuota().with(replicator.quotaOf(log)),
             replicator::bytesOf,
             options.nanoTime());
-    this.screening = new Screening(replicator, quotas, check);
-    this.objections = new Objections(replicator, queue, screening, whenSettled);
-    this.entries = new EntryBuilder(queue, screening, objections, options, this.metrics);
+    this.admission = new AdmissionCheck(replicator, quotas, check);
+    this.rejections = new PendingRejections(replicator, queue, admission, whenSettled);
+    this.entries = new EntryBuilder(queue, admission, rejections, options, this.metrics);
     this.lastSweepNanos = options.nanoTime().getAsLong();
     PipelineMetrics.holds(metrics, queue::size, queue::bytes, () -> inFlightShown);
   }
@@ -116,7 +116,7 @@ final class Batcher {
       giveBack(append, new NotAppended(Reason.HELD_BACK, heldBack.get()));
       return false;
     }
-    if (queue.hasHadItsShare(append)) {
+    if (queue.exceedsFairShare(append)) {
       giveBack(
           append,
           new NotAppended(
@@ -124,7 +124,7 @@ final class Batcher {
               "the log \"" + append.log() + "\" has its share of the append queue"));
       return false;
     }
-    screening.onArrival(append);
+    admission.onArrival(append);
     if (!queue.offer(append)) {
       giveBack(append, overloaded());
       return false;
@@ -149,7 +149,7 @@ final class Batcher {
   private static boolean protects(Append append) {
     return append.getEventsCount() > 0
         && append.getEventsList().stream()
-            .allMatch(event -> OwnSource.hasRecords(event.getSource()));
+            .allMatch(event -> SystemSource.hasRecords(event.getSource()));
   }
 
   private void answer(PendingAppend append, PipelineAnswer answer, long nowNanos) {
@@ -161,12 +161,12 @@ final class Batcher {
   /** Runs one iteration of the pipeline. */
   void turn() {
     takeSettled();
-    objections.settle(this::giveBack, NOT_LEADER);
+    rejections.settle(this::giveBack, NOT_LEADER);
     if (!queue.isEmpty() && !replicator.leads()) {
       queue.drain(append -> giveBack(append, NOT_LEADER));
     }
     handOverWhatHasQueued();
-    objections.waitFor(inFlight.isEmpty() ? NO_ENTRY : newestEntry);
+    rejections.waitFor(inFlight.isEmpty() ? NO_ENTRY : newestEntry);
     answerSome();
     if (commitUnannounced && inFlight.isEmpty() && queue.isEmpty() && toAnswer.isEmpty()) {
       commitUnannounced = false;
@@ -189,7 +189,7 @@ final class Batcher {
       } else {
         // Drain before reporting the failure, so that the retries it triggers are not rejected too.
         List<PendingAppend> behind = new ArrayList<>();
-        objections.drain(behind::add);
+        rejections.drain(behind::add);
         queue.drain(behind::add);
         answerFailed(entry, failure);
         behind.forEach(append -> giveBack(append, NOT_LEADER));
@@ -234,7 +234,7 @@ final class Batcher {
     inFlight.add(entry);
     inFlightShown = inFlight.size();
     metrics.handedOver(entry);
-    CompletableFuture<List<Outcome>> outcomes;
+    CompletableFuture<List<AppendOutcome>> outcomes;
     try {
       outcomes = replicator.replicate(entry.command());
     } catch (RuntimeException e) {
@@ -251,7 +251,7 @@ final class Batcher {
   }
 
   private static @Nullable Throwable checked(
-      InFlightEntry entry, @Nullable List<Outcome> decided, @Nullable Throwable failure) {
+      InFlightEntry entry, @Nullable List<AppendOutcome> decided, @Nullable Throwable failure) {
     if (failure != null) {
       boolean wrapped = failure instanceof CompletionException && failure.getCause() != null;
       return wrapped ? failure.getCause() : failure;
@@ -273,7 +273,7 @@ final class Batcher {
     long now = toAnswer.isEmpty() ? 0 : options.nanoTime().getAsLong();
     InFlightEntry entry;
     while (left > 0 && (entry = toAnswer.peek()) != null) {
-      List<Outcome> outcomes = entry.outcomes();
+      List<AppendOutcome> outcomes = entry.outcomes();
       List<PendingAppend> appends = entry.appends();
       if (outcomes == null) {
         throw new IllegalStateException("a settled entry has neither outcomes nor a failure");
@@ -312,7 +312,7 @@ final class Batcher {
 
   /** How long the driver may sleep before deadlines must be checked; 0 = indefinitely. */
   long sleepNanos() {
-    return inFlight.isEmpty() && queue.isEmpty() && objections.isEmpty()
+    return inFlight.isEmpty() && queue.isEmpty() && rejections.isEmpty()
         ? 0
         : options.sweepInterval().toNanos();
   }
@@ -338,7 +338,7 @@ final class Batcher {
 
   /** Whether {@link #turn} has work to do. */
   boolean hasNews() {
-    return owesAnswers() || objections.hasNews() || (mayHandOver() && !queue.isEmpty());
+    return owesAnswers() || rejections.hasNews() || (mayHandOver() && !queue.isEmpty());
   }
 
   /** Whether a completed entry has unanswered appends. */
@@ -353,7 +353,7 @@ final class Batcher {
 
   /** Answers everything that is still queued. */
   void giveBackQueued(NotAppended answer) {
-    objections.drain(append -> giveBack(append, answer));
+    rejections.drain(append -> giveBack(append, answer));
     queue.drain(append -> giveBack(append, answer));
   }
 

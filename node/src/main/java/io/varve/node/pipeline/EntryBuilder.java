@@ -20,19 +20,19 @@ final class EntryBuilder {
           Reason.DEADLINE_EXCEEDED, "the deadline passed while the append was still queued");
 
   private final AppendQueue queue;
-  private final Screening screening;
-  private final Objections objections;
+  private final AdmissionCheck admission;
+  private final PendingRejections rejections;
   private final PipelineOptions options;
   private final PipelineMetrics metrics;
 
   EntryBuilder(
       AppendQueue queue,
-      Screening screening,
-      Objections objections,
+      AdmissionCheck admission,
+      PendingRejections rejections,
       PipelineOptions options,
       PipelineMetrics metrics) {
-    this.screening = screening;
-    this.objections = objections;
+    this.admission = admission;
+    this.rejections = rejections;
     this.queue = queue;
     this.options = options;
     this.metrics = metrics;
@@ -43,7 +43,7 @@ final class EntryBuilder {
     List<PendingAppend> taken = new ArrayList<>(Math.min(queue.size(), options.maxEntryAppends()));
     AppendBatch.Builder batch = AppendBatch.newBuilder();
     long now = options.nanoTime().getAsLong();
-    long revision = screening.revision();
+    long revision = admission.revision();
     long earliestDeadline = 0;
     long bytes = 0;
     PendingAppend append;
@@ -51,8 +51,8 @@ final class EntryBuilder {
       if (!taken.isEmpty() && bytes + append.bytes() > options.maxEntryBytes()) {
         break;
       }
-      if (!append.expired(now) && !screening.admits(append, revision)) {
-        objections.add(append);
+      if (!append.expired(now) && !admission.admits(append, revision)) {
+        rejections.add(append);
         continue;
       }
       queue.remove(append);
@@ -91,7 +91,7 @@ final class EntryBuilder {
           }
           return !append.isQueued();
         });
-    objections.forEach(
+    rejections.forEach(
         append -> {
           if (append.expired(nowNanos)) {
             giveUp(append);

@@ -1,7 +1,7 @@
 package io.varve.node.pipeline;
 
 import io.varve.proto.replicated.v1.Command;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ final class InFlightEntry {
   private final int bytes;
   private final long handedOverNanos;
   private final long earliestDeadlineNanos;
-  private @Nullable List<Outcome> outcomes;
+  private @Nullable List<AppendOutcome> outcomes;
   private @Nullable Throwable failure;
 
   InFlightEntry(
@@ -47,12 +47,12 @@ final class InFlightEntry {
   }
 
   /** Records the result. Called once, before the entry is passed to the pipeline's thread. */
-  void settle(@Nullable List<Outcome> entryOutcomes, @Nullable Throwable entryFailure) {
+  void settle(@Nullable List<AppendOutcome> entryOutcomes, @Nullable Throwable entryFailure) {
     this.outcomes = entryOutcomes;
     this.failure = entryFailure;
   }
 
-  @Nullable List<Outcome> outcomes() {
+  @Nullable List<AppendOutcome> outcomes() {
     return outcomes;
   }
 

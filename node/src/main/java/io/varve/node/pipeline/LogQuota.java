@@ -1,6 +1,6 @@
 package io.varve.node.pipeline;
 
-import io.varve.node.config.OwnQuota;
+import io.varve.node.config.QuotaOverride;
 
 /**
  * The quota of each non-default log.
@@ -12,11 +12,12 @@ public record LogQuota(int appendsPerSecond, long bytes) {
   public static final LogQuota NONE = new LogQuota(0, 0);
 
   /** Returns this quota with a log's overrides applied. */
-  public LogQuota with(OwnQuota own) {
+  public LogQuota with(QuotaOverride own) {
     return new LogQuota(
         (int)
             Math.min(
-                OwnQuota.MOST_APPENDS_PER_SECOND, own.appendsPerSecond().orElse(appendsPerSecond)),
+                QuotaOverride.MAX_APPENDS_PER_SECOND,
+                own.appendsPerSecond().orElse(appendsPerSecond)),
         own.bytes().orElse(bytes));
   }
 }

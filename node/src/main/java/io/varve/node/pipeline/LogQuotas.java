@@ -19,7 +19,7 @@ final class LogQuotas {
   /** About a rejected caller's retry delay, so that it can make up for the wait. */
   private static final long BURST = SECOND / 4;
 
-  private static final int MOST_KEPT = 16_384;
+  private static final int MAX_KEPT = 16_384;
 
   /** Guarded by itself. */
   private static final class Use {
@@ -48,7 +48,7 @@ final class LogQuotas {
     this.nanoTime = nanoTime;
     this.uses =
         CacheBuilder.newBuilder()
-            .maximumSize(MOST_KEPT)
+            .maximumSize(MAX_KEPT)
             .expireAfterAccess(Duration.ofMinutes(1))
             .build(CacheLoader.from(() -> new Use(nanoTime.getAsLong())));
   }

@@ -41,7 +41,7 @@ public abstract class PendingAppend {
 
   // The check's revision. Written before queueing, and then only by the pipeline's thread.
   private long screenedAt;
-  private @Nullable Objection objection;
+  private @Nullable AppendRejection rejection;
 
   @SuppressWarnings("UnusedVariable") // accessed through STATE
   private volatile int state = QUEUED;
@@ -108,17 +108,17 @@ public abstract class PendingAppend {
   }
 
   /** Records the result of admission at a revision of the {@link AppendCheck}; null = passed. */
-  final void screened(long revision, @Nullable Objection found) {
+  final void screened(long revision, @Nullable AppendRejection found) {
     screenedAt = revision;
-    objection = found;
+    rejection = found;
   }
 
   final long screenedAt() {
     return screenedAt;
   }
 
-  final @Nullable Objection objection() {
-    return objection;
+  final @Nullable AppendRejection rejection() {
+    return rejection;
   }
 
   final long deadlineNanos() {

@@ -1,13 +1,13 @@
 package io.varve.node.pipeline;
 
 import io.varve.proto.v1.Error;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 
 /** The result of submitting an append to the pipeline. */
 public sealed interface PipelineAnswer {
 
   /** The state machine decided the append. */
-  record Decided(Outcome outcome) implements PipelineAnswer {}
+  record Decided(AppendOutcome outcome) implements PipelineAnswer {}
 
   /** This attempt appended nothing and never will. The message is human-readable. */
   record NotAppended(Reason reason, String message) implements PipelineAnswer {}

@@ -7,7 +7,7 @@ import io.varve.node.pipeline.PipelineAnswer.Decided;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.pipeline.PipelineAnswer.Unknown;
 import io.varve.proto.v1.Condition;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -28,7 +28,8 @@ final class PipelineMetrics {
   private final Counter schema;
   private final Map<PipelineAnswer.Reason, Counter> notAppended =
       new EnumMap<>(PipelineAnswer.Reason.class);
-  private final Map<Outcome.Refusal, Counter> refusals = new EnumMap<>(Outcome.Refusal.class);
+  private final Map<AppendOutcome.Refusal, Counter> refusals =
+      new EnumMap<>(AppendOutcome.Refusal.class);
   private final Counter expectedVersions;
   private final Counter concurrencyScopes;
   private final Counter committed;
@@ -48,7 +49,7 @@ final class PipelineMetrics {
     for (PipelineAnswer.Reason reason : PipelineAnswer.Reason.values()) {
       notAppended.put(reason, appends(metrics, text(reason)));
     }
-    for (Outcome.Refusal refusal : Outcome.Refusal.values()) {
+    for (AppendOutcome.Refusal refusal : AppendOutcome.Refusal.values()) {
       refusals.put(
           refusal,
           metrics.counter(
@@ -141,16 +142,16 @@ final class PipelineMetrics {
     }
   }
 
-  private void decided(Outcome outcome) {
-    if (outcome instanceof Outcome.Appended landed) {
+  private void decided(AppendOutcome outcome) {
+    if (outcome instanceof AppendOutcome.Appended landed) {
       (landed.replayed() ? replayed : appended).inc();
-    } else if (outcome instanceof Outcome.Conflict conflicting) {
+    } else if (outcome instanceof AppendOutcome.Conflict conflicting) {
       conflict.inc();
-      for (Outcome.FailedCondition condition : conflicting.failed()) {
+      for (AppendOutcome.FailedCondition condition : conflicting.failed()) {
         boolean scope = condition.expected().getKindCase() == Condition.KindCase.CONCURRENCY_SCOPE;
         (scope ? concurrencyScopes : expectedVersions).inc();
       }
-    } else if (outcome instanceof Outcome.Refused refusal) {
+    } else if (outcome instanceof AppendOutcome.Refused refusal) {
       refused.inc();
       refusals.get(refusal.refusal()).inc();
     }

@@ -99,7 +99,7 @@ public record PipelineOptions(
   }
 
   /** Returns a copy with other clocks and another source of salts. */
-  public PipelineOptions withOutside(
+  public PipelineOptions withClocksAndSalts(
       InstantSource newClock, LongSupplier newNanoTime, Supplier<byte[]> newSaltSeeds) {
     return new PipelineOptions(
         maxQueuedAppends,

@@ -25,7 +25,7 @@ final class ErasurePurge {
   private final PurgeContext context;
   private final ClusterConfig config;
   private final PurgeSchedule schedule;
-  private final Ledger ledger;
+  private final PurgeRecords ledger;
   private @Nullable TableRewrite tables;
   private long upTo;
 
@@ -33,7 +33,7 @@ final class ErasurePurge {
     this.context = context;
     this.config = config;
     this.schedule = schedule;
-    this.ledger = new Ledger(context.cluster().reader());
+    this.ledger = new PurgeRecords(context.cluster().reader());
   }
 
   /** The position of the default log up to which a generation of the store is purged. */
@@ -53,7 +53,7 @@ final class ErasurePurge {
         return notYet.get();
       }
       upTo = context.cluster().reader().head();
-      Targets targets = new Targets(context.cluster().logs());
+      PurgeRanges targets = new PurgeRanges(context.cluster().logs());
       ErasureRecord.ALL.forEachAfter(context.cluster().reader(), done, targets::add);
       LOG.info("rewriting the files that may have what was erased up to position {}", upTo);
       tables = new TableRewrite(context, targets::ranges);

@@ -1,7 +1,7 @@
 package io.varve.node.purge;
 
 import io.varve.node.config.DataLayout;
-import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ final class ExpiryCompaction {
       notDueNanos = context.nanoTime();
     } else if (context.nanoTime() - notDueNanos >= schedule.predecessors().size() * STAGGER_NANOS) {
       compactingBytes = pendingBytes;
-      tables = new TableRewrite(context, Rewriting::allRanges);
+      tables = new TableRewrite(context, StoreRewriter::allRanges);
     }
     if (tables != null && tables.resume()) {
       context.replaceSnapshots(0);

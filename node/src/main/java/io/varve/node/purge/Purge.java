@@ -3,13 +3,13 @@ package io.varve.node.purge;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.LogQuota;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.proto.peer.v1.PurgeProgress;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogClosedException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -36,7 +36,7 @@ public final class Purge implements AutoCloseable {
   private final ClusterConfig config;
   private final LogQuota defaultQuota;
   private final PurgeSchedule schedule;
-  private final Ledger ledger;
+  private final PurgeRecords ledger;
 
   private final Job job;
   private volatile PurgeProgress progress =
@@ -44,13 +44,17 @@ public final class Purge implements AutoCloseable {
   private volatile @Nullable Tasks tasks;
 
   private Purge(
-      ClusterNode cluster, ClusterConfig config, LogQuota defaultQuota, Leading leader, Job job) {
+      ClusterNode cluster,
+      ClusterConfig config,
+      LogQuota defaultQuota,
+      LeaderContext leader,
+      Job job) {
     this.job = job;
     this.cluster = cluster;
     this.config = config;
     this.defaultQuota = defaultQuota;
     this.schedule = new PurgeSchedule(cluster, config.nodeId(), leader);
-    this.ledger = new Ledger(cluster.reader());
+    this.ledger = new PurgeRecords(cluster.reader());
   }
 
   /** Starts the thread. */
@@ -58,7 +62,7 @@ public final class Purge implements AutoCloseable {
       ClusterNode cluster,
       ClusterConfig config,
       LogQuota defaultQuota,
-      Leading leader,
+      LeaderContext leader,
       Scheduler scheduler,
       Metrics metrics) {
     Purge purge = new Purge(cluster, config, defaultQuota, leader, scheduler.job("purge"));
@@ -74,7 +78,7 @@ public final class Purge implements AutoCloseable {
     metrics.gauge(
         "varve_erasures",
         "Erasures and drops that the cluster has recorded.",
-        () -> cluster.reader().version(OwnSource.ERASURES.source()));
+        () -> cluster.reader().version(SystemSource.ERASURES.source()));
     purge.job.repeat(RETRY_DELAY, purge::run);
     return purge;
   }

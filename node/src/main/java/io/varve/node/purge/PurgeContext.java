@@ -1,12 +1,12 @@
 package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
-import io.varve.node.disk.DiskRoom;
+import io.varve.node.disk.DiskSpaceMonitor;
 import io.varve.node.raft.RaftMember;
 import io.varve.node.scheduling.Job;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class PurgeContext {
   private final RaftMember raft;
   private final StoreCore core;
   private final Path generation;
-  private volatile @Nullable Rewriting rewriting;
+  private volatile @Nullable StoreRewriter rewriting;
 
   PurgeContext(ClusterNode cluster, PurgeSchedule schedule, Job job, Reporter reporter) {
     this.job = job;
@@ -72,7 +72,7 @@ final class PurgeContext {
   }
 
   boolean isDiskLow() {
-    return cluster.disk().state().level() != DiskRoom.Level.ROOM;
+    return cluster.disk().state().level() != DiskSpaceMonitor.Level.AMPLE;
   }
 
   /** Reports the next step; throws if the job is stopped or this context is outdated. */
@@ -112,15 +112,15 @@ final class PurgeContext {
   }
 
   /** Opens the tables for a rewrite that {@link #cancel} can end. The caller closes it. */
-  Rewriting rewriting() {
-    Rewriting opened = core.rewriting();
+  StoreRewriter rewriting() {
+    StoreRewriter opened = core.rewriting();
     rewriting = opened;
     return opened;
   }
 
   /** Cancels a running compaction. Callable from any thread. */
   void cancel() {
-    Rewriting running = rewriting;
+    StoreRewriter running = rewriting;
     if (running != null) {
       running.cancel();
     }

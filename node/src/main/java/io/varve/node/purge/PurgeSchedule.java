@@ -1,7 +1,7 @@
 package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
@@ -21,14 +21,14 @@ final class PurgeSchedule {
 
   private final ClusterNode cluster;
   private final String nodeId;
-  private final Leading leader;
-  private final Ledger ledger;
+  private final LeaderContext leader;
+  private final PurgeRecords ledger;
 
-  PurgeSchedule(ClusterNode cluster, String nodeId, Leading leader) {
+  PurgeSchedule(ClusterNode cluster, String nodeId, LeaderContext leader) {
     this.cluster = cluster;
     this.nodeId = nodeId;
     this.leader = leader;
-    this.ledger = new Ledger(cluster.reader());
+    this.ledger = new PurgeRecords(cluster.reader());
   }
 
   /** On the leader: requests a purge that is due, or writes the entry that a snapshot needs. */
@@ -43,7 +43,7 @@ final class PurgeSchedule {
             .firstErasureAfter(asked)
             .filter(at -> at.plus(DELAY).isBefore(leader.now()))
             .isPresent()) {
-      leader.append(Ledger.request(true));
+      leader.append(PurgeRecords.request(true));
     } else if (needsEntry
         || cluster.lastAnswers().values().stream()
             .anyMatch(peer -> peer.getPurge().getNeedsEntry())) {
@@ -54,7 +54,7 @@ final class PurgeSchedule {
 
   /** Why this member does not purge the erasures after {@code done} yet; empty if it does now. */
   Optional<String> whyNotYet(long done) {
-    Ledger.Request request = ledger.lastRequest();
+    PurgeRecords.Request request = ledger.lastRequest();
     if (request.position() <= done) {
       return Optional.of("it begins within a day, or when it is asked to");
     }

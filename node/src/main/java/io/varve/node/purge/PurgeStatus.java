@@ -1,9 +1,9 @@
 package io.varve.node.purge;
 
-import io.varve.node.backup.BackupLog;
+import io.varve.node.backup.BackupRecords;
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.peer.v1.ProbeResponse;
@@ -12,7 +12,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
@@ -25,16 +25,16 @@ import java.util.Optional;
 public final class PurgeStatus {
   private final ClusterNode cluster;
   private final String nodeId;
-  private final Leading leader;
+  private final LeaderContext leader;
   private final Purge own;
-  private final Ledger ledger;
+  private final PurgeRecords ledger;
 
-  public PurgeStatus(ClusterNode cluster, String nodeId, Leading leader, Purge own) {
+  public PurgeStatus(ClusterNode cluster, String nodeId, LeaderContext leader, Purge own) {
     this.cluster = cluster;
     this.nodeId = nodeId;
     this.leader = leader;
     this.own = own;
-    this.ledger = new Ledger(cluster.reader());
+    this.ledger = new PurgeRecords(cluster.reader());
   }
 
   public GetErasureStatusResponse get(GetErasureStatusRequest request) {
@@ -45,7 +45,7 @@ public final class PurgeStatus {
       return GetErasureStatusResponse.getDefaultInstance();
     }
     if (request.getForce() && ledger.newestRequest() < newest) {
-      leader.append(Ledger.request(false));
+      leader.append(PurgeRecords.request(false));
     }
     GetErasureStatusResponse.Builder status =
         GetErasureStatusResponse.newBuilder()
@@ -53,7 +53,7 @@ public final class PurgeStatus {
                 Timestamps.ofMicros(cluster.reader().event(newest).orThrow().recordedMicros()))
             .addAllRemovedMembers(cluster.members().removed())
             .setMayMatchExpired(mayMatchExpired())
-            .setBackedUp(BackupLog.lastHead(cluster.reader()) >= newest);
+            .setBackedUp(BackupRecords.lastHead(cluster.reader()) >= newest);
     Map<String, ProbeResponse> answers = cluster.lastAnswers();
     for (MemberConfig member : cluster.members().refresh().all()) {
       Optional<PurgeProgress> progress =
@@ -79,7 +79,7 @@ public final class PurgeStatus {
   private boolean mayMatchExpired() {
     FilterItem.Builder tagged =
         FilterItem.newBuilder()
-            .setSource(OwnSource.ERASURES.source())
+            .setSource(SystemSource.ERASURES.source())
             .addTags(ErasureRecord.MAY_MATCH_EXPIRED);
     try (EventCursor records =
         cluster

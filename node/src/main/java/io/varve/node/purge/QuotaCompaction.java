@@ -2,10 +2,10 @@ package io.varve.node.purge;
 
 import io.varve.node.cluster.ClusterNode;
 import io.varve.node.pipeline.LogQuota;
-import io.varve.sources.OwnSource;
-import io.varve.statemachine.Gone;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.store.compaction.TableRange;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class QuotaCompaction {
 
   private static final long MIN_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private record Attempt(Gone compacted, long retryNanos) {}
+  private record Attempt(RemovalTotals compacted, long retryNanos) {}
 
   private final PurgeContext context;
   private final ClusterNode cluster;
@@ -48,17 +48,17 @@ final class QuotaCompaction {
 
   /** Checks the next page of logs, and compacts at most one. */
   void run() {
-    if (defaultQuota.bytes() == 0 && cluster.reader().version(OwnSource.LIMITS.source()) == 0) {
+    if (defaultQuota.bytes() == 0 && cluster.reader().version(SystemSource.LIMITS.source()) == 0) {
       return;
     }
     if (blocked != null && !blocked.resume()) {
       return;
     }
     blocked = null;
-    List<LogEntry> page = cluster.logs().list("", cursor, LOGS_PER_RUN);
-    for (LogEntry log : page) {
+    List<CatalogEntry> page = cluster.logs().list("", cursor, LOGS_PER_RUN);
+    for (CatalogEntry log : page) {
       cursor = log.name();
-      Gone gone = goneOf(log);
+      RemovalTotals gone = goneOf(log);
       if (gone.newest() == 0 || !isNearQuota(log)) {
         attempts.remove(log.name());
       } else if (isDue(log, gone)) {
@@ -71,26 +71,26 @@ final class QuotaCompaction {
     }
   }
 
-  private Gone goneOf(LogEntry log) {
+  private RemovalTotals goneOf(CatalogEntry log) {
     try {
       return cluster.logs().reader(log).gone();
     } catch (LogDroppedException e) {
-      return Gone.NOTHING;
+      return RemovalTotals.NOTHING;
     }
   }
 
-  private boolean isNearQuota(LogEntry log) {
+  private boolean isNearQuota(CatalogEntry log) {
     long quota = defaultQuota.with(cluster.quotaOf(log.name())).bytes();
     return quota > 0 && cluster.logs().bytes(log) > quota * QUOTA_SHARE;
   }
 
-  private boolean isDue(LogEntry log, Gone gone) {
+  private boolean isDue(CatalogEntry log, RemovalTotals gone) {
     Attempt last = attempts.get(log.name());
     return last == null
         || (!last.compacted().equals(gone) && context.nanoTime() - last.retryNanos() > 0);
   }
 
-  private void compact(LogEntry log, Gone gone) {
+  private void compact(CatalogEntry log, RemovalTotals gone) {
     long started = context.nanoTime();
     TableRewrite tables =
         new TableRewrite(

@@ -1,8 +1,8 @@
 package io.varve.node.purge;
 
-import io.varve.node.disk.DiskRoom;
+import io.varve.node.disk.DiskSpaceMonitor;
 import io.varve.statemachine.store.compaction.RewriteSlice;
-import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import io.varve.statemachine.store.compaction.TableRange;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -26,16 +26,16 @@ final class TableRewrite {
   private static final long REPLAN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final PurgeContext context;
-  private final DiskRoom disk;
+  private final DiskSpaceMonitor disk;
   private final Deque<TableRange> remaining;
   private boolean blocked;
   private long blockedNanos;
   private long neededBytes;
 
-  TableRewrite(PurgeContext context, Function<Rewriting, List<TableRange>> ranges) {
+  TableRewrite(PurgeContext context, Function<StoreRewriter, List<TableRange>> ranges) {
     this.context = context;
     this.disk = context.cluster().disk();
-    try (Rewriting store = context.rewriting()) {
+    try (StoreRewriter store = context.rewriting()) {
       this.remaining = new ArrayDeque<>(ranges.apply(store));
     }
   }
@@ -47,7 +47,7 @@ final class TableRewrite {
         && context.nanoTime() - blockedNanos < REPLAN_NANOS) {
       return false;
     }
-    try (Rewriting store = context.rewriting()) {
+    try (StoreRewriter store = context.rewriting()) {
       context.await("a reader still sees what was there", () -> !store.isHeldByReaders());
       while (!remaining.isEmpty()) {
         RewriteSlice slice = plan(store);
@@ -68,7 +68,7 @@ final class TableRewrite {
 
   /** After the tables, replaces the manifest; returns false if it lacks disk space. */
   boolean replaceManifest() {
-    try (Rewriting store = context.rewriting()) {
+    try (StoreRewriter store = context.rewriting()) {
       long bytes = store.manifestBytes();
       if (isTight(bytes)) {
         context.replaceSnapshots(0);
@@ -92,7 +92,7 @@ final class TableRewrite {
         .formatted((disk.freeBytesToSpare(neededBytes) >> 20) + 1, disk.state().freeBytes() >> 20);
   }
 
-  private RewriteSlice plan(Rewriting store) {
+  private RewriteSlice plan(StoreRewriter store) {
     context.step("it rewrites tables");
     return store.plan(remaining.element(), budget());
   }

@@ -68,7 +68,7 @@ final class AppendOrder {
     Follower paced =
         request -> {
           if (request.getEntriesCount() > 0) {
-            backlog.awaitRoom(request);
+            backlog.awaitCapacity(request);
           }
           return order.append(request);
         };

@@ -16,9 +16,9 @@ import org.apache.ratis.server.RaftServer;
  */
 final class ApplyBacklog {
   /** Shorter than the leader's request timeout. */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private record Taken(long lastIndex, int bytes) {}
 
@@ -38,7 +38,7 @@ final class ApplyBacklog {
    *
    * @throws IOException on timeout; the leader then resends them
    */
-  void awaitRoom(AppendEntriesRequestProto request) throws IOException {
+  void awaitCapacity(AppendEntriesRequestProto request) throws IOException {
     RaftServer.Division own = AppendOrder.division(server, request);
     Taken taken =
         new Taken(
@@ -46,10 +46,10 @@ final class ApplyBacklog {
             request.getSerializedSize());
     long begin = System.nanoTime();
     while (own.getInfo().isAlive() && !take(taken, own)) {
-      if (System.nanoTime() - begin > PATIENCE_NANOS) {
+      if (System.nanoTime() - begin > TIMEOUT_NANOS) {
         throw new ServerNotReadyException("too many entries wait to be applied");
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 

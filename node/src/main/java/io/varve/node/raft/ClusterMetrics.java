@@ -141,17 +141,17 @@ public final class ClusterMetrics {
         metrics,
         "varve_raft_elections_total",
         "Elections this node stood in to the end.",
-        RatisFigures::elections);
+        RatisMetrics::elections);
     counted(
         metrics,
         "varve_raft_election_timeouts_total",
         "Elections of this node that ended without a majority's answer.",
-        RatisFigures::electionTimeouts);
+        RatisMetrics::electionTimeouts);
     counted(
         metrics,
         "varve_raft_log_syncs_total",
         "How often the Raft log was written to the disk for good.",
-        RatisFigures::logSyncs);
+        RatisMetrics::logSyncs);
     metrics.samples(
         "varve_raft_log_sync_p50_seconds",
         MetricType.GAUGE,
@@ -198,7 +198,7 @@ public final class ClusterMetrics {
   }
 
   private void counted(
-      Metrics metrics, String name, String help, Function<RatisFigures, Samples> figure) {
+      Metrics metrics, String name, String help, Function<RatisMetrics, Samples> figure) {
     metrics.samples(
         name, MetricType.COUNTER, help, () -> ofPeers(member -> figure.apply(member.figures())));
   }

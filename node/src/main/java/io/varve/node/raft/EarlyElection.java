@@ -43,7 +43,7 @@ public final class EarlyElection implements AutoCloseable {
   private static final List<Integer> PAUSES_MILLIS = List.of(0, 20, 60, 200);
 
   private static final int CONNECT_MILLIS = 200;
-  private static final long LOOK_MILLIS = 10;
+  private static final long POLL_MILLIS = 10;
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(1);
   private static final long NONE = -1;
 
@@ -140,7 +140,7 @@ public final class EarlyElection implements AutoCloseable {
         stand(leader);
         return;
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 

@@ -5,7 +5,7 @@ import io.varve.node.disk.DiskDamage;
 import io.varve.node.disk.DiskFailure;
 import io.varve.node.disk.DiskProbe;
 import io.varve.node.disk.SyncedMark;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.ratis.DiskGuard;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * The disk of one running Raft server. Syncs the directory, which Ratis does not, and records the
  * first failure. Thread-safe.
  */
-public final class MemberDisk implements DiskGuard, GroupMember.Disk, AutoCloseable {
+public final class MemberDisk implements DiskGuard, LocalRaftServer.Disk, AutoCloseable {
 
   /** Changes closer together than this may get the same modification time. */
   private static final long STAMP_MILLIS = TimeUnit.SECONDS.toMillis(1);

@@ -1,6 +1,6 @@
 package io.varve.node.raft;
 
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.proto.v1.MemberLink;
 import java.util.Collection;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ final class MemberLinks {
     return links;
   }
 
-  /** See {@link GroupMember#keepSending}. */
+  /** See {@link LocalRaftServer#keepSending}. */
   void keepSending(RaftServer.Division leader) {
     RaftConfiguration group = leader.getRaftConf();
     Stream.concat(

@@ -28,24 +28,24 @@ final class PacedRequests<T> implements Iterator<T> {
   private final Iterator<T> requests;
   private final Supplier<Timestamp> lastAnswer;
   private final BooleanSupplier failed;
-  private final Duration patience;
+  private final Duration timeout;
   private final Timestamp[] sent = new Timestamp[WINDOW];
   private long count;
 
   /**
    * @param lastAnswer the time of the follower's last reply
    * @param failed whether the stream has failed since the last call
-   * @param patience how long to wait for a reply
+   * @param timeout how long to wait for a reply
    */
   PacedRequests(
       Iterator<T> requests,
       Supplier<Timestamp> lastAnswer,
       BooleanSupplier failed,
-      Duration patience) {
+      Duration timeout) {
     this.requests = requests;
     this.lastAnswer = lastAnswer;
     this.failed = failed;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -69,13 +69,13 @@ final class PacedRequests<T> implements Iterator<T> {
   }
 
   private void awaitAnswerSince(Timestamp time) {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (lastAnswer.get().compareTo(time) < 0) {
       if (failed.getAsBoolean()) {
         throw new IllegalStateException("the follower's stream has failed");
       }
       if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException("the follower has not answered for " + patience);
+        throw new IllegalStateException("the follower has not answered for " + timeout);
       }
       try {
         TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

@@ -38,19 +38,19 @@ final class PeerKeepAlive implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerKeepAlive.class);
 
   /** A busy host may need this long for its first reply on a connection. */
-  private static final long MIN_PATIENCE_MILLIS = 2_000;
+  private static final long MIN_TIMEOUT_MILLIS = 2_000;
 
   /**
    * How many checks a ping may stay unanswered. More than one, because replies may still be unread
    * at the first check after this process was paused.
    */
-  private static final int LOOKS = 4;
+  private static final int CHECKS = 4;
 
   /**
    * The cap on that limit, which grows with the peer's latency: a ping queues behind other traffic,
    * such as a snapshot on a slow link.
    */
-  private static final int MAX_LOOKS = 10;
+  private static final int MAX_CHECKS = 10;
 
   private final RaftServer server;
   private final RaftServer.Division division;
@@ -70,11 +70,11 @@ final class PeerKeepAlive implements AutoCloseable {
    * Starts pinging the other members of the division's group.
    *
    * @param server a running server
-   * @param patienceMillis the silence after which a connection is replaced; raised to 2 s if less
+   * @param timeoutMillis the silence after which a connection is replaced; raised to 2 s if less
    */
-  static PeerKeepAlive start(RaftServer server, RaftServer.Division division, long patienceMillis) {
+  static PeerKeepAlive start(RaftServer server, RaftServer.Division division, long timeoutMillis) {
     PeerKeepAlive keepAlive = new PeerKeepAlive(server, division);
-    long period = Math.max(patienceMillis, MIN_PATIENCE_MILLIS) / LOOKS;
+    long period = Math.max(timeoutMillis, MIN_TIMEOUT_MILLIS) / CHECKS;
     keepAlive.job.every(
         Duration.ZERO,
         () -> {
@@ -112,7 +112,7 @@ final class PeerKeepAlive implements AutoCloseable {
         LOG.debug("{} answers again", peer.id);
       }
       peer.silent = false;
-      peer.patience = Math.min(Math.max(LOOKS, 2 * peer.looks), MAX_LOOKS);
+      peer.patience = Math.min(Math.max(CHECKS, 2 * peer.looks), MAX_CHECKS);
     } else if (++peer.looks < peer.patience) {
       return;
     } else {
@@ -120,7 +120,7 @@ final class PeerKeepAlive implements AutoCloseable {
         LOG.debug("{} does not answer; reconnecting until it does", peer.id);
       }
       peer.silent = true;
-      peer.patience = Math.min(peer.patience + 1, MAX_LOOKS);
+      peer.patience = Math.min(peer.patience + 1, MAX_CHECKS);
       reconnect(peer.id);
     }
     peer.looks = 0;
@@ -180,7 +180,7 @@ final class PeerKeepAlive implements AutoCloseable {
     private int looks;
 
     /** The limit for {@link #looks}. */
-    private int patience = LOOKS;
+    private int patience = CHECKS;
 
     /** Whether the previous ping went unanswered. */
     private boolean silent;

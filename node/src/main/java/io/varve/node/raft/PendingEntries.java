@@ -4,7 +4,7 @@ import com.codahale.metrics.Histogram;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ratis.ApplyListener;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +36,7 @@ public final class PendingEntries implements ApplyListener {
 
   static final class Pending {
     private final long callId;
-    private final CompletableFuture<List<Outcome>> future = new CompletableFuture<>();
+    private final CompletableFuture<List<AppendOutcome>> future = new CompletableFuture<>();
     private volatile boolean logged;
 
     private Pending(long callId) {
@@ -47,7 +47,7 @@ public final class PendingEntries implements ApplyListener {
       return callId;
     }
 
-    CompletableFuture<List<Outcome>> future() {
+    CompletableFuture<List<AppendOutcome>> future() {
       return future;
     }
   }
@@ -121,7 +121,7 @@ public final class PendingEntries implements ApplyListener {
   }
 
   @Override
-  public void onOutcomes(ClientInvocationId id, List<Outcome> outcomes) {
+  public void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes) {
     if (id.getClientId().equals(clientId)) {
       Pending entry = pending.remove(id.getLongId());
       if (entry != null) {

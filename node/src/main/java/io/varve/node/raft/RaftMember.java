@@ -3,17 +3,17 @@ package io.varve.node.raft;
 import com.google.protobuf.ByteString;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.MemberConfig;
-import io.varve.node.membership.GroupConfiguration;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
+import io.varve.node.membership.RaftMembership;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.metrics.Samples;
 import io.varve.node.raft.PendingEntries.Pending;
 import io.varve.proto.peer.v1.LeaderLoss;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.ratis.RatisSnapshots;
 import io.varve.statemachine.ratis.SnapshotPolicy;
@@ -55,7 +55,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's running Raft server. Thread-safe. */
-public final class RaftMember implements GroupMember {
+public final class RaftMember implements LocalRaftServer {
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
 
@@ -67,7 +67,7 @@ public final class RaftMember implements GroupMember {
   private final RaftGroupId groupId;
   private final RaftServer server;
   private final RaftServer.Division division;
-  private final RatisFigures figures;
+  private final RatisMetrics figures;
   private final RaftClientAsynchronousProtocol requests;
   private final PeerKeepAlive keepAlive;
   private final LogCache logCache;
@@ -96,7 +96,7 @@ public final class RaftMember implements GroupMember {
     this.groupId = groupId;
     this.server = server;
     this.division = server.getDivision(groupId);
-    this.figures = new RatisFigures(division.getMemberId());
+    this.figures = new RatisMetrics(division.getMemberId());
     // The division takes requests on the caller's thread. The server's own entry point would hand
     // each to a pool and wait for it.
     this.requests = (RaftClientAsynchronousProtocol) division;
@@ -291,7 +291,7 @@ public final class RaftMember implements GroupMember {
   }
 
   /** Ratis's own metrics. */
-  public RatisFigures figures() {
+  public RatisMetrics figures() {
     return figures;
   }
 
@@ -349,19 +349,19 @@ public final class RaftMember implements GroupMember {
   }
 
   @Override
-  public GroupConfiguration configuration() {
+  public RaftMembership configuration() {
     return configuration(division.getRaftConf());
   }
 
-  private static GroupConfiguration configuration(RaftConfiguration conf) {
-    return new GroupConfiguration(
+  private static RaftMembership configuration(RaftConfiguration conf) {
+    return new RaftMembership(
         conf.getLogEntryIndex(),
         ids(conf.getCurrentPeers(RaftPeerRole.FOLLOWER)),
         ids(conf.getCurrentPeers(RaftPeerRole.LISTENER)));
   }
 
   @Override
-  public Optional<GroupConfiguration> settledConfiguration() {
+  public Optional<RaftMembership> settledConfiguration() {
     RaftConfiguration conf = division.getRaftConf();
     return conf.getPreviousPeers().isEmpty() && conf.getLogEntryIndex() <= commitIndex()
         ? Optional.of(configuration(conf))
@@ -373,12 +373,12 @@ public final class RaftMember implements GroupMember {
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(ByteString command) {
+  public CompletableFuture<List<AppendOutcome>> replicate(ByteString command) {
     return replicate(command.toByteArray(), 0);
   }
 
   /** Replicates a command of {@code appends} appends. The array must not be modified afterwards. */
-  public CompletableFuture<List<Outcome>> replicate(byte[] command, int appends) {
+  public CompletableFuture<List<AppendOutcome>> replicate(byte[] command, int appends) {
     appenders.commitHold().expect(appends);
     if (command.length > config.tuning().entryBytes() - 1024) {
       return CompletableFuture.failedFuture(
@@ -469,7 +469,7 @@ public final class RaftMember implements GroupMember {
 
   @Override
   public void handOver(String id) {
-    long patience = config.tuning().electionTimeoutMax().toMillis();
+    long timeout = config.tuning().electionTimeoutMax().toMillis();
     try {
       var unused =
           server.transferLeadershipAsync(
@@ -479,7 +479,7 @@ public final class RaftMember implements GroupMember {
                   groupId,
                   pending.nextCallId(),
                   RaftPeerId.valueOf(id),
-                  patience));
+                  timeout));
     } catch (IOException e) {
       LOG.warn("cannot hand leadership over to {}", id, e);
     }
@@ -490,8 +490,7 @@ public final class RaftMember implements GroupMember {
   }
 
   @Override
-  public CompletableFuture<Void> change(
-      GroupConfiguration from, GroupConfiguration to, Members members) {
+  public CompletableFuture<Void> change(RaftMembership from, RaftMembership to, Members members) {
     RaftConfiguration now = division.getRaftConf();
     SetConfigurationRequest request =
         new SetConfigurationRequest(
@@ -542,7 +541,7 @@ public final class RaftMember implements GroupMember {
 
   /** Closes on another thread: Ratis joins its threads, and one may hang after a log failure. */
   @Override
-  public boolean closeWithin(Duration patience) {
+  public boolean closeWithin(Duration timeout) {
     keepAlive.close();
     logCache.close();
     earlyElection.close();
@@ -559,7 +558,7 @@ public final class RaftMember implements GroupMember {
     closing.setDaemon(true);
     closing.start();
     try {
-      closing.join(patience.toMillis());
+      closing.join(timeout.toMillis());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

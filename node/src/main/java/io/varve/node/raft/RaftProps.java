@@ -113,8 +113,8 @@ final class RaftProps {
     RaftServerConfigKeys.Log.setPurgeGap(p, 1);
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(p, true);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
-        p, SizeInBytes.valueOf(Refill.pieceBytes(tuning)));
-    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, PieceBuffers.UNANSWERED);
+        p, SizeInBytes.valueOf(Refill.chunkBytes(tuning)));
+    GrpcConfigKeys.Server.setInstallSnapshotRequestElementLimit(p, ChunkBuffers.UNANSWERED);
     // An unanswered installation fails after this timeout times the limit above. The last chunk is
     // answered only when the received files are durable.
     GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(

@@ -3,9 +3,9 @@ package io.varve.node.raft;
 import com.codahale.metrics.Histogram;
 import com.google.protobuf.ByteString;
 import io.varve.node.config.RaftTuning;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Peers;
-import io.varve.node.membership.Reads;
+import io.varve.node.membership.ReadIndexProvider;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * majority has confirmed its leadership, and the reading node waits until it has applied that
  * index. Concurrent readers share both the request and the confirmation. Thread-safe.
  */
-public final class ReadIndexes implements Reads, AutoCloseable {
+public final class ReadIndexes implements ReadIndexProvider, AutoCloseable {
 
   private final Peers peers;
   private final AppliedIndexWaiters applied;
@@ -30,7 +30,7 @@ public final class ReadIndexes implements Reads, AutoCloseable {
   private volatile @Nullable Place place;
 
   /** The running Raft server and its cluster id. */
-  private record Place(ByteString clusterId, GroupMember raft) {}
+  private record Place(ByteString clusterId, LocalRaftServer raft) {}
 
   public ReadIndexes(
       RaftTuning tuning,
@@ -49,7 +49,7 @@ public final class ReadIndexes implements Reads, AutoCloseable {
   }
 
   @Override
-  public void member(ByteString clusterId, GroupMember raft) {
+  public void member(ByteString clusterId, LocalRaftServer raft) {
     place = new Place(clusterId, raft);
   }
 

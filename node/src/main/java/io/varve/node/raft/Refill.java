@@ -12,12 +12,12 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
  */
 final class Refill implements Iterator<InstallSnapshotRequestProto> {
   /** No heartbeats are sent meanwhile, so the chunks must reset the follower's election timer. */
-  private static final int PIECES_AN_ELECTION_TIMEOUT = 4;
+  private static final int CHUNKS_PER_ELECTION_TIMEOUT = 4;
 
-  private static final int LEAST_PIECE_BYTES = 1 << 10;
+  private static final int MIN_CHUNK_BYTES = 1 << 10;
 
-  private final Iterator<InstallSnapshotRequestProto> pieces;
-  private final PieceBuffers buffers;
+  private final Iterator<InstallSnapshotRequestProto> chunks;
+  private final ChunkBuffers buffers;
   private final long bytesPerSecond;
   private long dueNanos = System.nanoTime();
   private volatile long bytes;
@@ -26,22 +26,22 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
   /**
    * @param bytesPerSecond 0 = no limit
    */
-  Refill(Iterator<InstallSnapshotRequestProto> pieces, PieceBuffers buffers, long bytesPerSecond) {
-    this.pieces = pieces;
+  Refill(Iterator<InstallSnapshotRequestProto> chunks, ChunkBuffers buffers, long bytesPerSecond) {
+    this.chunks = chunks;
     this.buffers = buffers;
     this.bytesPerSecond = bytesPerSecond;
   }
 
   /** The maximum chunk size; smaller under a rate limit. */
-  static int pieceBytes(RaftTuning tuning) {
+  static int chunkBytes(RaftTuning tuning) {
     if (tuning.refillBytesPerSecond() == 0) {
       return tuning.snapshotChunkBytes();
     }
     long inTime =
         tuning.refillBytesPerSecond()
             * Math.min(1_000, tuning.electionTimeoutMin().toMillis())
-            / (1_000 * PIECES_AN_ELECTION_TIMEOUT);
-    return (int) Math.min(tuning.snapshotChunkBytes(), Math.max(LEAST_PIECE_BYTES, inTime));
+            / (1_000 * CHUNKS_PER_ELECTION_TIMEOUT);
+    return (int) Math.min(tuning.snapshotChunkBytes(), Math.max(MIN_CHUNK_BYTES, inTime));
   }
 
   /** The size of the snapshot; 0 before the first chunk. */
@@ -55,7 +55,7 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
 
   @Override
   public boolean hasNext() {
-    return pieces.hasNext();
+    return chunks.hasNext();
   }
 
   /**
@@ -63,12 +63,12 @@ final class Refill implements Iterator<InstallSnapshotRequestProto> {
    */
   @Override
   public InstallSnapshotRequestProto next() {
-    InstallSnapshotRequestProto.Builder request = pieces.next().toBuilder();
+    InstallSnapshotRequestProto.Builder request = chunks.next().toBuilder();
     long size = 0;
-    for (FileChunkProto.Builder piece :
+    for (FileChunkProto.Builder chunk :
         request.getSnapshotChunkBuilder().getFileChunksBuilderList()) {
-      piece.setData(buffers.copy(piece.getData()));
-      size += piece.getData().size();
+      chunk.setData(buffers.copy(chunk.getData()));
+      size += chunk.getData().size();
     }
     awaitTurn(size);
     bytes = request.getSnapshotChunk().getTotalSize();

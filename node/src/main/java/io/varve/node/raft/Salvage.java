@@ -6,7 +6,7 @@ import io.varve.node.config.DataLayout;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.SyncedMark;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
@@ -179,7 +179,7 @@ public final class Salvage {
 
   private static Map<String, Long> heads(StoreCore core) {
     Map<String, Long> heads = new HashMap<>(Map.of(LogNames.DEFAULT, core.reader().head()));
-    for (LogEntry log : core.logs().list("", "", Integer.MAX_VALUE)) {
+    for (CatalogEntry log : core.logs().list("", "", Integer.MAX_VALUE)) {
       heads.put(log.name(), core.logs().reader(log).head());
     }
     return heads;

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class TrackedAppender extends GrpcLogAppender {
 
   /** The timeout for the reply to a snapshot chunk, mostly for the follower's disk. */
-  private static final Duration INSTALL_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration INSTALL_TIMEOUT = Duration.ofSeconds(10);
 
   private static final long NONE = -1;
 
@@ -65,7 +65,7 @@ final class TrackedAppender extends GrpcLogAppender {
   private final RatisSnapshots snapshots;
   private final AwaitForSignal wakeUp;
   private final long term;
-  private final PieceBuffers pieceBuffers;
+  private final ChunkBuffers chunkBuffers;
   private final long refillBytesPerSecond;
 
   /** Ratis's initial value for the time of the last reply. */
@@ -113,9 +113,9 @@ final class TrackedAppender extends GrpcLogAppender {
     this.appenders = appenders;
     this.disk = disk;
     this.snapshots = ((VarveStateMachine) server.getStateMachine()).snapshots();
-    this.wakeUp = new LastingSignal(toString());
+    this.wakeUp = new StickySignal(toString());
     this.term = server.getInfo().getCurrentTerm();
-    this.pieceBuffers = new PieceBuffers(Refill.pieceBytes(tuning));
+    this.chunkBuffers = new ChunkBuffers(Refill.chunkBytes(tuning));
     this.refillBytesPerSecond = tuning.refillBytesPerSecond();
     this.neverAnswered = follower.getLastRpcResponseTime();
     if (markIfMember()) {
@@ -244,7 +244,7 @@ final class TrackedAppender extends GrpcLogAppender {
   private @Nullable AppendEntriesRequestProto request(long callId, boolean heartbeat)
       throws RaftLogIOException {
     if (!heartbeat && (logDamaged || awaitsInstallation())) {
-      return isKnocking() ? null : super.newAppendEntriesRequest(callId, true);
+      return sentHeartbeatRecently() ? null : super.newAppendEntriesRequest(callId, true);
     }
     AppendEntriesRequestProto request;
     try {
@@ -308,13 +308,13 @@ final class TrackedAppender extends GrpcLogAppender {
     return () -> {
       Refill begun =
           new Refill(
-              snapshots.checked(snapshot, requests.iterator()), pieceBuffers, refillBytesPerSecond);
+              snapshots.checked(snapshot, requests.iterator()), chunkBuffers, refillBytesPerSecond);
       refill = begun;
       return new PacedRequests<>(
           begun,
           follower::getLastRpcResponseTime,
           () -> !isRunning() || follower.getErrorState().getErrorCountToDelay() > 0,
-          INSTALL_PATIENCE);
+          INSTALL_TIMEOUT);
     };
   }
 
@@ -336,7 +336,7 @@ final class TrackedAppender extends GrpcLogAppender {
   }
 
   /** Whether a heartbeat was just sent. Throttles an appender that can send nothing else. */
-  private boolean isKnocking() {
+  private boolean sentHeartbeatRecently() {
     return getFollower().getLastHeartbeatSendTime().elapsedTimeMs()
         < getServer().properties().minRpcTimeoutMs() / 8;
   }

@@ -28,9 +28,9 @@ final class BatchReads {
 
   private final Function<String, ServedLog> logs;
   private final Selections selections;
-  private final ReadOptions options;
+  private final ReadLimits options;
 
-  BatchReads(Function<String, ServedLog> logs, Selections selections, ReadOptions options) {
+  BatchReads(Function<String, ServedLog> logs, Selections selections, ReadLimits options) {
     this.logs = logs;
     this.selections = selections;
     this.options = options;
@@ -92,8 +92,8 @@ final class BatchReads {
 
   /** Sets the answer if one message holds it. Returns how many bytes were read. */
   private int read(FiniteRead.Range range, ServedLog log, SmallAnswer.Builder answer) {
-    EventStream.Batch events =
-        new EventStream.Batch(options.batchEvents(), options.batchBytes(), range.tellsMissing());
+    ServerStream.Batch events =
+        new ServerStream.Batch(options.batchEvents(), options.batchBytes(), range.tellsMissing());
     try (EventCursor cursor = range.first().get()) {
       while (range.limit() == 0 || events.events().size() < range.limit()) {
         Optional<StoredEvent> next = cursor.next();

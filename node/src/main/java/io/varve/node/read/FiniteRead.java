@@ -7,9 +7,9 @@ import io.varve.node.wire.Events;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Streams the events that exist when the read starts. */
-final class FiniteRead extends EventStream<ReadResponse> {
+final class FiniteRead extends ServerStream<ReadResponse> {
 
   /**
    * What to read.
@@ -62,7 +62,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
   private final Range range;
   private final LogReader reader;
   private final Supplier<ByteString> logIdentity;
-  private final ReadOptions options;
+  private final ReadLimits options;
 
   /** Observes each sent message. */
   private final Consumer<ReadResponse> sent;
@@ -83,7 +83,7 @@ final class FiniteRead extends EventStream<ReadResponse> {
       Range range,
       LogReader reader,
       Supplier<ByteString> logIdentity,
-      ReadOptions options,
+      ReadLimits options,
       Consumer<ReadResponse> sent) {
     super(workers, reader, sink, whenOver);
     this.range = range;
@@ -154,8 +154,8 @@ final class FiniteRead extends EventStream<ReadResponse> {
     if (found.position() <= head) {
       return Optional.of(found);
     }
-    return found.isMissing() && lookedAt < head && StandIns.firstPosition(found) <= head
-        ? Optional.of(StandIns.movedTo(head, found))
+    return found.isMissing() && lookedAt < head && GapMarkers.firstPosition(found) <= head
+        ? Optional.of(GapMarkers.movedTo(head, found))
         : Optional.empty();
   }
 }

@@ -21,11 +21,12 @@ final class Freshness {
   private final Replicator replicator;
   private final String log;
   private final LogReader reader;
-  private final Tail tail;
+  private final HeadNotifier tail;
   private final Executor workers;
   private final Executor laterOnWorkers;
 
-  Freshness(Replicator replicator, String log, LogReader reader, Tail tail, Executor workers) {
+  Freshness(
+      Replicator replicator, String log, LogReader reader, HeadNotifier tail, Executor workers) {
     this.replicator = replicator;
     this.log = log;
     this.reader = reader;

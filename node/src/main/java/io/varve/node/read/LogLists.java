@@ -8,10 +8,10 @@ import io.varve.proto.v1.ListLogsRequest;
 import io.varve.proto.v1.ListLogsResponse;
 import io.varve.proto.v1.LogInfo;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 
 /** Lists the logs visible to a caller. */
 final class LogLists {
-  private static final LogEntry DEFAULT = new LogEntry(LogNames.DEFAULT, 0, 0, false);
+  private static final CatalogEntry DEFAULT = new CatalogEntry(LogNames.DEFAULT, 0, 0, false);
 
   private final LogReader defaultLog;
-  private final Logs logs;
+  private final LogCatalog logs;
 
-  LogLists(LogReader defaultLog, Logs logs) {
+  LogLists(LogReader defaultLog, LogCatalog logs) {
     this.defaultLog = defaultLog;
     this.logs = logs;
   }
@@ -50,16 +50,16 @@ final class LogLists {
    * @param visible see {@link Grant#visibleLogs}
    */
   ListLogsResponse page(ListLogsRequest request, List<String> visible) {
-    int most = PageReads.entries(request.getLimit());
+    int max = PageReads.entries(request.getLimit());
     String asked = request.getPrefix();
-    SortedMap<String, LogEntry> found = new TreeMap<>();
+    SortedMap<String, CatalogEntry> found = new TreeMap<>();
     for (String one : visible) {
       if (one.startsWith(asked) || asked.startsWith(one)) {
         String prefix = one.length() > asked.length() ? one : asked;
         Stream.concat(
                 Stream.of(DEFAULT),
                 logs
-                    .list(prefix, request.getAfterLog(), LogNames.isPrefix(one) ? most + 1 : 1)
+                    .list(prefix, request.getAfterLog(), LogNames.isPrefix(one) ? max + 1 : 1)
                     .stream())
             .filter(
                 log ->
@@ -70,8 +70,8 @@ final class LogLists {
       }
     }
     return ListLogsResponse.newBuilder()
-        .addAllLogs(found.values().stream().flatMap(log -> info(log).stream()).limit(most).toList())
-        .setMore(found.size() > most)
+        .addAllLogs(found.values().stream().flatMap(log -> info(log).stream()).limit(max).toList())
+        .setMore(found.size() > max)
         .build();
   }
 
@@ -79,15 +79,15 @@ final class LogLists {
   Optional<LogInfo> info(String name) {
     return LogNames.isDefault(name)
         ? info(DEFAULT)
-        : logs.find(name).filter(log -> !LogNames.isOwn(name)).flatMap(this::info);
+        : logs.find(name).filter(log -> !LogNames.isSystem(name)).flatMap(this::info);
   }
 
   boolean isDropped(String name) {
-    return logs.find(name).filter(LogEntry::dropped).isPresent();
+    return logs.find(name).filter(CatalogEntry::dropped).isPresent();
   }
 
   /** Empty if the log was dropped concurrently. */
-  private Optional<LogInfo> info(LogEntry log) {
+  private Optional<LogInfo> info(CatalogEntry log) {
     LogInfo.Builder info = LogInfo.newBuilder().setName(log.name()).setBytes(logs.bytes(log));
     LogReader reader = log.number() == 0 ? defaultLog : logs.reader(log);
     if (log.number() != 0) {

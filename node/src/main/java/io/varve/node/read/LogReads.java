@@ -37,8 +37,8 @@ import io.varve.proto.v1.SubscribeResponse;
 import io.varve.proto.v1.WatchLogsRequest;
 import io.varve.proto.v1.WatchLogsResponse;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.List;
@@ -64,22 +64,22 @@ public final class LogReads implements AutoCloseable {
   /** A stream closes its cursor after sending nothing for this long. */
   private static final Duration IDLE = Duration.ofSeconds(5);
 
-  private final Logs logs;
+  private final LogCatalog logs;
   private final Replicator replicator;
   private final AppendValidator validator;
-  private final ReadOptions options;
+  private final ReadLimits options;
   private final ExecutorService workers;
 
   private final Job idleStreams = Scheduler.SYSTEM.job("idle-streams");
   private final Job checkpoints = Scheduler.SYSTEM.job("checkpoints");
-  private final Tail tail;
+  private final HeadNotifier tail;
   private final TailWindow window;
   private final ServedLog defaultLog;
   private final Selections selections;
   private final LogLists lists;
   private final BatchReads batches;
   private final Set<OpenCall> calls = ConcurrentHashMap.newKeySet();
-  private final Set<EventStream<?>> streams = ConcurrentHashMap.newKeySet();
+  private final Set<ServerStream<?>> streams = ConcurrentHashMap.newKeySet();
   private volatile boolean closing;
   private volatile ReadMetrics metrics;
 
@@ -91,17 +91,17 @@ public final class LogReads implements AutoCloseable {
    */
   public LogReads(
       LogReader reader,
-      Logs logs,
+      LogCatalog logs,
       Replicator replicator,
       AppendValidator validator,
       Supplier<ByteString> logIdentity,
-      ReadOptions options) {
+      ReadLimits options) {
     this.logs = logs;
     this.replicator = replicator;
     this.validator = validator;
     this.options = options;
     this.workers = newWorkers(options.workers());
-    this.tail = new Tail(reader, logs, workers);
+    this.tail = new HeadNotifier(reader, logs, workers);
     this.window = new TailWindow(reader, options.windowEvents(), options.windowBytes());
     this.defaultLog = serve("", reader, logIdentity, window);
     this.selections = new Selections(validator);
@@ -112,7 +112,7 @@ public final class LogReads implements AutoCloseable {
         IDLE,
         () -> {
           restIdleStreams(IDLE.toNanos());
-          reassureWatches();
+          sendWatchHeartbeats();
         });
     // Clients assume a partition if a node is silent for two seconds while the log advances.
     checkpoints.every(options.checkpointInterval().dividedBy(2), this::remindSubscriptions);
@@ -355,8 +355,8 @@ public final class LogReads implements AutoCloseable {
       return;
     }
     StreamEnd end = new StreamEnd();
-    Subscription subscription =
-        new Subscription(
+    SubscriptionSender subscription =
+        new SubscriptionSender(
             workers,
             sink,
             end,
@@ -390,7 +390,8 @@ public final class LogReads implements AutoCloseable {
       long deadlineNanos) {
     StreamEnd end = new StreamEnd();
     ListLogsRequest listing = ListLogsRequest.newBuilder().setPrefix(request.getPrefix()).build();
-    LogWatch watch = new LogWatch(workers, defaultLog.reader(), sink, end, lists, listing, visible);
+    LogWatchStream watch =
+        new LogWatchStream(workers, defaultLog.reader(), sink, end, lists, listing, visible);
     if (admit(watch, sink, end)) {
       end.follows(tail.followAll(watch::changed));
       startWhen(
@@ -428,9 +429,9 @@ public final class LogReads implements AutoCloseable {
   }
 
   /** Sends heartbeats, so that watchers can distinguish idle logs from a partitioned node. */
-  private void reassureWatches() {
-    for (EventStream<?> stream : streams) {
-      if (stream instanceof LogWatch watch) {
+  private void sendWatchHeartbeats() {
+    for (ServerStream<?> stream : streams) {
+      if (stream instanceof LogWatchStream watch) {
         watch.reassure(
             checked(() -> defaultLog.freshness().linearizable(System.nanoTime() + IDLE.toNanos())));
       }
@@ -438,8 +439,8 @@ public final class LogReads implements AutoCloseable {
   }
 
   private void remindSubscriptions() {
-    for (EventStream<?> stream : streams) {
-      if (stream instanceof Subscription subscription) {
+    for (ServerStream<?> stream : streams) {
+      if (stream instanceof SubscriptionSender subscription) {
         subscription.remind();
       }
     }
@@ -447,7 +448,7 @@ public final class LogReads implements AutoCloseable {
 
   /** How many streams have a cursor open. */
   public long openCursors() {
-    return streams.stream().filter(EventStream::holdsCursor).count();
+    return streams.stream().filter(ServerStream::holdsCursor).count();
   }
 
   /**
@@ -502,7 +503,7 @@ public final class LogReads implements AutoCloseable {
     return start;
   }
 
-  private boolean admit(EventStream<?> stream, MessageSink<?> sink, StreamEnd end) {
+  private boolean admit(ServerStream<?> stream, MessageSink<?> sink, StreamEnd end) {
     end.stream = stream;
     streams.add(stream);
     boolean full = streams.size() > options.maxStreams();
@@ -525,7 +526,7 @@ public final class LogReads implements AutoCloseable {
   private static void startWhen(
       Supplier<CompletableFuture<Void>> wait,
       Runnable start,
-      EventStream<?> stream,
+      ServerStream<?> stream,
       StreamEnd end) {
     CompletableFuture<Void> awaited = checked(wait);
     end.ends(awaited);
@@ -615,7 +616,7 @@ public final class LogReads implements AutoCloseable {
 
   /** Cleans up after a stream ends. */
   private final class StreamEnd implements Runnable {
-    private EventStream<?> stream;
+    private ServerStream<?> stream;
     private volatile boolean over;
     private volatile Runnable unfollow = () -> {};
     private volatile CompletableFuture<Void> wait = done();

@@ -9,9 +9,9 @@ import io.varve.proto.v1.ListSourcesResponse;
 import io.varve.proto.v1.ReadLatestRequest;
 import io.varve.proto.v1.ReadLatestResponse;
 import io.varve.proto.v1.SourceState;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.validation.AppendValidator;
@@ -61,16 +61,16 @@ final class PageReads {
         ReadLatestResponse.newBuilder()
             .setLogIdentity(logIdentity.get())
             .setAsOf(request.getAsOf() == 0 ? head : request.getAsOf());
-    int most = entries(request.getLimit());
+    int max = entries(request.getLimit());
     List<StoredEvent> events;
     if (request.getSourcePrefix().isEmpty()) {
-      LatestPage page =
+      KeyedEventPage page =
           reader.latest(
-              request.getSource(), request.getKeyPrefix(), request.getAfterKey(), most, PAGE_BYTES);
+              request.getSource(), request.getKeyPrefix(), request.getAfterKey(), max, PAGE_BYTES);
       response.setMore(page.lastKey().isPresent()).setLastKey(page.lastKey().orElse(""));
       events = page.events();
     } else {
-      PrefixPage page = PrefixPage.read(reader, request, most);
+      PrefixPage page = PrefixPage.read(reader, request, max);
       response
           .setMore(!page.lastSource().isEmpty())
           .setLastSource(page.lastSource())

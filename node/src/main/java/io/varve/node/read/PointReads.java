@@ -15,9 +15,9 @@ import io.varve.proto.v1.GetOriginResponse;
 import io.varve.proto.v1.GetPositionRequest;
 import io.varve.proto.v1.GetPositionResponse;
 import io.varve.proto.v1.GetSourceResponse;
-import io.varve.statemachine.Gone;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
@@ -76,7 +76,7 @@ final class PointReads {
 
   GetAppendResponse append(AppendId appendId) {
     long head = reader.head();
-    Optional<Outcome.Appended> appended = reader.append(uuid(appendId.getId()));
+    Optional<AppendOutcome.Appended> appended = reader.append(uuid(appendId.getId()));
     if (appended.isPresent()) {
       return response(Math.max(head, appended.get().lastPosition()))
           .setAppended(Outcomes.message(appended.get()))
@@ -138,7 +138,7 @@ final class PointReads {
                             ErrorCode.ERROR_CODE_OUT_OF_RANGE,
                             "position",
                             "position " + at + " has expired, and its chain hash with it")));
-    Gone gone = reader.gone();
+    RemovalTotals gone = reader.gone();
     return GetChainHashResponse.newBuilder()
         .setLogIdentity(logIdentity.get())
         .setPosition(at)

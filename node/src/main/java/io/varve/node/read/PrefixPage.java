@@ -1,7 +1,7 @@
 package io.varve.node.read;
 
 import io.varve.proto.v1.ReadLatestRequest;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoredEvent;
@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
 
   /** Time limit per page, since sources whose keys are all deleted never fill one. */
-  private static final long MOST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  static PrefixPage read(LogReader reader, ReadLatestRequest request, int most) {
+  static PrefixPage read(LogReader reader, ReadLatestRequest request, int max) {
     long began = System.nanoTime();
-    SourcePage listed = reader.sources(request.getSourcePrefix(), request.getAfterSource(), most);
+    SourcePage listed = reader.sources(request.getSourcePrefix(), request.getAfterSource(), max);
     List<String> sources = new ArrayList<>();
     // The caller is authorized only for the prefix.
     boolean resumes =
@@ -37,12 +37,12 @@ record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
     long bytes = 0;
     for (int i = 0; i < sources.size(); i++) {
       String source = sources.get(i);
-      LatestPage page =
+      KeyedEventPage page =
           reader.latest(
               source,
               request.getKeyPrefix(),
               resumes && i == 0 ? request.getAfterKey() : "",
-              most - events.size(),
+              max - events.size(),
               PageReads.PAGE_BYTES - bytes);
       events.addAll(page.events());
       for (StoredEvent event : page.events()) {
@@ -52,9 +52,9 @@ record PrefixPage(List<StoredEvent> events, String lastSource, String lastKey) {
         return new PrefixPage(events, source, page.lastKey().get());
       }
       boolean full =
-          events.size() == most
+          events.size() == max
               || bytes >= PageReads.PAGE_BYTES
-              || System.nanoTime() - began > MOST_NANOS;
+              || System.nanoTime() - began > MAX_NANOS;
       if (i == sources.size() - 1 ? listed.more() : full) {
         return new PrefixPage(events, source, "");
       }

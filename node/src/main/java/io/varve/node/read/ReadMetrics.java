@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /** Throughput and lag metrics of reads and subscriptions. */
 final class ReadMetrics {
 
-  private static final int MOST_SUBSCRIBERS = 50;
+  private static final int MAX_SUBSCRIBERS = 50;
   private static final String EVENTS = "varve_read_events_total";
   private static final String EVENTS_HELP = "Events sent to callers, by kind of stream.";
 
@@ -26,7 +26,7 @@ final class ReadMetrics {
   }
 
   /** Registers metrics over a live collection of streams. */
-  static ReadMetrics of(Metrics metrics, Collection<EventStream<?>> streams, TailWindow window) {
+  static ReadMetrics of(Metrics metrics, Collection<ServerStream<?>> streams, TailWindow window) {
     metrics.samples(
         "varve_streams_open",
         MetricType.GAUGE,
@@ -40,11 +40,11 @@ final class ReadMetrics {
     metrics.gauge(
         "varve_streams_held_back",
         "Streams whose callers do not take what there is to send.",
-        () -> streams.stream().filter(EventStream::isHeldBack).count());
+        () -> streams.stream().filter(ServerStream::isHeldBack).count());
     metrics.gauge(
         "varve_stream_cursors_open",
         "Streams that hold a cursor over the store.",
-        () -> streams.stream().filter(EventStream::holdsCursor).count());
+        () -> streams.stream().filter(ServerStream::holdsCursor).count());
     metrics.gauge(
         "varve_subscription_lag_max_positions",
         "How far the subscription that is furthest behind is behind this node's head.",
@@ -65,29 +65,29 @@ final class ReadMetrics {
     return new ReadMetrics(metrics);
   }
 
-  private static Samples bySubscriber(Collection<EventStream<?>> streams) {
+  private static Samples bySubscriber(Collection<ServerStream<?>> streams) {
     Map<String, Long> lags = new TreeMap<>();
-    for (EventStream<?> stream : streams) {
-      if (stream instanceof Subscription subscription) {
+    for (ServerStream<?> stream : streams) {
+      if (stream instanceof SubscriptionSender subscription) {
         lags.merge(subscription.sink().caller(), subscription.lag(), Math::max);
       }
     }
     Samples samples = new Samples();
     lags.entrySet().stream()
         .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
-        .limit(MOST_SUBSCRIBERS)
+        .limit(MAX_SUBSCRIBERS)
         .forEach(lag -> samples.add(lag.getValue(), "subscriber", lag.getKey()));
     return samples;
   }
 
-  private static boolean isSubscription(EventStream<?> stream) {
-    return stream instanceof Subscription;
+  private static boolean isSubscription(ServerStream<?> stream) {
+    return stream instanceof SubscriptionSender;
   }
 
-  private static java.util.stream.LongStream lags(Collection<EventStream<?>> streams) {
+  private static java.util.stream.LongStream lags(Collection<ServerStream<?>> streams) {
     return streams.stream()
         .filter(ReadMetrics::isSubscription)
-        .mapToLong(stream -> ((Subscription) stream).lag());
+        .mapToLong(stream -> ((SubscriptionSender) stream).lag());
   }
 
   /** Counts the events sent by a read. */

@@ -24,7 +24,7 @@ interface RecentEvents {
       if (behind > max) {
         return Optional.empty();
       }
-      EventStream.Batch batch = new EventStream.Batch(max, maxBytes, false);
+      ServerStream.Batch batch = new ServerStream.Batch(max, maxBytes, false);
       if (behind > 0) {
         try (EventCursor cursor = reader.log(position + 1, LogReader.Direction.FORWARD)) {
           for (long left = behind; left > 0 && !batch.isFull(); left--) {

@@ -2,9 +2,9 @@ package io.varve.node.read;
 
 import io.varve.proto.v1.Filter;
 import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterMatcher;
 import java.util.List;
@@ -39,11 +39,11 @@ public sealed interface Selection {
   }
 
   /** One source's events, starting at a version. */
-  record OneSource(String source, long leastVersion) implements Selection {
+  record OneSource(String source, long minVersion) implements Selection {
     @Override
     public EventCursor open(LogReader reader, long fromPosition, Direction direction) {
       long version = reader.versionAt(source, fromPosition, direction);
-      return reader.source(source, Math.max(leastVersion, version), direction);
+      return reader.source(source, Math.max(minVersion, version), direction);
     }
 
     @Override
@@ -106,7 +106,7 @@ public sealed interface Selection {
     @Override
     public boolean leavesOut(StoredEvent event) {
       if (event.isMissing()) {
-        return newestExpired.getAsLong() < StandIns.firstPosition(event);
+        return newestExpired.getAsLong() < GapMarkers.firstPosition(event);
       }
       return of.leavesOut(event) || prefixes.stream().noneMatch(event.source()::startsWith);
     }

@@ -7,9 +7,9 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.SubscribeRequest;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.validation.AppendValidator;
 import java.util.HashSet;
 import java.util.List;
@@ -76,7 +76,7 @@ public final class Selections {
   private static Selection broad(BroadFilter broad, boolean notices) {
     Set<String> except = new HashSet<>(broad.getExceptTypesList());
     if (notices) {
-      except.remove(OwnType.NOTICE.type());
+      except.remove(SystemType.NOTICE.type());
     }
     return new Selection.AllBut(
         broad.getAnyOfCount() == 0
@@ -95,12 +95,13 @@ public final class Selections {
           .map(FilterItem::getSource)
           .distinct()
           .forEach(
-              source -> filter.addAnyOfBuilder().setSource(source).addTypes(OwnType.NOTICE.type()));
+              source ->
+                  filter.addAnyOfBuilder().setSource(source).addTypes(SystemType.NOTICE.type()));
     }
     return new Selection.Matching(filter.build());
   }
 
-  private static void throwIfPresent(Optional<Outcome.Refused> refused) {
+  private static void throwIfPresent(Optional<AppendOutcome.Refused> refused) {
     if (refused.isPresent()) {
       throw new ErrorException(Errors.of(refused.get()));
     }

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -87,7 +87,7 @@ public final class SystemRecords<T> {
    * first.
    */
   public Page<T> page(LogReader log, String keyPrefix, String afterKey) {
-    LatestPage page = log.latest(source, keyPrefix, afterKey, PAGE_EVENTS, PAGE_BYTES);
+    KeyedEventPage page = log.latest(source, keyPrefix, afterKey, PAGE_EVENTS, PAGE_BYTES);
     return new Page<>(
         page.events().stream().flatMap(event -> decode(event).stream()).toList(), page.lastKey());
   }

@@ -1,8 +1,8 @@
 package io.varve.node.removal;
 
 import io.varve.node.disk.NodeIdentity;
-import io.varve.node.leader.Leading;
-import io.varve.node.records.Stamps;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -12,34 +12,36 @@ import io.varve.proto.v1.EraseRequest;
 import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.expiry.Erasures;
-import io.varve.statemachine.store.write.Erasing;
+import io.varve.statemachine.expiry.ErasurePlanner;
+import io.varve.statemachine.store.write.EraseOperation;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Handles erase requests on the leader. Thread-safe; blocks its caller. */
 public final class Erasure {
-  private static final int MOST_REASON_BYTES = 1_000;
-  private static final int MOST_NAME_BYTES = 1_000;
+  private static final int MAX_REASON_BYTES = 1_000;
+  private static final int MAX_NAME_BYTES = 1_000;
   private static final int IDENTITY_BYTES = 16;
 
-  private final Leading leader;
+  private final LeaderContext leader;
 
-  public Erasure(Leading leader) {
+  public Erasure(LeaderContext leader) {
     this.leader = leader;
   }
 
   /** Refuses a malformed request. */
   public static void check(EraseRequest request) {
-    Fields.requireAtMost("positions", request.getPositionsCount(), Erasing.MOST, "entries");
-    Fields.requireAtMost("whole_sources", request.getWholeSourcesCount(), Erasing.MOST, "entries");
-    Fields.requireAtMost("reason", request.getReasonBytes().size(), MOST_REASON_BYTES, "bytes");
-    Fields.requireAtMost("by", request.getByBytes().size(), MOST_NAME_BYTES, "bytes");
+    Fields.requireAtMost(
+        "positions", request.getPositionsCount(), EraseOperation.MAX_POSITIONS, "entries");
+    Fields.requireAtMost(
+        "whole_sources", request.getWholeSourcesCount(), EraseOperation.MAX_POSITIONS, "entries");
+    Fields.requireAtMost("reason", request.getReasonBytes().size(), MAX_REASON_BYTES, "bytes");
+    Fields.requireAtMost("by", request.getByBytes().size(), MAX_NAME_BYTES, "bytes");
     if (!request.getLogIdentity().isEmpty() && request.getLogIdentity().size() != IDENTITY_BYTES) {
       throw Fields.invalid(
           "log_identity",
@@ -50,7 +52,7 @@ public final class Erasure {
     }
     for (int i = 0; i < request.getWholeSourcesCount(); i++) {
       if (request.getWholeSources(i).isEmpty()
-          || OwnSource.hasRecords(request.getWholeSources(i))) {
+          || SystemSource.hasRecords(request.getWholeSources(i))) {
         throw Fields.invalid(
             "whole_sources[" + i + "]", "is empty or one of Varve's own, which cannot be erased");
       }
@@ -75,7 +77,7 @@ public final class Erasure {
       requireErasable(log, request.getPositions(i), "positions[" + i + "]");
     }
 
-    Erasures.Plan plan = Erasures.plan(log, request.getPositionsList());
+    ErasurePlanner.Plan plan = ErasurePlanner.plan(log, request.getPositionsList());
     boolean coversExpired = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
     if (!request.getDryRun()) {
       replicate(request, log, plan, coversExpired);
@@ -88,13 +90,13 @@ public final class Erasure {
   }
 
   private void replicate(
-      EraseRequest request, LogReader log, Erasures.Plan plan, boolean coversExpired) {
+      EraseRequest request, LogReader log, ErasurePlanner.Plan plan, boolean coversExpired) {
     String name = LogNames.isDefault(request.getLog()) ? LogNames.DEFAULT : request.getLog();
     Erase.Builder erase =
         plan.command().setLog(name).setReason(request.getReason()).setBy(request.getBy());
     Map<String, Long> expired = new TreeMap<>();
     for (String source : new TreeSet<>(request.getWholeSourcesList())) {
-      long version = Erasures.uncoveredExpiredVersion(log, source);
+      long version = ErasurePlanner.uncoveredExpiredVersion(log, source);
       if (version > 0) {
         expired.put(
             ErasureRecord.digest(name, source), log.position(source, version).orElseThrow());
@@ -115,7 +117,8 @@ public final class Erasure {
     if (!record.events().isEmpty() || record.coversExpired()) {
       leader.replicate(
           Command.newBuilder()
-              .setErase(erase.setStamped(Stamps.at(leader.now()).setRecord(record.event()))),
+              .setErase(
+                  erase.setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
           coversExpired ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS);
     }
   }
@@ -134,7 +137,7 @@ public final class Erasure {
     }
     if (log.event(position) instanceof StoredEvent event
         && !event.isErased()
-        && !Erasing.canErase(event)) {
+        && !EraseOperation.canErase(event)) {
       throw Fields.invalid(
           field, "is " + position + ", a record of Varve's own, which cannot be erased");
     }

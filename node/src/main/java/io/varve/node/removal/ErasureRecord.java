@@ -10,7 +10,7 @@ import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * An event in {@link OwnSource#ERASURES}: the data that a purge must remove and a restore must
+ * An event in {@link SystemSource#ERASURES}: the data that a purge must remove and a restore must
  * erase again. It has no source names, which readers of the default log must not learn for other
  * logs.
  *
@@ -54,7 +54,7 @@ public record ErasureRecord(
   private static final String DROPPED = "LogDropped";
 
   public static final SystemRecords<ErasureRecord> ALL =
-      new SystemRecords<>(OwnSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
+      new SystemRecords<>(SystemSource.ERASURES.source(), OnMalformed.SKIP, ErasureRecord::decode);
 
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {

@@ -2,15 +2,15 @@ package io.varve.node.removal;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
-import io.varve.node.leader.Leading;
-import io.varve.node.records.Stamps;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
@@ -20,9 +20,9 @@ import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.expiry.Erasures;
+import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.store.restore.RestoredLog;
-import io.varve.statemachine.store.write.Erasing;
+import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +83,7 @@ public final class ErasureReplay {
     for (long from = first; from <= cut; ) {
       Erase.Builder erase = Erase.newBuilder().setAgain(true);
       try (EventCursor events = log.log(from, Direction.FORWARD)) {
-        while (from <= cut && erase.getPositionsCount() < Erasing.MOST) {
+        while (from <= cut && erase.getPositionsCount() < EraseOperation.MAX_POSITIONS) {
           StoredEvent event = events.next().orElseThrow();
           if (event.isErased() && Stub.of(event).notice() > cut) {
             erase.addPositions(event.position());
@@ -119,8 +119,8 @@ public final class ErasureReplay {
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
     } else {
       // Create the log if the backup lacks it, so that its name stays reserved.
-      apply(Stamps.create(List.of(record.log()), Instant.now()));
-      apply(Stamps.drop(record.log(), event, Instant.now()));
+      apply(CommandFactory.create(List.of(record.log()), Instant.now()));
+      apply(CommandFactory.drop(record.log(), event, Instant.now()));
       log.ifPresent(any -> dropped.add(record.log()));
     }
   }
@@ -165,7 +165,7 @@ public final class ErasureReplay {
     try (EventCursor events = log.log(noticesAfter + 1, Direction.FORWARD)) {
       events.forEachRemaining(
           event -> {
-            if (event.type().equals(OwnType.NOTICE.type())
+            if (event.type().equals(SystemType.NOTICE.type())
                 && event.version() == log.version(event.source())) {
               restored.repairKeys(event.source());
             }
@@ -207,7 +207,7 @@ public final class ErasureReplay {
   private void eraseSource(String name, LogReader log, String source, long upToPosition) {
     for (long version = 1; ; ) {
       List<ListedSource> some =
-          log.kept(source, version, Erasing.MOST).stream()
+          log.kept(source, version, EraseOperation.MAX_POSITIONS).stream()
               .filter(event -> event.lastPosition() <= upToPosition)
               .toList();
       if (some.isEmpty()) {
@@ -219,7 +219,7 @@ public final class ErasureReplay {
   }
 
   private void erase(String name, LogReader log, List<Long> positions) {
-    Erase.Builder erase = Erasures.plan(log, positions).command();
+    Erase.Builder erase = ErasurePlanner.plan(log, positions).command();
     if (erase.getPositionsCount() > 0) {
       erasedLogs.putIfAbsent(name, log.head());
       erased += erase.getPositionsCount();
@@ -228,7 +228,7 @@ public final class ErasureReplay {
   }
 
   private Optional<LogReader> find(String name) {
-    return Leading.find(name, core.reader(), core.logs());
+    return LeaderContext.find(name, core.reader(), core.logs());
   }
 
   private void activate(FormatLevel level) {
@@ -238,13 +238,14 @@ public final class ErasureReplay {
   }
 
   private void append(NewEvent event) {
-    apply(Stamps.append(Append.newBuilder().addEvents(event), Instant.now()));
+    apply(CommandFactory.append(Append.newBuilder().addEvents(event), Instant.now()));
   }
 
   private void apply(String log, Erase.Builder erase) {
     apply(
         Command.newBuilder()
-            .setErase(erase.setLog(log).setReason(REASON).setStamped(Stamps.at(Instant.now()))));
+            .setErase(
+                erase.setLog(log).setReason(REASON).setStamped(CommandFactory.at(Instant.now()))));
   }
 
   /** Applies a command of format level 4. */

@@ -1,7 +1,7 @@
 package io.varve.node.removal;
 
-import io.varve.node.leader.Leading;
-import io.varve.node.records.Stamps;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -11,18 +11,18 @@ import io.varve.proto.v1.DropLogRequest;
 import io.varve.proto.v1.DropLogResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.LogEntry;
-import io.varve.statemachine.Logs;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Creates and drops logs on the leader. Thread-safe; blocks its caller. */
 public final class LogChanges {
-  private static final int MOST_AT_A_TIME = 1_000;
+  private static final int MAX_AT_A_TIME = 1_000;
 
-  private final Leading leader;
-  private final Logs logs;
+  private final LeaderContext leader;
+  private final LogCatalog logs;
   private final Consumer<String> dropped;
 
   /**
@@ -30,7 +30,7 @@ public final class LogChanges {
    *
    * @param dropped called with the log's name after each drop request; may block
    */
-  public LogChanges(Leading leader, Consumer<String> dropped) {
+  public LogChanges(LeaderContext leader, Consumer<String> dropped) {
     this.dropped = dropped;
     this.leader = leader;
     this.logs = leader.logs();
@@ -38,9 +38,9 @@ public final class LogChanges {
 
   /** Validates the names and their number. */
   public static void check(CreateLogsRequest request) {
-    if (request.getNamesCount() < 1 || request.getNamesCount() > MOST_AT_A_TIME) {
+    if (request.getNamesCount() < 1 || request.getNamesCount() > MAX_AT_A_TIME) {
       throw Fields.invalid(
-          "names", "has " + request.getNamesCount() + " names; it takes 1 to " + MOST_AT_A_TIME);
+          "names", "has " + request.getNamesCount() + " names; it takes 1 to " + MAX_AT_A_TIME);
     }
     for (int i = 0; i < request.getNamesCount(); i++) {
       requireName("names[" + i + "]", request.getNames(i));
@@ -57,7 +57,7 @@ public final class LogChanges {
   }
 
   private static void requireName(String field, String name) {
-    if (!LogNames.isName(name) || LogNames.isOwn(name)) {
+    if (!LogNames.isName(name) || LogNames.isSystem(name)) {
       throw Fields.invalid(
           field, "is no name of a log: " + LogNames.RULE + ", not beginning with '_'");
     }
@@ -73,21 +73,21 @@ public final class LogChanges {
             .toList();
     List<String> missing = names.stream().filter(name -> alive(name).isEmpty()).toList();
     if (!missing.isEmpty()) {
-      leader.requireRoom();
-      leader.replicate(Stamps.create(missing, leader.now()));
+      leader.requireCapacity();
+      leader.replicate(CommandFactory.create(missing, leader.now()));
     }
     if (missing.stream().anyMatch(name -> alive(name).isEmpty())) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-          "a cluster makes at most " + LogEntry.MOST + " logs");
+          "a cluster makes at most " + CatalogEntry.MAX_LOGS + " logs");
     }
     return CreateLogsResponse.newBuilder().addAllCreated(missing).build();
   }
 
   /** Looks up a log; throws if it was dropped. */
-  private Optional<LogEntry> alive(String name) {
-    Optional<LogEntry> log = logs.find(name);
-    if (log.filter(LogEntry::dropped).isPresent()) {
+  private Optional<CatalogEntry> alive(String name) {
+    Optional<CatalogEntry> log = logs.find(name);
+    if (log.filter(CatalogEntry::dropped).isPresent()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
           "the log \""
@@ -99,11 +99,12 @@ public final class LogChanges {
 
   public DropLogResponse drop(DropLogRequest request) {
     leader.requireLead();
-    LogEntry log =
+    CatalogEntry log =
         logs.find(request.getName())
             .orElseThrow(() -> new ErrorException(Errors.noLog(request.getName())));
     if (!log.dropped()) {
-      leader.replicate(Stamps.drop(log.name(), ErasureRecord.ofDrop(log.name()), leader.now()));
+      leader.replicate(
+          CommandFactory.drop(log.name(), ErasureRecord.ofDrop(log.name()), leader.now()));
     }
     dropped.accept(log.name());
     return DropLogResponse.getDefaultInstance();

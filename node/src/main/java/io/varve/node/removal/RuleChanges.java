@@ -2,7 +2,7 @@ package io.varve.node.removal;
 
 import io.grpc.Context;
 import io.grpc.Status;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -17,11 +17,11 @@ import io.varve.proto.v1.SetRuleRequest;
 import io.varve.proto.v1.SetRuleResponse;
 import io.varve.proto.v1.TrimRequest;
 import io.varve.proto.v1.TrimResponse;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.expiry.ExpiryPass;
-import io.varve.statemachine.store.write.Expiring;
+import io.varve.statemachine.store.write.ExpireOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +30,13 @@ import java.util.stream.Stream;
 
 /** Sets and lists rules, and trims sources. Thread-safe; blocks its caller. */
 public final class RuleChanges {
-  private static final int MOST_RULES = 256;
-  private static final int MOST_PREFIX_BYTES = 512;
-  private static final long MOST_AGE_SECONDS = Duration.ofDays(36_500).toSeconds();
+  private static final int MAX_RULES = 256;
+  private static final int MAX_PREFIX_BYTES = 512;
+  private static final long MAX_AGE_SECONDS = Duration.ofDays(36_500).toSeconds();
 
-  private final Leading leader;
+  private final LeaderContext leader;
 
-  public RuleChanges(Leading leader) {
+  public RuleChanges(LeaderContext leader) {
     this.leader = leader;
   }
 
@@ -46,20 +46,20 @@ public final class RuleChanges {
     if (!request.hasRule()) {
       throw Fields.invalid("rule", "is required");
     }
-    Fields.requireAtMost("rule.prefix", rule.getPrefixBytes().size(), MOST_PREFIX_BYTES, "bytes");
-    if (OwnSource.hasRecords(rule.getPrefix())
-        && Stream.of(OwnSource.values())
+    Fields.requireAtMost("rule.prefix", rule.getPrefixBytes().size(), MAX_PREFIX_BYTES, "bytes");
+    if (SystemSource.hasRecords(rule.getPrefix())
+        && Stream.of(SystemSource.values())
             .noneMatch(own -> own.mayExpire() && own.source().startsWith(rule.getPrefix()))) {
       throw Fields.invalid(
           "rule.prefix",
           "names records of Varve's own that must stay; only "
-              + OwnSource.TOKENS.source()
+              + SystemSource.TOKENS.source()
               + ", intents and verdicts may expire");
     }
     long seconds = rule.getMaxAge().getSeconds();
     if (rule.hasMaxAge()
-        && (seconds < ExpiryPass.LEAST_AGE.toSeconds()
-            || seconds > MOST_AGE_SECONDS
+        && (seconds < ExpiryPass.MIN_AGE.toSeconds()
+            || seconds > MAX_AGE_SECONDS
             || rule.getMaxAge().getNanos() != 0)) {
       throw Fields.invalid(
           "rule.max_age",
@@ -72,7 +72,7 @@ public final class RuleChanges {
 
   /** Refuses a malformed request. */
   public static void check(TrimRequest request) {
-    if (request.getSource().isEmpty() || !OwnSource.mayExpire(request.getSource())) {
+    if (request.getSource().isEmpty() || !SystemSource.mayExpire(request.getSource())) {
       throw Fields.invalid("source", "is empty, or has records of Varve's own that must stay");
     }
   }
@@ -82,7 +82,7 @@ public final class RuleChanges {
     leader.catchUp();
     LogReader unused = leader.log(request.getLog());
     return ListRulesResponse.newBuilder()
-        .addAllRules(RuleLog.of(request.getLog(), leader.defaultLog()))
+        .addAllRules(RuleRecords.of(request.getLog(), leader.defaultLog()))
         .build();
   }
 
@@ -114,25 +114,25 @@ public final class RuleChanges {
   }
 
   private synchronized void write(SetRuleRequest request) {
-    long version = RuleLog.RULES.version(leader.defaultLog());
+    long version = RuleRecords.RULES.version(leader.defaultLog());
     if (!Set.copyOf(rulesAfter(request))
-        .equals(Set.copyOf(RuleLog.of(request.getLog(), leader.defaultLog())))) {
+        .equals(Set.copyOf(RuleRecords.of(request.getLog(), leader.defaultLog())))) {
       leader.append(
-          RuleLog.RULES,
+          RuleRecords.RULES,
           version,
           request.getRemove()
-              ? RuleLog.remove(request.getLog(), request.getRule().getPrefix())
-              : RuleLog.set(request.getLog(), request.getRule()));
+              ? RuleRecords.remove(request.getLog(), request.getRule().getPrefix())
+              : RuleRecords.set(request.getLog(), request.getRule()));
     }
   }
 
   private List<Rule> rulesAfter(SetRuleRequest request) {
-    List<Rule> rules = new ArrayList<>(RuleLog.of(request.getLog(), leader.defaultLog()));
+    List<Rule> rules = new ArrayList<>(RuleRecords.of(request.getLog(), leader.defaultLog()));
     rules.removeIf(rule -> rule.getPrefix().equals(request.getRule().getPrefix()));
     if (!request.getRemove()) {
       rules.add(request.getRule());
-      if (rules.size() > MOST_RULES) {
-        throw Fields.invalid("rule", "is one too many: a log has at most " + MOST_RULES);
+      if (rules.size() > MAX_RULES) {
+        throw Fields.invalid("rule", "is one too many: a log has at most " + MAX_RULES);
       }
     }
     return rules;
@@ -182,7 +182,7 @@ public final class RuleChanges {
     List<Stretch> stretches =
         log.stretches(
             kept(request, log, 1).stream().map(ListedSource::lastPosition).toList(),
-            ExpiryPass.MOST_BYTES);
+            ExpiryPass.MAX_BYTES);
     if (!stretches.isEmpty()) {
       leader.replicate(
           Command.newBuilder()
@@ -195,7 +195,7 @@ public final class RuleChanges {
   }
 
   private static List<ListedSource> kept(TrimRequest request, LogReader log, long fromVersion) {
-    return log.kept(request.getSource(), fromVersion, Expiring.MOST).stream()
+    return log.kept(request.getSource(), fromVersion, ExpireOperation.MAX_POSITIONS).stream()
         .filter(event -> event.version() <= request.getUpToVersion())
         .toList();
   }

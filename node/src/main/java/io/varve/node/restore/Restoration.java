@@ -8,11 +8,11 @@ import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.groups.RestoredGroups;
 import io.varve.node.membership.Members;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.membership.RosterRecords;
 import io.varve.node.raft.RaftStorageFiles;
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.removal.ErasureReplay;
-import io.varve.node.restore.RestoreLog.Restored;
+import io.varve.node.restore.RestoreRecords.Restored;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
 import io.varve.proto.peer.v1.RosterEntry;
@@ -22,18 +22,18 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
 import io.varve.statemachine.store.LogStore;
-import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
-import io.varve.statemachine.store.restore.RestoredStore.TakenOver;
+import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ public final class Restoration {
   public record Result(
       UUID clusterId,
       UUID logIdentity,
-      Map<String, TakenOver> logs,
+      Map<String, RestoreResult> logs,
       long appendIdsAfter,
       long head,
       int revokedAgain,
@@ -118,7 +118,7 @@ public final class Restoration {
       List<ErasureReplay.ToRepeat> toRepeat) {
 
     /** Returns the restored part of the default log. */
-    public TakenOver taken() {
+    public RestoreResult taken() {
       return logs.get(LogNames.DEFAULT);
     }
   }
@@ -199,14 +199,14 @@ public final class Restoration {
     Files.createDirectories(store);
     copy.into(store);
     FileTrees.delete(DataLayout.purgedFile(store));
-    Map<String, TakenOver> logs =
+    Map<String, RestoreResult> logs =
         RestoredStore.begin(store, config.tuning().store(), until, NodeIdentity.bytes(logIdentity));
-    TakenOver taken = logs.get(LogNames.DEFAULT);
+    RestoreResult taken = logs.get(LogNames.DEFAULT);
     List<NewEvent> revoked = new ArrayList<>();
     revocations.read(
         taken.position(),
         event -> {
-          if (!event.getSource().equals(OwnSource.ERASURES.source())) {
+          if (!event.getSource().equals(SystemSource.ERASURES.source())) {
             revoked.add(repeated(event));
           }
         });
@@ -238,7 +238,7 @@ public final class Restoration {
   }
 
   private ErasureReplay replayErasures(
-      StoreCore core, Map<String, TakenOver> logs, LaterRecords records) throws IOException {
+      StoreCore core, Map<String, RestoreResult> logs, LaterRecords records) throws IOException {
     for (String name : spared) {
       if (LogNames.isDefault(name) || !logs.containsKey(name)) {
         throw new RestoreException(
@@ -246,7 +246,8 @@ public final class Restoration {
       }
     }
     ErasureReplay replay = new ErasureReplay(core);
-    RestoredGroups.cutBack(core, Maps.transformValues(logs, TakenOver::position), replay::apply);
+    RestoredGroups.cutBack(
+        core, Maps.transformValues(logs, RestoreResult::position), replay::apply);
     logs.forEach(
         (name, log) -> replay.replaceCutNotices(name, log.firstUnnoticed(), log.position()));
     records.read(
@@ -255,8 +256,8 @@ public final class Restoration {
     replay.finish();
     RestoredGroups.forgetDropped(core, replay::apply);
     // Even if nothing was replayed: the backed-up node may not have purged its files yet.
-    if (core.reader().version(OwnSource.ERASURES.source()) > 0) {
-      try (Rewriting files = core.rewriting()) {
+    if (core.reader().version(SystemSource.ERASURES.source()) > 0) {
+      try (StoreRewriter files = core.rewriting()) {
         files.everything();
         files.manifest();
       }
@@ -289,7 +290,7 @@ public final class Restoration {
         .build();
   }
 
-  private static Restored restored(TakenOver log) {
+  private static Restored restored(RestoreResult log) {
     return new Restored(
         NodeIdentity.uuid(log.logIdentity()),
         log.position(),
@@ -297,13 +298,13 @@ public final class Restoration {
   }
 
   /** Applies the new cluster's first entry, which records the restore in each log. */
-  private void note(StoreCore core, Map<String, TakenOver> logs, List<NewEvent> revocations) {
+  private void note(StoreCore core, Map<String, RestoreResult> logs, List<NewEvent> revocations) {
     Append.Builder append =
         Append.newBuilder()
-            .addEvents(RestoreLog.event(restored(logs.get(LogNames.DEFAULT))))
+            .addEvents(RestoreRecords.event(restored(logs.get(LogNames.DEFAULT))))
             .addAllEvents(revocations);
-    membership(RosterLog.read(core.reader()), append);
-    Command.Builder command = Stamps.append(append, Instant.now());
+    membership(RosterRecords.read(core.reader()), append);
+    Command.Builder command = CommandFactory.append(append, Instant.now());
     if (logs.size() > 1) {
       AppendBatch.Builder batch =
           command
@@ -312,10 +313,10 @@ public final class Restoration {
               .addAllLogs(logs.keySet());
       logs.values().stream()
           .skip(1)
-          .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreLog.event(restored(log))));
+          .forEach(log -> batch.addAppendsBuilder().addEvents(RestoreRecords.event(restored(log))));
     }
-    for (Outcome outcome : core.apply(TERM, 0, command.build().toByteString()).outcomes()) {
-      if (!(outcome instanceof Outcome.Appended)) {
+    for (AppendOutcome outcome : core.apply(TERM, 0, command.build().toByteString()).outcomes()) {
+      if (!(outcome instanceof AppendOutcome.Appended)) {
         throw new IllegalStateException("the restore cannot be noted: " + outcome);
       }
     }
@@ -330,11 +331,12 @@ public final class Restoration {
       if (config.member(entry.getId()).isEmpty()
           && entry.getBelonging() != Belonging.BELONGING_REMOVED) {
         append.addEvents(
-            RosterLog.event(entry.toBuilder().setBelonging(Belonging.BELONGING_REMOVED).build()));
+            RosterRecords.event(
+                entry.toBuilder().setBelonging(Belonging.BELONGING_REMOVED).build()));
       }
     }
     for (MemberConfig member : config.members()) {
-      append.addEvents(RosterLog.event(Members.entry(member, Belonging.BELONGING_VOTER)));
+      append.addEvents(RosterRecords.event(Members.entry(member, Belonging.BELONGING_VOTER)));
     }
   }
 }

@@ -58,7 +58,7 @@ public final class RestoreWait {
       if (reader.logIdentity().isEmpty()) {
         return true; // There is no log yet, so the result is not cached.
       }
-      over = !RestoreLog.isIncomplete(reader);
+      over = !RestoreRecords.isIncomplete(reader);
       return over;
     } catch (LogClosedException | StoreException e) {
       return false;
@@ -77,7 +77,7 @@ public final class RestoreWait {
             leader -> {
               LOG.info("a majority of the members has the restored log: accepting appends");
               var unused =
-                  leader.replicate(RestoreLog.completed(reader, leader.now()).toByteString());
+                  leader.replicate(RestoreRecords.completed(reader, leader.now()).toByteString());
             });
   }
 }

@@ -49,8 +49,9 @@ public final class AppendRouter implements AutoCloseable {
     this.channels = new ForwardChannels(connect);
     this.budget = new AppendBudget(options.maxHeldAppends(), options.maxHeldBytes());
     this.clock = clock;
-    Answers answers = new Answers(nodeId, logIdentity);
-    Routes routes = new Routes(nodeId, leadership, pipeline, channels, logIdentity, answers, clock);
+    AppendResponses answers = new AppendResponses(nodeId, logIdentity);
+    RouteFactory routes =
+        new RouteFactory(nodeId, leadership, pipeline, channels, logIdentity, answers, clock);
     this.shared = new AppendSession.Shared(routes, budget, answers, clock, options.tick());
   }
 

@@ -1,8 +1,8 @@
 package io.varve.node.routing;
 
-import io.varve.node.routing.AppendResult.Answered;
-import io.varve.node.routing.AppendResult.Effect;
-import io.varve.node.routing.AppendResult.Returned;
+import io.varve.node.routing.RouteResult.Answered;
+import io.varve.node.routing.RouteResult.Effect;
+import io.varve.node.routing.RouteResult.Returned;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.Error;
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * #cancel} from any. Processing is serialized without a lock: the thread that brings an update
  * processes it, or leaves it to a thread that is already processing.
  */
-public final class AppendSession implements Routes.Results {
+public final class AppendSession implements RouteFactory.Results {
 
   private static final Logger LOG = LoggerFactory.getLogger(AppendSession.class);
 
@@ -60,7 +60,11 @@ public final class AppendSession implements Routes.Results {
    * @param tick how often a session checks for deadlines and leader changes
    */
   record Shared(
-      Routes routes, AppendBudget budget, Answers answers, RoutingClock clock, Duration tick) {}
+      RouteFactory routes,
+      AppendBudget budget,
+      AppendResponses answers,
+      RoutingClock clock,
+      Duration tick) {}
 
   private final Shared node;
   private final Sink sink;
@@ -82,7 +86,7 @@ public final class AppendSession implements Routes.Results {
   // Confined to the thread running step().
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private final ArrayDeque<Slot> toHandOver = new ArrayDeque<>();
-  private @Nullable Route route;
+  private @Nullable AppendRoute route;
   private boolean pausing;
   private boolean refusing;
   private boolean ticking;
@@ -150,7 +154,7 @@ public final class AppendSession implements Routes.Results {
   }
 
   @Override
-  public void resultCame(Slot slot, AppendResult result) {
+  public void resultCame(Slot slot, RouteResult result) {
     slot.setResult(result);
     if (result instanceof Returned) {
       returned = true;
@@ -211,7 +215,7 @@ public final class AppendSession implements Routes.Results {
       lookAround();
     }
     if (returned) {
-      returnToSender();
+      requeueReturned();
     }
     handOver();
     answerInOrder();
@@ -235,7 +239,7 @@ public final class AppendSession implements Routes.Results {
       route = null;
     }
     if (route == null) {
-      Optional<Route> found = node.routes().open(this, forwarded, window);
+      Optional<AppendRoute> found = node.routes().open(this, forwarded, window);
       if (found.isEmpty()) {
         if (forwarded) {
           refuseToForwardAgain();
@@ -268,12 +272,12 @@ public final class AppendSession implements Routes.Results {
    * ones for retry, unless a later one may have landed: a retry would then break the caller's
    * order.
    */
-  private void returnToSender() {
+  private void requeueReturned() {
     boolean stillOut = false;
     for (Slot slot : slots) {
       if (slot.isOut()) {
         if (slot.withdraw()) {
-          slot.setResult(new Returned(Answers.unavailable("the leader changed")));
+          slot.setResult(new Returned(AppendResponses.unavailable("the leader changed")));
         } else if (slot.isOut()) {
           stillOut = true;
         }
@@ -285,7 +289,7 @@ public final class AppendSession implements Routes.Results {
     boolean overtaken = false;
     for (Iterator<Slot> i = slots.descendingIterator(); i.hasNext(); ) {
       Slot slot = i.next();
-      AppendResult result = slot.result();
+      RouteResult result = slot.result();
       if (result instanceof Answered answered) {
         overtaken |= answered.effect() != Effect.NONE;
       } else if (result instanceof Returned back) {
@@ -326,7 +330,7 @@ public final class AppendSession implements Routes.Results {
           slot.setResult(
               node.answers()
                   .error(
-                      Answers.unavailable(
+                      AppendResponses.unavailable(
                           "no leader was reached within the deadline; nothing was appended")));
         }
       }
@@ -372,13 +376,13 @@ public final class AppendSession implements Routes.Results {
 
   private Answered lastAnswer(Slot slot) {
     boolean withdrawn = slot.withdraw();
-    AppendResult result = slot.result();
+    RouteResult result = slot.result();
     if (result instanceof Answered answered) {
       return answered;
     }
     if (withdrawn || result instanceof Returned) {
       return node.answers()
-          .error(Answers.unavailable("an append before this one has an unknown outcome"));
+          .error(AppendResponses.unavailable("an append before this one has an unknown outcome"));
     }
     return node.answers()
         .unknown("the append was handed to the cluster behind one whose outcome is unknown");

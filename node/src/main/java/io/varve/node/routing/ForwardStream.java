@@ -8,7 +8,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.varve.node.routing.AppendResult.Returned;
+import io.varve.node.routing.RouteResult.Returned;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.ErrorCode;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * connection was never established, or the leader closed the stream normally and so answered
  * everything it accepted.
  */
-final class ForwardStream implements Route, Slot.Attempt {
+final class ForwardStream implements AppendRoute, Slot.Attempt {
 
   /** How long a former leader has to answer outstanding appends. */
   private static final long LAST_ANSWERS_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -42,9 +42,9 @@ final class ForwardStream implements Route, Slot.Attempt {
       String nodeId,
       Leadership leadership,
       Supplier<ByteString> logIdentity,
-      Answers answers,
+      AppendResponses answers,
       RoutingClock clock,
-      Routes.Results results) {}
+      RouteFactory.Results results) {}
 
   private final Context context;
   private final Leader leader;
@@ -167,12 +167,13 @@ final class ForwardStream implements Route, Slot.Attempt {
   /** The remaining time minus a margin, so that the leader's response arrives in time. */
   private int timeoutMillis(Slot slot) {
     long left = TimeUnit.NANOSECONDS.toMillis(slot.deadlineNanos() - context.clock().nanoTime());
-    return (int) Math.min(Math.max(1, left - Deadlines.marginMillis(left)), Integer.MAX_VALUE);
+    return (int) Math.min(Math.max(1, left - DeadlineMargin.marginMillis(left)), Integer.MAX_VALUE);
   }
 
   private Returned neverSent() {
     return new Returned(
-        Answers.unavailable("node " + leader.id() + " at " + leader.address() + " is not reached"));
+        AppendResponses.unavailable(
+            "node " + leader.id() + " at " + leader.address() + " is not reached"));
   }
 
   private void settleUnanswered(Status status) {
@@ -182,13 +183,14 @@ final class ForwardStream implements Route, Slot.Attempt {
     }
   }
 
-  private AppendResult whenUnanswered(Status status) {
+  private RouteResult whenUnanswered(Status status) {
     if (!connected) {
       return neverSent();
     }
     if (status.isOk()) {
       return new Returned(
-          Answers.unavailable("node " + leader.id() + " ended the stream before this append"));
+          AppendResponses.unavailable(
+              "node " + leader.id() + " ended the stream before this append"));
     }
     return context
         .answers()

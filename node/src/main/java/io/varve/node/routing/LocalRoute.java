@@ -5,18 +5,18 @@ import io.varve.node.pipeline.PipelineAnswer;
 import java.util.function.Consumer;
 
 /** Routes appends to the local pipeline. */
-final class LocalRoute implements Route {
+final class LocalRoute implements AppendRoute {
 
   private final Leadership leadership;
   private final Consumer<PendingAppend> pipeline;
-  private final Answers answers;
-  private final Routes.Results results;
+  private final AppendResponses answers;
+  private final RouteFactory.Results results;
 
   LocalRoute(
       Leadership leadership,
       Consumer<PendingAppend> pipeline,
-      Answers answers,
-      Routes.Results results) {
+      AppendResponses answers,
+      RouteFactory.Results results) {
     this.leadership = leadership;
     this.pipeline = pipeline;
     this.answers = answers;

@@ -11,7 +11,7 @@ final class Slot {
   private final int bytes;
   private final long deadlineNanos;
   private final boolean held;
-  private volatile @Nullable AppendResult result;
+  private volatile @Nullable RouteResult result;
 
   /** Confined to the session. */
   private @Nullable Attempt attempt;
@@ -26,7 +26,7 @@ final class Slot {
   }
 
   /** A slot for an already rejected append, which keeps its response in order. */
-  Slot(Destination destination, AppendResult.Answered answered, int bytes) {
+  Slot(Destination destination, RouteResult.Answered answered, int bytes) {
     this.destination = destination;
     this.append = Append.getDefaultInstance();
     this.held = false;
@@ -60,11 +60,11 @@ final class Slot {
     return deadlineNanos - nowNanos <= 0;
   }
 
-  @Nullable AppendResult result() {
+  @Nullable RouteResult result() {
     return result;
   }
 
-  void setResult(AppendResult newResult) {
+  void setResult(RouteResult newResult) {
     result = newResult;
   }
 

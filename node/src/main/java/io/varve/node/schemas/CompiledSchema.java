@@ -33,7 +33,7 @@ record CompiledSchema(Schema schema, int size) {
     }
     JsonNode payload;
     try {
-      payload = StrictJson.read(data);
+      payload = SchemaJsonReader.read(data);
     } catch (IllegalArgumentException e) {
       return Optional.of(Violations.of("", Violations.JSON, String.valueOf(e.getMessage())));
     }

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class CountedExecution extends ExecutionContext {
 
   /** Maximum schema nesting, including references; well within a thread's stack. */
-  private static final int MOST_DEPTH = 320;
+  private static final int MAX_DEPTH = 320;
 
   /** The branches of {@code anyOf} keep their errors, so this also bounds memory. */
   private static final int STEPS_OF_AN_ERROR = 40;
@@ -33,8 +33,8 @@ final class CountedExecution extends ExecutionContext {
   @Override
   public void evaluationPathAddLast(String keyword) {
     steps.take(Steps.KEYWORD);
-    if (getEvaluationSchema().size() > MOST_DEPTH) {
-      throw new Steps.Exhausted("leads more than " + MOST_DEPTH + " schemas deep");
+    if (getEvaluationSchema().size() > MAX_DEPTH) {
+      throw new Steps.Exhausted("leads more than " + MAX_DEPTH + " schemas deep");
     }
     super.evaluationPathAddLast(keyword);
   }

@@ -12,9 +12,9 @@ import java.util.Deque;
 final class LinearPattern implements RegularExpression {
 
   /** Approximate limit on a pattern's compiled instructions. */
-  private static final int MOST_SIZE = 10_000;
+  private static final int MAX_SIZE = 10_000;
 
-  private static final int MOST_CHARACTERS = 1_000;
+  private static final int MAX_CHARACTERS = 1_000;
 
   /** Few of a pattern's instructions are active at a time. */
   private static final int INSTRUCTIONS_PER_STEP = 4;
@@ -34,15 +34,15 @@ final class LinearPattern implements RegularExpression {
    * @throws IllegalArgumentException if it is invalid, is too large, or needs backtracking
    */
   LinearPattern(String source) {
-    if (source.length() > MOST_CHARACTERS) {
+    if (source.length() > MAX_CHARACTERS) {
       throw new IllegalArgumentException(
-          "has a pattern of " + source.length() + " characters; the limit is " + MOST_CHARACTERS);
+          "has a pattern of " + source.length() + " characters; the limit is " + MAX_CHARACTERS);
     }
     String translated = translate(source);
-    if (expandedSize(translated) > MOST_SIZE) {
+    if (expandedSize(translated) > MAX_SIZE) {
       throw new IllegalArgumentException(
           "has a pattern whose repetitions come to more than "
-              + MOST_SIZE
+              + MAX_SIZE
               + " characters: "
               + source);
     }
@@ -82,8 +82,8 @@ final class LinearPattern implements RegularExpression {
     double last = 0;
     for (Matcher token = TOKEN.matcher(source); token.find(); ) {
       if (token.group(1) != null) {
-        String most = Strings.isNullOrEmpty(token.group(2)) ? token.group(1) : token.group(2);
-        double times = Math.max(1, Double.parseDouble(most));
+        String max = Strings.isNullOrEmpty(token.group(2)) ? token.group(1) : token.group(2);
+        double times = Math.max(1, Double.parseDouble(max));
         group += last * (times - 1);
         last *= times;
       } else if (token.group().equals("(")) {

@@ -18,22 +18,22 @@ import java.util.Optional;
  */
 public final class SchemaCatalog {
 
-  private static final int MOST_MODES = 16_384;
+  private static final int MAX_MODES = 16_384;
 
   /** Limit on cached types plus their generations. */
-  private static final int MOST_KNOWN = 32_768;
+  private static final int MAX_KNOWN = 32_768;
 
   /** In the unit of {@link CompiledSchema#size}: about 32 MB. */
-  private static final int MOST_COMPILED = 640_000;
+  private static final int MAX_COMPILED = 640_000;
 
-  private static final Verdict NO_GENERATION =
-      new Verdict(
+  private static final SchemaCheckResult NO_GENERATION =
+      new SchemaCheckResult(
           true,
           Optional.of(
               Violations.of(
                   "",
                   Violations.GENERATION,
-                  "the metadata's " + Generations.FIELD + " must be a whole number from 1")),
+                  "the metadata's " + SchemaGenerations.FIELD + " must be a whole number from 1")),
           0);
 
   private record TypeInLog(String log, String type) {}
@@ -45,13 +45,13 @@ public final class SchemaCatalog {
     final long revision;
     final LoadingCache<String, SchemaMode> modes =
         CacheBuilder.newBuilder()
-            .maximumSize(MOST_MODES)
-            .build(CacheLoader.from(log -> records.mode(SchemaLog.scopeOfLog(log))));
+            .maximumSize(MAX_MODES)
+            .build(CacheLoader.from(log -> records.mode(SchemaRecords.scopeOfLog(log))));
 
     /** The positions of a type's schemas, by generation. */
     final LoadingCache<TypeInLog, ListMultimap<Integer, Long>> types =
         CacheBuilder.newBuilder()
-            .maximumWeight(MOST_KNOWN)
+            .maximumWeight(MAX_KNOWN)
             .<TypeInLog, ListMultimap<Integer, Long>>weigher(
                 (type, positions) -> 1 + positions.size())
             .build(CacheLoader.from(SchemaCatalog.this::positions));
@@ -62,19 +62,19 @@ public final class SchemaCatalog {
   }
 
   private final LogReader defaultLog;
-  private final SchemaLog records;
+  private final SchemaRecords records;
   private final LoadingCache<Long, CompiledSchema> compiled;
   private volatile Revision revision = new Revision(0, 0);
   private volatile Known known = new Known(0);
 
   public SchemaCatalog(LogReader defaultLog) {
     this.defaultLog = defaultLog;
-    this.records = new SchemaLog(defaultLog);
+    this.records = new SchemaRecords(defaultLog);
     this.compiled =
         CacheBuilder.newBuilder()
             // Segments split the weight limit, and the largest schema must fit in one.
             .concurrencyLevel(1)
-            .maximumWeight(MOST_COMPILED)
+            .maximumWeight(MAX_COMPILED)
             .<Long, CompiledSchema>weigher((position, schema) -> schema.size())
             .build(
                 CacheLoader.from(position -> SchemaCompiler.compile(records.document(position))));
@@ -97,20 +97,20 @@ public final class SchemaCatalog {
   }
 
   /** Validates an event against the schemas of its log and of the log's prefixes. */
-  Verdict judge(String log, Subject event) {
+  SchemaCheckResult judge(String log, CheckedEvent event) {
     ListMultimap<Integer, Long> positions = get(known().types, new TypeInLog(log, event.type()));
     if (positions.isEmpty()) {
-      return Verdict.NO_SCHEMA;
+      return SchemaCheckResult.NO_SCHEMA;
     }
-    int generation = Generations.of(event.metadata());
-    if (generation == Generations.MALFORMED) {
+    int generation = SchemaGenerations.of(event.metadata());
+    if (generation == SchemaGenerations.MALFORMED) {
       return NO_GENERATION;
     }
     List<CompiledSchema> schemas = new ArrayList<>(1);
     for (Long position : positions.get(generation)) {
       schemas.add(get(compiled, position));
     }
-    return schemas.isEmpty() ? Verdict.NO_SCHEMA : Verdict.of(event, schemas);
+    return schemas.isEmpty() ? SchemaCheckResult.NO_SCHEMA : SchemaCheckResult.of(event, schemas);
   }
 
   /** Races are harmless: each thread gets a cache at least as new as the revision it saw. */
@@ -126,7 +126,7 @@ public final class SchemaCatalog {
 
   private ListMultimap<Integer, Long> positions(TypeInLog wanted) {
     ImmutableListMultimap.Builder<Integer, Long> positions = ImmutableListMultimap.builder();
-    for (String scope : SchemaLog.including(SchemaLog.scopeOfLog(wanted.log()))) {
+    for (String scope : SchemaRecords.including(SchemaRecords.scopeOfLog(wanted.log()))) {
       records
           .all(scope, wanted.type() + " ")
           .filter(entry -> entry.type().equals(wanted.type()))

@@ -1,6 +1,6 @@
 package io.varve.node.schemas;
 
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.RawRecord;
 import io.varve.node.schemas.SchemaRequests.Offered;
 import io.varve.node.wire.ErrorException;
@@ -22,14 +22,14 @@ import java.util.Optional;
 /** Registers and lists schemas, and sets modes. Thread-safe; blocks its caller. */
 public final class SchemaChanges {
 
-  private static final int MOST_OF_A_SCOPE = 1_000;
+  private static final int MAX_PER_SCOPE = 1_000;
 
-  private final Leading leader;
-  private final SchemaLog records;
+  private final LeaderContext leader;
+  private final SchemaRecords records;
 
-  public SchemaChanges(Leading leader) {
+  public SchemaChanges(LeaderContext leader) {
     this.leader = leader;
-    this.records = new SchemaLog(leader.defaultLog());
+    this.records = new SchemaRecords(leader.defaultLog());
   }
 
   /** Registers a schema. Leader only. */
@@ -43,7 +43,7 @@ public final class SchemaChanges {
     long revision = records.revision();
     Optional<RawRecord> before = records.find(scope, schema.type(), schema.generation());
     if (before.isPresent()) {
-      if (!StrictJson.read(before.get().data()).equals(schema.document())) {
+      if (!SchemaJsonReader.read(before.get().data()).equals(schema.document())) {
         throw new ErrorException(
             ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
             "generation "
@@ -56,15 +56,15 @@ public final class SchemaChanges {
       }
       return false;
     }
-    if (records.all(scope, "").count() >= MOST_OF_A_SCOPE) {
+    if (records.all(scope, "").count() >= MAX_PER_SCOPE) {
       throw Fields.invalid(
-          "schema", "is one too many: a log or a prefix has at most " + MOST_OF_A_SCOPE);
+          "schema", "is one too many: a log or a prefix has at most " + MAX_PER_SCOPE);
     }
-    leader.requireRoom();
+    leader.requireCapacity();
     leader.append(
-        SchemaLog.SCHEMAS,
+        SchemaRecords.SCHEMAS,
         revision,
-        SchemaLog.added(scope, schema.type(), schema.generation(), schema.document()));
+        SchemaRecords.added(scope, schema.type(), schema.generation(), schema.document()));
     return true;
   }
 
@@ -77,7 +77,7 @@ public final class SchemaChanges {
   private synchronized void setMode(String scope, SchemaMode mode) {
     long revision = records.revision();
     if (records.ownMode(scope) != mode) {
-      leader.append(SchemaLog.SCHEMAS, revision, SchemaLog.modeSet(scope, mode));
+      leader.append(SchemaRecords.SCHEMAS, revision, SchemaRecords.modeSet(scope, mode));
     }
   }
 
@@ -93,7 +93,7 @@ public final class SchemaChanges {
     String wanted = SchemaRequests.scope(leader, request.getScope());
     ListSchemasResponse.Builder response =
         ListSchemasResponse.newBuilder().setMode(records.mode(wanted));
-    List<String> scopes = SchemaLog.including(wanted);
+    List<String> scopes = SchemaRecords.including(wanted);
     // The page token is a key, which begins with its scope.
     String after = request.getAfter();
     int first = Math.max(0, scopes.indexOf(after.split(" ", 2)[0]));
@@ -110,9 +110,9 @@ public final class SchemaChanges {
     return response.build();
   }
 
-  private static RegisteredSchema message(SchemaLog.Entry entry) {
+  private static RegisteredSchema message(SchemaRecords.Entry entry) {
     return RegisteredSchema.newBuilder()
-        .setScope(SchemaLog.message(entry.scope()))
+        .setScope(SchemaRecords.message(entry.scope()))
         .setSchema(
             EventSchema.newBuilder()
                 .setType(entry.type())

@@ -30,7 +30,7 @@ final class SchemaCompiler {
   private static final String DIALECT = "https://json-schema.org/draft/2020-12/schema";
 
   /** Size limit: a keyword counts {@link #KEYWORD_SIZE}, a pattern instruction 1. */
-  private static final int MOST_SIZE = 100_000;
+  private static final int MAX_SIZE = 100_000;
 
   private static final int KEYWORD_SIZE = 10;
 
@@ -158,11 +158,9 @@ final class SchemaCompiler {
 
   private void grow(int by) {
     size += by;
-    if (size > MOST_SIZE) {
+    if (size > MAX_SIZE) {
       throw new IllegalArgumentException(
-          "compiles to more than "
-              + MOST_SIZE / KEYWORD_SIZE
-              + " keywords, or as much in patterns");
+          "compiles to more than " + MAX_SIZE / KEYWORD_SIZE + " keywords, or as much in patterns");
     }
   }
 

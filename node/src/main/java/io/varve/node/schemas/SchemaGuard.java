@@ -3,7 +3,7 @@ package io.varve.node.schemas;
 import com.codahale.metrics.Counter;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.AppendCheck;
-import io.varve.node.pipeline.Objection;
+import io.varve.node.pipeline.AppendRejection;
 import io.varve.node.pipeline.PipelineAnswer;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
@@ -16,13 +16,13 @@ import java.util.Optional;
 public final class SchemaGuard implements AppendCheck {
 
   /** Validation of an append stops after this many {@link Steps}. */
-  private static final long MOST_STEPS = 20_000_000;
+  private static final long MAX_STEPS = 20_000_000;
 
   private static final Error TOO_COSTLY =
       Errors.invalid(
           "append",
           "append takes more than "
-              + MOST_STEPS
+              + MAX_STEPS
               + " steps to check against its schemas: send fewer events at a time");
 
   private final SchemaCatalog catalog;
@@ -51,7 +51,7 @@ public final class SchemaGuard implements AppendCheck {
   }
 
   @Override
-  public Optional<Objection> check(String log, Append append, int fromEvent) {
+  public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
     SchemaMode mode = catalog.revision() == 0 ? SchemaMode.SCHEMA_MODE_OFF : catalog.mode(log);
     if (mode == SchemaMode.SCHEMA_MODE_OFF) {
       return Optional.empty();
@@ -59,16 +59,16 @@ public final class SchemaGuard implements AppendCheck {
     boolean refuses = mode != SchemaMode.SCHEMA_MODE_WARN;
     long steps = 0;
     for (int i = fromEvent; i < append.getEventsCount(); i++) {
-      Subject event = Subject.of(append.getEvents(i));
+      CheckedEvent event = CheckedEvent.of(append.getEvents(i));
       if (event.isExempt()) {
         continue;
       }
-      if (steps > MOST_STEPS) {
+      if (steps > MAX_STEPS) {
         (refuses ? invalid : warned).inc();
         // Object to the first event: if it has already landed, the rest may fit the limit.
-        return refuses ? objection(fromEvent, TOO_COSTLY) : Optional.empty();
+        return refuses ? rejection(fromEvent, TOO_COSTLY) : Optional.empty();
       }
-      Verdict verdict = catalog.judge(log, event);
+      SchemaCheckResult verdict = catalog.judge(log, event);
       steps += verdict.steps();
       Optional<SchemaViolation> violation =
           mode == SchemaMode.SCHEMA_MODE_CLOSED && !verdict.hasSchema()
@@ -76,7 +76,7 @@ public final class SchemaGuard implements AppendCheck {
               : verdict.violation();
       if (violation.isPresent() && refuses) {
         invalid.inc();
-        return objection(i, Violations.refusal(i, event.type(), violation.get()));
+        return rejection(i, Violations.refusal(i, event.type(), violation.get()));
       }
       if (verdict.hasSchema()) {
         (violation.isPresent() ? warned : valid).inc();
@@ -85,8 +85,8 @@ public final class SchemaGuard implements AppendCheck {
     return Optional.empty();
   }
 
-  private static SchemaViolation closed(Subject event) {
-    int generation = Generations.of(event.metadata());
+  private static SchemaViolation closed(CheckedEvent event) {
+    int generation = SchemaGenerations.of(event.metadata());
     return Violations.of(
         "",
         Violations.CLOSED,
@@ -94,7 +94,7 @@ public final class SchemaGuard implements AppendCheck {
             + (generation > 1 ? " for generation " + generation : ""));
   }
 
-  private static Optional<Objection> objection(int event, Error error) {
-    return Optional.of(new Objection(event, new PipelineAnswer.Refused(error)));
+  private static Optional<AppendRejection> rejection(int event, Error error) {
+    return Optional.of(new AppendRejection(event, new PipelineAnswer.Refused(error)));
   }
 }

@@ -1,7 +1,7 @@
 package io.varve.node.schemas;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -12,15 +12,15 @@ import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SchemaScope;
 import io.varve.proto.v1.SetSchemaModeRequest;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.LogReader;
 
 /** Refuses malformed requests about schemas, naming the field and the limit. */
 public final class SchemaRequests {
 
-  private static final int MOST_TYPE_BYTES = 512;
-  private static final int MOST_DEFINITION_BYTES = 64 << 10;
-  private static final int MOST_AFTER_BYTES = 1_024;
+  private static final int MAX_TYPE_BYTES = 512;
+  private static final int MAX_DEFINITION_BYTES = 64 << 10;
+  private static final int MAX_AFTER_BYTES = 1_024;
   private static final String DEFINITION = "schema.definition";
 
   /** A request's validated and compiled schema. */
@@ -47,7 +47,7 @@ public final class SchemaRequests {
 
   public static void check(ListSchemasRequest request) {
     check(request.getScope());
-    Fields.requireAtMost("after", request.getAfterBytes().size(), MOST_AFTER_BYTES, "bytes");
+    Fields.requireAtMost("after", request.getAfterBytes().size(), MAX_AFTER_BYTES, "bytes");
   }
 
   private static void check(SchemaScope scope) {
@@ -55,7 +55,7 @@ public final class SchemaRequests {
     if (prefix.isEmpty()) {
       return;
     }
-    if (!LogNames.isName(prefix) || LogNames.isOwn(prefix) || !LogNames.isPrefix(prefix)) {
+    if (!LogNames.isName(prefix) || LogNames.isSystem(prefix) || !LogNames.isPrefix(prefix)) {
       throw Fields.invalid(
           "scope.log_prefix",
           "is no prefix of logs: "
@@ -70,8 +70,8 @@ public final class SchemaRequests {
   /** Reads and compiles the field {@code schema}. */
   static Offered read(EventSchema schema) {
     String type = schema.getType();
-    Fields.requireAtMost("schema.type", schema.getTypeBytes().size(), MOST_TYPE_BYTES, "bytes");
-    if (type.isEmpty() || type.indexOf(0) >= 0 || OwnType.isOwn(type)) {
+    Fields.requireAtMost("schema.type", schema.getTypeBytes().size(), MAX_TYPE_BYTES, "bytes");
+    if (type.isEmpty() || type.indexOf(0) >= 0 || SystemType.isSystem(type)) {
       throw Fields.invalid(
           "schema.type", "is empty, has a NUL, or is a type that only Varve writes");
     }
@@ -84,9 +84,9 @@ public final class SchemaRequests {
               + Integer.MAX_VALUE);
     }
     Fields.requireAtMost(
-        DEFINITION, schema.getDefinitionBytes().size(), MOST_DEFINITION_BYTES, "bytes");
+        DEFINITION, schema.getDefinitionBytes().size(), MAX_DEFINITION_BYTES, "bytes");
     try {
-      JsonNode document = StrictJson.read(schema.getDefinitionBytes());
+      JsonNode document = SchemaJsonReader.read(schema.getDefinitionBytes());
       return new Offered(
           type, Math.max(1, schema.getGeneration()), document, SchemaCompiler.compileNew(document));
     } catch (IllegalArgumentException e) {
@@ -95,17 +95,17 @@ public final class SchemaRequests {
   }
 
   /** Returns a log's reader, or fails with LOG_NOT_FOUND. */
-  static LogReader log(Leading node, String field, String name) {
+  static LogReader log(LeaderContext node, String field, String name) {
     return node.readable(name)
         .orElseThrow(
             () -> new ErrorException(Errors.noLog(name).toBuilder().setField(field).build()));
   }
 
-  /** The scope that a request names, as {@link SchemaLog} writes it. A log must exist. */
-  static String scope(Leading node, SchemaScope scope) {
+  /** The scope that a request names, as {@link SchemaRecords} writes it. A log must exist. */
+  static String scope(LeaderContext node, SchemaScope scope) {
     if (scope.getLogPrefix().isEmpty()) {
       LogReader unused = log(node, "scope.log", scope.getLog());
     }
-    return SchemaLog.scope(scope);
+    return SchemaRecords.scope(scope);
   }
 }

@@ -19,7 +19,7 @@ final class Violations {
   static final String LIMIT = "limit";
 
   /** An error appears several times in the gRPC trailers, which are limited to 8 KiB. */
-  private static final int MOST_BYTES = 200;
+  private static final int MAX_BYTES = 200;
 
   private Violations() {}
 
@@ -50,7 +50,7 @@ final class Violations {
   /** Truncates text to the UTF-8 byte limit, at a character boundary. */
   static String cut(String text) {
     CharBuffer rest = CharBuffer.wrap(text);
-    ByteBuffer bytes = ByteBuffer.allocate(MOST_BYTES);
+    ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
     var unused =
         UTF_8.newEncoder().onMalformedInput(CodingErrorAction.REPLACE).encode(rest, bytes, true);
     return new String(bytes.array(), 0, bytes.position(), UTF_8) + (rest.hasRemaining() ? "…" : "");

@@ -5,7 +5,7 @@ import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -38,7 +38,7 @@ public final class Scrub implements AutoCloseable {
   private static final Duration BETWEEN_PASSES = Duration.ofDays(1);
 
   /** Corruption is rechecked after this delay, because files are truncated before deletion. */
-  private static final Duration SECOND_LOOK = Duration.ofSeconds(2);
+  private static final Duration RECHECK_DELAY = Duration.ofSeconds(2);
 
   /** The retry delay after a failed pass, for example if the files cannot be listed. */
   private static final Duration AFTER_FAILURE = Duration.ofMinutes(10);
@@ -51,7 +51,7 @@ public final class Scrub implements AutoCloseable {
   private final Throttle throttle;
   private final Job job;
   private final AtomicLong damagedFiles = new AtomicLong();
-  private volatile Progress progress;
+  private volatile ScrubProgress progress;
 
   private record Entry(CheckedFile file, ScrubTarget target, long changedMillis) {}
 
@@ -66,7 +66,7 @@ public final class Scrub implements AutoCloseable {
       Scheduler scheduler) {
     this.targets = List.copyOf(targets);
     this.progressFile = progressFile;
-    this.progress = Progress.load(progressFile);
+    this.progress = ScrubProgress.load(progressFile);
     this.job = scheduler.job("scrub");
     this.throttle = new Throttle(job, bytesPerSecond, mayRead);
   }
@@ -176,7 +176,7 @@ public final class Scrub implements AutoCloseable {
       try {
         entry.file().check(throttle);
       } catch (CorruptStoreException e) {
-        job.sleep(SECOND_LOOK);
+        job.sleep(RECHECK_DELAY);
         entry.file().check(throttle);
       }
       if (content != null) {
@@ -195,7 +195,7 @@ public final class Scrub implements AutoCloseable {
 
   private static @Nullable Content content(CheckedFile file) throws IOException {
     Object fileKey = Files.readAttributes(file.path(), BasicFileAttributes.class).fileKey();
-    return file instanceof WholeFile whole && fileKey != null
+    return file instanceof FileChecksum whole && fileKey != null
         ? new Content(fileKey, whole.bytes(), whole.crc32c())
         : null;
   }

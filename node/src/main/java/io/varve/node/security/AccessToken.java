@@ -10,7 +10,7 @@ import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public record AccessToken(Grant grant, String hash, Optional<Instant> expires, b
   private static final int SECRET_BYTES = 32;
 
   static final SystemRecords<AccessToken> ALL =
-      new SystemRecords<>(OwnSource.ACCESS.source(), OnMalformed.SKIP, AccessToken::decode);
+      new SystemRecords<>(SystemSource.ACCESS.source(), OnMalformed.SKIP, AccessToken::decode);
 
   public AccessToken {
     if (!grant.name().matches("[A-Za-z0-9._-]{1,64}")) {

@@ -15,7 +15,7 @@ public final class GroupPermissions {
   /** Authorizes listing the groups of {@code ofLog}; "" = of all the caller's logs. */
   public static Optional<Error> list(Grant grant, String ofLog) {
     return ofLog.isEmpty()
-        ? Permissions.right(grant, toSee(grant), "")
+        ? TokenPermissions.right(grant, toSee(grant), "")
         : describe(grant, GroupName.newBuilder().setLog(ofLog).build());
   }
 
@@ -31,9 +31,9 @@ public final class GroupPermissions {
   public static Optional<Error> some(Grant grant, Right right, GroupName group) {
     Optional<Error> elsewhere =
         group.getLogPrefix().isEmpty() || !group.getLog().isEmpty()
-            ? Permissions.log(grant, group.getLog())
+            ? TokenPermissions.log(grant, group.getLog())
             : unless(LogNames.overlap(grant.visibleLogs(), group.getLogPrefix()), grant, "none");
-    return elsewhere.or(() -> Permissions.right(grant, right, ""));
+    return elsewhere.or(() -> TokenPermissions.right(grant, right, ""));
   }
 
   /** Needs the right {@code groups} in all of the group's logs. */
@@ -51,7 +51,7 @@ public final class GroupPermissions {
   private static Optional<Error> unless(boolean allowed, Grant grant, String howMany) {
     return allowed
         ? Optional.empty()
-        : Permissions.denied(
+        : TokenPermissions.denied(
             grant,
             "log_prefix",
             "is for the logs "

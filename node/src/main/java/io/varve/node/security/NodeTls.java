@@ -3,8 +3,8 @@ package io.varve.node.security;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -29,8 +29,8 @@ public final class NodeTls {
    */
   public record Verdict(Optional<String> refusal, Optional<String> notANode) {}
 
-  private final OwnCertificate own;
-  private final Trust anybody;
+  private final ReloadingKeyManager own;
+  private final ReloadingTrustManager anybody;
   private final List<String> nodeNames;
   private final boolean clientsNeedCertificates;
 
@@ -41,8 +41,8 @@ public final class NodeTls {
    * @throws IllegalArgumentException with the reason, if they would not
    */
   public NodeTls(
-      OwnCertificate own,
-      Trust authorities,
+      ReloadingKeyManager own,
+      ReloadingTrustManager authorities,
       List<String> nodeNames,
       boolean clientsNeedCertificates) {
     this.own = own;
@@ -56,12 +56,12 @@ public final class NodeTls {
   }
 
   /** Returns the certificate that this node presents as server and client. */
-  public OwnCertificate own() {
+  public ReloadingKeyManager own() {
     return own;
   }
 
   /** Returns a trust manager that accepts only node certificates and logs rejections. */
-  public Trust nodes() {
+  public ReloadingTrustManager nodes() {
     return anybody
         .except(this::lacksNodeName)
         .telling(why -> LOG.warn("Refused as a node: {}", why));
@@ -94,7 +94,7 @@ public final class NodeTls {
   }
 
   private Optional<String> lacksNodeName(X509Certificate certificate) {
-    return Trust.names(certificate).stream()
+    return ReloadingTrustManager.names(certificate).stream()
             .anyMatch(name -> nodeNames.stream().anyMatch(name::equalsIgnoreCase))
         ? Optional.empty()
         : Optional.of(

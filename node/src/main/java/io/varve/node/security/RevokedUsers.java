@@ -10,7 +10,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.NewEvent;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import java.io.IOException;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * earlier releases know only revoked clients.
  */
 public final class RevokedUsers {
-  private static final String SOURCE = OwnSource.IDENTITY.source();
+  private static final String SOURCE = SystemSource.IDENTITY.source();
 
   /** A user has a record only while it is revoked. */
   private static final SystemRecords<RawRecord> IDENTITIES =

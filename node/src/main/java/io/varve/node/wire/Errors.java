@@ -4,10 +4,10 @@ import com.google.protobuf.Duration;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -22,7 +22,8 @@ public final class Errors {
   private static final Duration RETRY_AFTER = Duration.newBuilder().setNanos(100_000_000).build();
 
   /** The retry delay when storage is full; earlier retries would only add load. */
-  private static final Duration RETRY_WITH_ROOM_AFTER = Duration.newBuilder().setSeconds(5).build();
+  private static final Duration STORAGE_FULL_RETRY_AFTER =
+      Duration.newBuilder().setSeconds(5).build();
 
   private Errors() {}
 
@@ -46,7 +47,7 @@ public final class Errors {
           error
               .setCode(ErrorCode.ERROR_CODE_OVERLOADED)
               .setPreciseCode(code)
-              .setRetryAfter(RETRY_WITH_ROOM_AFTER);
+              .setRetryAfter(STORAGE_FULL_RETRY_AFTER);
       case ERROR_CODE_EVENTS_MISSING ->
           // Older clients treat OUT_OF_RANGE as a lagging node, and would retry forever.
           error.setCode(ErrorCode.ERROR_CODE_INVALID_ARGUMENT).setPreciseCode(code);
@@ -56,7 +57,7 @@ public final class Errors {
   }
 
   /** Converts a rejection by the state machine. */
-  public static Error of(Outcome.Refused refused) {
+  public static Error of(AppendOutcome.Refused refused) {
     Error error = of(code(refused.refusal()), refused.field(), refused.message());
     return refused.expectedSequence() == 0
         ? error
@@ -98,7 +99,7 @@ public final class Errors {
     return of(ErrorCode.ERROR_CODE_LOG_NOT_FOUND, "log", LogNames.notFound(name));
   }
 
-  private static ErrorCode code(Outcome.Refusal refusal) {
+  private static ErrorCode code(AppendOutcome.Refusal refusal) {
     return switch (refusal) {
       case INVALID_ARGUMENT -> ErrorCode.ERROR_CODE_INVALID_ARGUMENT;
       case APPEND_ID_REUSED -> ErrorCode.ERROR_CODE_APPEND_ID_REUSED;

@@ -8,9 +8,9 @@ public final class Fields {
     return new ErrorException(Errors.invalid(field, field + " " + why));
   }
 
-  public static void requireAtMost(String field, int size, int most, String unit) {
-    if (size > most) {
-      throw invalid(field, "has " + size + " " + unit + "; the limit is " + most);
+  public static void requireAtMost(String field, int size, int max, String unit) {
+    if (size > max) {
+      throw invalid(field, "has " + size + " " + unit + "; the limit is " + max);
     }
   }
 }

@@ -5,14 +5,14 @@ import io.varve.proto.v1.Conflict;
 import io.varve.proto.v1.ConflictingEvent;
 import io.varve.proto.v1.FailedCondition;
 import io.varve.proto.v1.SourceVersion;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 
 /** Converts state machine outcomes to API messages. */
 public final class Outcomes {
 
   private Outcomes() {}
 
-  public static Appended message(Outcome.Appended appended) {
+  public static Appended message(AppendOutcome.Appended appended) {
     Appended.Builder message =
         Appended.newBuilder()
             .setFirstPosition(appended.firstPosition())
@@ -22,16 +22,16 @@ public final class Outcomes {
             .setUncompared(appended.uncompared())
             .setDoneBefore(appended.doneBefore())
             .addAllOriginPositions(appended.originPositions());
-    for (Outcome.SourceVersion version : appended.versions()) {
+    for (AppendOutcome.SourceVersion version : appended.versions()) {
       message.addVersions(
           SourceVersion.newBuilder().setSource(version.source()).setVersion(version.version()));
     }
     return message.build();
   }
 
-  public static Conflict message(Outcome.Conflict conflict) {
+  public static Conflict message(AppendOutcome.Conflict conflict) {
     Conflict.Builder message = Conflict.newBuilder();
-    for (Outcome.FailedCondition failed : conflict.failed()) {
+    for (AppendOutcome.FailedCondition failed : conflict.failed()) {
       FailedCondition.Builder condition =
           FailedCondition.newBuilder()
               .setIndex(failed.index())
@@ -43,7 +43,7 @@ public final class Outcomes {
     return message.build();
   }
 
-  private static ConflictingEvent message(Outcome.ConflictingEvent event) {
+  private static ConflictingEvent message(AppendOutcome.ConflictingEvent event) {
     return ConflictingEvent.newBuilder()
         .setPosition(event.position())
         .setSource(event.source())

@@ -25,7 +25,7 @@ class BetweenHeartbeatsTest extends WithOwnCluster {
   private static final RaftTuning RARE_HEARTBEATS =
       TestCluster.STEADY
           .withElectionTimeout(Duration.ofSeconds(30), Duration.ofSeconds(31))
-          .withReadTimeout(Eventually.PATIENCE);
+          .withReadTimeout(Eventually.TIMEOUT);
 
   private static final Duration BEFORE_A_HEARTBEAT = Duration.ofSeconds(12);
 

@@ -3,7 +3,7 @@ package io.varve.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.util.List;
@@ -27,7 +27,7 @@ class ClosingTest extends WithOwnCluster {
     List<String> followers = cluster.othersThan(leader);
     followers.forEach(cluster::stop);
     Append append = Append.newBuilder().addEvents(TestCluster.event("s", 10)).build();
-    CompletableFuture<List<Outcome>> answer =
+    CompletableFuture<List<AppendOutcome>> answer =
         cluster.node(leader).replicate(TestCluster.command(append));
     CompletableFuture<Void> barrier = cluster.node(leader).readBarrier();
 

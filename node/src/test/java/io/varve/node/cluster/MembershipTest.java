@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.membership.Membership;
 import io.varve.proto.v1.Member;
@@ -125,7 +125,7 @@ class MembershipTest extends WithOwnCluster {
                   config.dataDirectory(),
                   config.peerListen(),
                   config.members(),
-                  Optional.of(new Joining(config.self(), contacts)),
+                  Optional.of(new JoinConfig(config.self(), contacts)),
                   config.founding(),
                   config.tuning()));
     }

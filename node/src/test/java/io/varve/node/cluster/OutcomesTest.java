@@ -8,7 +8,7 @@ import io.varve.node.config.RaftTuning;
 import io.varve.node.membership.Replicator.NotAppendedException;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.Elections;
 import io.varve.testing.Eventually;
 import io.varve.testing.StartsFirst;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 class OutcomesTest extends WithOwnCluster {
   /** For barriers that are to be passed, however long it takes. */
-  private static final RaftTuning PATIENT = TestCluster.QUICK.withReadTimeout(Eventually.PATIENCE);
+  private static final RaftTuning PATIENT = TestCluster.QUICK.withReadTimeout(Eventually.TIMEOUT);
 
   private static Append append(String source) {
     return Append.newBuilder().addEvents(TestCluster.event(source, 10)).build();
@@ -40,12 +40,12 @@ class OutcomesTest extends WithOwnCluster {
   void aNodeRestartedWithinTheRetryCachesTimeAnswersEveryAppendWithItsOwnOutcome() {
     cluster =
         TestCluster.raftOnly(
-                directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.PATIENCE))
+                directory, 3, TestCluster.STEADY.withRetryCacheExpiry(Eventually.TIMEOUT))
             .start()
             .awaitReady();
     for (int round = 0; round < 3; round++) {
       String leader = cluster.awaitLeader();
-      List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
+      List<CompletableFuture<List<AppendOutcome>>> answers = new ArrayList<>();
       List<String> sources = new ArrayList<>();
       for (int i = 0; i < 30; i++) {
         String source = "round-" + round + "-" + i;
@@ -53,9 +53,9 @@ class OutcomesTest extends WithOwnCluster {
         answers.add(cluster.node(leader).replicate(TestCluster.command(append(source))));
       }
       for (int i = 0; i < sources.size(); i++) {
-        Outcome.Appended appended = (Outcome.Appended) answers.get(i).join().get(0);
+        AppendOutcome.Appended appended = (AppendOutcome.Appended) answers.get(i).join().get(0);
         assertThat(appended.versions())
-            .containsExactly(new Outcome.SourceVersion(sources.get(i), 1));
+            .containsExactly(new AppendOutcome.SourceVersion(sources.get(i), 1));
       }
       long head = cluster.maxHead();
       assertThat(head).isEqualTo(30L * (round + 1));
@@ -91,12 +91,12 @@ class OutcomesTest extends WithOwnCluster {
   @Test
   void moreEntriesThanMayWaitAreRefusedWithoutDoubt() {
     cluster = TestCluster.raftOnly(directory, 1, TestCluster.STEADY).start().awaitReady();
-    List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
+    List<CompletableFuture<List<AppendOutcome>>> answers = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       answers.add(cluster.node("n1").replicate(TestCluster.command(append("s"))));
     }
     int landed = 0;
-    for (CompletableFuture<List<Outcome>> answer : answers) {
+    for (CompletableFuture<List<AppendOutcome>> answer : answers) {
       Throwable e = catchThrowable(answer::join);
       if (e == null) {
         landed++;
@@ -113,14 +113,14 @@ class OutcomesTest extends WithOwnCluster {
     cluster = TestCluster.raftOnly(directory, 3, PATIENT).start().awaitReady();
     String leader = cluster.awaitLeader();
     List<String> followers = cluster.othersThan(leader);
-    List<CompletableFuture<List<Outcome>>> answers = new ArrayList<>();
+    List<CompletableFuture<List<AppendOutcome>>> answers = new ArrayList<>();
     Thread stopper = new Thread(() -> followers.forEach(cluster::stop));
     stopper.start();
 
     // One after the other until the node has noticed; what it then refuses is surely not logged.
     boolean refused = false;
     for (int i = 0; !refused; i++) {
-      CompletableFuture<List<Outcome>> answer =
+      CompletableFuture<List<AppendOutcome>> answer =
           cluster.node(leader).replicate(TestCluster.command(append("fate-" + i)));
       answers.add(answer);
       var unused = catchThrowable(() -> answer.get(60, TimeUnit.SECONDS));

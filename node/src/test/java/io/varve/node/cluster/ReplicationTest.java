@@ -2,7 +2,7 @@ package io.varve.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.Elections;
 import io.varve.testing.nodes.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +19,8 @@ class ReplicationTest extends WithOwnCluster {
   void threeNodesFoundALogAndEveryNodeAppliesWhatWasAppended() {
     cluster = TestCluster.raftOnly(directory, 3, TestCluster.QUICK).start().awaitReady();
 
-    Outcome.Appended first = cluster.append("orders/1", 100);
-    Outcome.Appended second = cluster.append("orders/1", 100);
+    AppendOutcome.Appended first = cluster.append("orders/1", 100);
+    AppendOutcome.Appended second = cluster.append("orders/1", 100);
 
     assertThat(first.firstPosition()).isEqualTo(1);
     assertThat(second.firstPosition()).isEqualTo(2);
@@ -42,7 +42,7 @@ class ReplicationTest extends WithOwnCluster {
     cluster.stop(old);
     long started = System.nanoTime();
     String next = cluster.awaitLeader();
-    Outcome.Appended appended = cluster.append("s", 10);
+    AppendOutcome.Appended appended = cluster.append("s", 10);
     System.out.printf(
         "a new leader appends after %d ms%n", (System.nanoTime() - started) / 1_000_000);
 

@@ -8,8 +8,8 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.restore.Restoration;
 import io.varve.node.restore.Restoration.Result;
-import io.varve.node.restore.RestoreLog;
-import io.varve.statemachine.Outcome;
+import io.varve.node.restore.RestoreRecords;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
 import io.varve.statemachine.store.restore.RestoreException;
@@ -80,7 +80,7 @@ class RestorationTest extends WithOwnCluster {
     cluster.start("n3");
     cluster.awaitReady();
 
-    Outcome.Appended appended = cluster.append("s", 10);
+    AppendOutcome.Appended appended = cluster.append("s", 10);
     assertThat(appended.firstPosition()).isEqualTo(18);
     assertThat(appended.versions().get(0).version()).isEqualTo(16);
     for (String id : cluster.ids()) {
@@ -88,9 +88,9 @@ class RestorationTest extends WithOwnCluster {
       assertThat(chainHash(cluster.node(id), 15)).isEqualTo(result.taken().chainHash());
       assertThat(cluster.node(id).reader().logIdentity())
           .isEqualTo(NodeIdentity.bytes(result.logIdentity()));
-      assertThat(RestoreLog.read(cluster.node(id).reader()))
+      assertThat(RestoreRecords.read(cluster.node(id).reader()))
           .containsExactly(
-              new RestoreLog.Restored(NodeIdentity.uuid(result.taken().logIdentity()), 15, 0));
+              new RestoreRecords.Restored(NodeIdentity.uuid(result.taken().logIdentity()), 15, 0));
     }
 
     // It outlives restarts, and the loss of the disk that it began on.

@@ -8,7 +8,7 @@ import io.varve.node.raft.RaftStorageFiles;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.node.scrub.Scrub;
 import io.varve.statemachine.CheckedFile;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.FastClock;
 import io.varve.testing.nodes.TestCluster;
@@ -78,8 +78,8 @@ class ScrubRepairTest extends WithOwnCluster {
       ClusterNode node = cluster.node(id);
       Path largest =
           node.reader().files().stream()
-              .map(WholeFile.class::cast)
-              .max(Comparator.comparing(WholeFile::bytes))
+              .map(FileChecksum.class::cast)
+              .max(Comparator.comparing(FileChecksum::bytes))
               .orElseThrow()
               .path();
       damage(largest);

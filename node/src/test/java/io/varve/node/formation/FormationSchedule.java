@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 final class FormationSchedule {
 
   private static final Duration STORM = Duration.ofSeconds(20);
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int MACHINES = 6;
 
   private static final ByteString EVENT =
@@ -76,7 +76,7 @@ final class FormationSchedule {
     note("calm");
     calm = true;
     cluster.calm();
-    boolean settled = time.runUntil(() -> unsettled().isEmpty(), PATIENCE);
+    boolean settled = time.runUntil(() -> unsettled().isEmpty(), TIMEOUT);
     standsStill = !settled && cluster.group().leader().isEmpty() && cluster.group().isChanging();
     if (!settled && !standsStill) {
       cluster.judge().finds("unsettled: " + unsettled());
@@ -157,7 +157,7 @@ final class FormationSchedule {
     others
         .subList(0, others.isEmpty() ? 0 : 1 + time.random().nextInt(others.size()))
         .forEach(other -> cluster.network().cut(id, other));
-    time.in(millis(4_000), cluster.network()::mend);
+    time.in(millis(4_000), cluster.network()::heal);
   }
 
   private void failDisk(String id) {

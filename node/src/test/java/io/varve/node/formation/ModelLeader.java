@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** What a Raft server does while it leads: spreads its log, commits, changes the configuration. */
 final class ModelLeader {
 
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int ENTRIES_AT_A_TIME = 5;
 
@@ -91,7 +91,7 @@ final class ModelLeader {
     long now = group.time.nanoTime();
     List<String> heard = new ArrayList<>(List.of(server.id()));
     followers.values().stream()
-        .filter(follower -> now - follower.heardNanos < PATIENCE_NANOS)
+        .filter(follower -> now - follower.heardNanos < TIMEOUT_NANOS)
         .forEach(follower -> heard.add(follower.id));
     return server.conf().isMajority(heard);
   }
@@ -209,7 +209,7 @@ final class ModelLeader {
             ? List.of()
             : followers.values().stream().filter(follower -> !follower.isCaughtUp).toList();
     for (Follower follower : awaited) {
-      if (group.time.nanoTime() - follower.heardNanos > 2 * PATIENCE_NANOS) {
+      if (group.time.nanoTime() - follower.heardNanos > 2 * TIMEOUT_NANOS) {
         staged = null;
         awaited.forEach(stopped -> stopped.isSentNothing = true);
         followers.keySet().removeIf(id -> !isIn(now, id));

@@ -6,13 +6,13 @@ import io.varve.node.formation.ModelDisk.Configuration;
 import io.varve.node.formation.ModelDisk.Entry;
 import io.varve.node.formation.ModelDisk.RaftLog;
 import io.varve.node.formation.ModelDisk.Snapshot;
-import io.varve.node.membership.GroupConfiguration;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
+import io.varve.node.membership.RaftMembership;
 import io.varve.proto.peer.v1.LeaderLoss;
 import io.varve.proto.v1.MemberLink;
 import io.varve.proto.v1.MemberRole;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * moment, or not at all, and the answer may be lost. Terms, votes, logs and configurations are
  * those of Raft, and lie on the disk.
  */
-final class ModelRaftServer implements GroupMember, GroupMember.Disk {
+final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
 
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(60);
   private static final int ELECTION_MILLIS = 500;
@@ -47,7 +47,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
   private final RaftLog log;
   private final Configuration initial;
   private final Runnable onDiskFailure;
-  private final Map<Long, CompletableFuture<List<Outcome>>> pending = new HashMap<>();
+  private final Map<Long, CompletableFuture<List<AppendOutcome>>> pending = new HashMap<>();
 
   private MemberRole role;
   private @Nullable String leader;
@@ -58,7 +58,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
   private long commit;
   private ModelState applied;
   private long heardNanos;
-  private long patienceNanos;
+  private long timeoutNanos;
 
   /**
    * Starts it.
@@ -137,7 +137,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
 
   private void waitForLeader() {
     heardNanos = group.time.nanoTime();
-    patienceNanos = group.millis(ELECTION_MILLIS, ELECTION_MILLIS);
+    timeoutNanos = group.millis(ELECTION_MILLIS, ELECTION_MILLIS);
   }
 
   private void tick() {
@@ -147,7 +147,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
     long silence = group.time.nanoTime() - heardNanos;
     if (leading != null) {
       leading.tick();
-    } else if (silence > patienceNanos
+    } else if (silence > timeoutNanos
         && (role == MemberRole.MEMBER_ROLE_FOLLOWER || role == MemberRole.MEMBER_ROLE_CANDIDATE)) {
       campaign(false);
     } else if (silence > 2 * ELECTION_NANOS) {
@@ -390,7 +390,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
       if (disk.store.index() < applied.index()) {
         disk.store = applied;
       }
-      CompletableFuture<List<Outcome>> caller = pending.remove(entry.index());
+      CompletableFuture<List<AppendOutcome>> caller = pending.remove(entry.index());
       if (caller != null) {
         group.time.in(0, () -> caller.complete(step.outcomes()));
       }
@@ -398,7 +398,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
   }
 
   private void failPending(String why) {
-    List<CompletableFuture<List<Outcome>>> callers = List.copyOf(pending.values());
+    List<CompletableFuture<List<AppendOutcome>>> callers = List.copyOf(pending.values());
     pending.clear();
     callers.forEach(caller -> caller.completeExceptionally(new IllegalStateException(why)));
   }
@@ -499,8 +499,8 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(ByteString command) {
-    CompletableFuture<List<Outcome>> answer = new CompletableFuture<>();
+  public CompletableFuture<List<AppendOutcome>> replicate(ByteString command) {
+    CompletableFuture<List<AppendOutcome>> answer = new CompletableFuture<>();
     if (leading == null || !write("the Raft log")) {
       answer.completeExceptionally(new IllegalStateException(id + " does not lead"));
     } else {
@@ -547,21 +547,20 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
   }
 
   @Override
-  public GroupConfiguration configuration() {
+  public RaftMembership configuration() {
     Configuration now = conf();
-    return new GroupConfiguration(confIndex(), now.voters(), now.listeners());
+    return new RaftMembership(confIndex(), now.voters(), now.listeners());
   }
 
   @Override
-  public Optional<GroupConfiguration> settledConfiguration() {
+  public Optional<RaftMembership> settledConfiguration() {
     return conf().isStable() && confIndex() <= commit
         ? Optional.of(configuration())
         : Optional.empty();
   }
 
   @Override
-  public CompletableFuture<Void> change(
-      GroupConfiguration from, GroupConfiguration to, Members members) {
+  public CompletableFuture<Void> change(RaftMembership from, RaftMembership to, Members members) {
     if (leading == null || !conf().isStable() || !isSame(from)) {
       return CompletableFuture.failedFuture(
           new IllegalStateException("the configuration is " + conf()));
@@ -575,7 +574,7 @@ final class ModelRaftServer implements GroupMember, GroupMember.Disk {
     return leading.change(new Configuration(to.voters(), to.listeners(), List.of()));
   }
 
-  private boolean isSame(GroupConfiguration expected) {
+  private boolean isSame(RaftMembership expected) {
     Configuration now = conf();
     return Set.copyOf(now.voters()).equals(Set.copyOf(expected.voters()))
         && Set.copyOf(now.listeners()).equals(Set.copyOf(expected.listeners()));

@@ -3,14 +3,14 @@ package io.varve.node.formation;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import io.varve.node.membership.RosterLog;
+import io.varve.node.membership.RosterRecords;
 import io.varve.proto.peer.v1.Belonging;
 import io.varve.proto.peer.v1.Roster;
 import io.varve.proto.peer.v1.RosterEntry;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
@@ -37,7 +37,7 @@ record ModelState(long index, ByteString logIdentity, Roster roster, long head) 
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** An entry's effect, and what its caller is told. */
-  record Step(ModelState next, List<Outcome> outcomes) {}
+  record Step(ModelState next, List<AppendOutcome> outcomes) {}
 
   /** What the node is to the cluster; unspecified = the log does not say. */
   Belonging belonging(String id) {
@@ -65,20 +65,21 @@ record ModelState(long index, ByteString logIdentity, Roster roster, long head) 
       return new Step(new ModelState(at, identity, roster, head), List.of());
     }
     Append append = command.getAppendBatch().getAppends(0);
-    if (!append.getEvents(0).getSource().equals(RosterLog.SOURCE)) {
+    if (!append.getEvents(0).getSource().equals(RosterRecords.SOURCE)) {
       return new Step(new ModelState(at, logIdentity, roster, head + 1), appended(head + 1));
     }
     if (append.getConditions(0).getExpectedVersion().getExactly() != roster.getVersion()) {
       return new Step(
-          new ModelState(at, logIdentity, roster, head), List.of(new Outcome.Conflict(List.of())));
+          new ModelState(at, logIdentity, roster, head),
+          List.of(new AppendOutcome.Conflict(List.of())));
     }
     return new Step(
         new ModelState(at, logIdentity, changed(append.getEventsList()), head + 1),
         appended(head + 1));
   }
 
-  private static List<Outcome> appended(long position) {
-    return List.of(new Outcome.Appended(position, position, List.of(), 0, false));
+  private static List<AppendOutcome> appended(long position) {
+    return List.of(new AppendOutcome.Appended(position, position, List.of(), 0, false));
   }
 
   private Roster changed(List<NewEvent> events) {

@@ -2,7 +2,7 @@ package io.varve.node.formation;
 
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.FoundingSettings;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.simulation.SimulatedNetwork;
@@ -54,7 +54,7 @@ final class SimulatedCluster {
   }
 
   private void put(
-      String id, List<MemberConfig> members, Optional<Joining> joining, ModelDisk disk) {
+      String id, List<MemberConfig> members, Optional<JoinConfig> joining, ModelDisk disk) {
     ClusterConfig config =
         new ClusterConfig(
             id,
@@ -83,8 +83,8 @@ final class SimulatedCluster {
     }
   }
 
-  private static Joining joining(String node, List<String> contacts) {
-    return new Joining(
+  private static JoinConfig joining(String node, List<String> contacts) {
+    return new JoinConfig(
         member(node), contacts.stream().map(id -> member(id).clientAddress()).toList());
   }
 
@@ -172,7 +172,7 @@ final class SimulatedCluster {
   void calm() {
     calm = true;
     group.calm();
-    network.mend();
+    network.heal();
     machines.values().forEach(machine -> machine.disk().fails = false);
     ids().forEach(this::start);
   }

@@ -6,7 +6,7 @@ import io.varve.node.disk.NodeIdentity;
 import io.varve.node.disk.NodeIdentity.Stage;
 import io.varve.node.formation.ModelDisk.Configuration;
 import io.varve.node.formation.ModelDisk.RaftLog;
-import io.varve.node.membership.GroupMember;
+import io.varve.node.membership.LocalRaftServer;
 import io.varve.node.membership.Members;
 import io.varve.statemachine.FormatLevel;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A node's disk and Raft server, both models. Each durable step may be the process's last. */
-final class SimulatedOwnNode implements OwnNode {
+final class SimulatedOwnNode implements LocalNodeState {
 
   private final SimulatedProcess process;
   private final ModelDisk disk;
@@ -92,7 +92,7 @@ final class SimulatedOwnNode implements OwnNode {
   }
 
   @Override
-  public void beginAnew(NodeIdentity now) {
+  public void startOver(NodeIdentity now) {
     if (disk.log(now).lost != null) {
       write(() -> disk.store = ModelState.EMPTY);
     }
@@ -113,7 +113,7 @@ final class SimulatedOwnNode implements OwnNode {
   }
 
   @Override
-  public boolean mendLog(NodeIdentity now) {
+  public boolean repairLog(NodeIdentity now) {
     if (disk.logIsDamaged) {
       declareLost(now, "a file of the Raft log is damaged");
     }
@@ -121,7 +121,7 @@ final class SimulatedOwnNode implements OwnNode {
   }
 
   @Override
-  public GroupMember start(NodeIdentity now, Runnable onDiskFailure) {
+  public LocalRaftServer start(NodeIdentity now, Runnable onDiskFailure) {
     if (disk.logIsDamaged) {
       throw new IllegalStateException("cannot start the Raft server: the log is damaged");
     }

@@ -1,7 +1,7 @@
 package io.varve.node.formation;
 
 import io.grpc.Status;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.PeerCalls;
 import io.varve.node.membership.Peers;
@@ -44,7 +44,7 @@ final class SimulatedPeerCalls implements PeerCalls {
   Set<String> others() {
     Set<String> others = new HashSet<>();
     members.others().forEach(member -> others.add(member.id()));
-    process.config().joining().map(Joining::contacts).orElse(List.of()).stream()
+    process.config().joining().map(JoinConfig::contacts).orElse(List.of()).stream()
         .map(SimulatedCluster::idAt)
         .forEach(others::add);
     others.remove(process.id());

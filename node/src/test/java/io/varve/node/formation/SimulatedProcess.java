@@ -3,9 +3,9 @@ package io.varve.node.formation;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.varve.node.config.ClusterConfig;
-import io.varve.node.disk.Abstention;
 import io.varve.node.disk.DiskDamage;
-import io.varve.node.disk.DiskRoom;
+import io.varve.node.disk.DiskSpaceMonitor;
+import io.varve.node.disk.StandAsideState;
 import io.varve.node.formation.ModelDisk.Configuration;
 import io.varve.node.membership.Members;
 import io.varve.node.membership.SharedSettings;
@@ -54,8 +54,8 @@ final class SimulatedProcess {
                 new SimulatedReads(this),
                 new SharedSettings(config, () -> config.founds() && members.version() == 0),
                 damage,
-                new Abstention(
-                    () -> DiskRoom.Level.ROOM,
+                new StandAsideState(
+                    () -> DiskSpaceMonitor.Level.AMPLE,
                     () -> disk.fails ? Optional.of("no sectors") : Optional.empty()),
                 waits,
                 cluster.time().random(),

@@ -1,8 +1,8 @@
 package io.varve.node.formation;
 
 import com.google.protobuf.ByteString;
-import io.varve.node.membership.GroupMember;
-import io.varve.node.membership.Reads;
+import io.varve.node.membership.LocalRaftServer;
+import io.varve.node.membership.ReadIndexProvider;
 import io.varve.proto.peer.v1.ReadIndexRequest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,21 +10,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Read indexes of the model of Raft, asked for over the simulated network. */
-final class SimulatedReads implements Reads {
+final class SimulatedReads implements ReadIndexProvider {
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-  private static final int LOOKS = 100;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final int CHECKS = 100;
 
   private final SimulatedProcess process;
   private ByteString clusterId = ByteString.EMPTY;
-  private @Nullable GroupMember member;
+  private @Nullable LocalRaftServer member;
 
   SimulatedReads(SimulatedProcess process) {
     this.process = process;
   }
 
   @Override
-  public void member(ByteString cluster, GroupMember started) {
+  public void member(ByteString cluster, LocalRaftServer started) {
     clusterId = cluster;
     member = started;
   }
@@ -36,14 +36,14 @@ final class SimulatedReads implements Reads {
 
   @Override
   public CompletableFuture<Long> asLeader() {
-    GroupMember here = member;
+    LocalRaftServer here = member;
     return here == null ? failed("no Raft server runs") : here.readIndex();
   }
 
   @Override
   @SuppressWarnings("FutureReturnValueIgnored") // The inner one is awaited, too.
   public CompletableFuture<Void> barrier() {
-    GroupMember here = member;
+    LocalRaftServer here = member;
     if (here == null) {
       return failed("no Raft server runs");
     }
@@ -61,7 +61,7 @@ final class SimulatedReads implements Reads {
     return index.thenCompose(
         until -> {
           CompletableFuture<Void> applied = new CompletableFuture<>();
-          look(until, applied, LOOKS);
+          look(until, applied, CHECKS);
           return applied;
         });
   }
@@ -72,7 +72,7 @@ final class SimulatedReads implements Reads {
     } else if (looks == 0) {
       applied.completeExceptionally(new IllegalStateException("not applied in time"));
     } else {
-      process.time().in(LOOK_NANOS, () -> look(until, applied, looks - 1));
+      process.time().in(POLL_NANOS, () -> look(until, applied, looks - 1));
     }
   }
 

@@ -2,7 +2,7 @@ package io.varve.node.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
@@ -25,7 +25,7 @@ import io.varve.proto.v1.ParkedSource;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.Verdict;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.expiry.ExpiryPass;
@@ -119,7 +119,11 @@ class CoordinatorTest {
   private DescribeGroupResponse.Builder describe() {
     GroupKey key = GroupKey.of(name);
     return Backlog.of(
-        records(), records().find(key).orElseThrow(), Reach.whole(key), 0, Duration.ofHours(1));
+        records(),
+        records().find(key).orElseThrow(),
+        GroupTarget.whole(key),
+        0,
+        Duration.ofHours(1));
   }
 
   /** Acknowledges all that comes, and returns it. */
@@ -187,7 +191,7 @@ class CoordinatorTest {
                 describe().getCheckpoint()))
         .containsExactly(1L, 3L, 0L, 0L);
 
-    Reach all = Reach.whole(GroupKey.of(name));
+    GroupTarget all = GroupTarget.whole(GroupKey.of(name));
     assertThat(node.changes.skip(all, "a", 1).getSkipped()).isTrue();
     assertThat(node.changes.skip(all, "a", 1).getSkipped()).isFalse();
     assertThat(drain(call)).extracting(RecordedEvent::getVersion).containsExactly(2L, 3L);
@@ -252,7 +256,10 @@ class CoordinatorTest {
     assertThat(describe().getStalledLogsList()).containsExactly("t-a");
     assertThat(describe().getWaiting()).isOne();
 
-    assertThat(node.changes.resume(Reach.whole(GroupKey.of(name)), Optional.empty()).getResumed())
+    assertThat(
+            node.changes
+                .resume(GroupTarget.whole(GroupKey.of(name)), Optional.empty())
+                .getResumed())
         .isEqualTo(2);
     assertThat(drain(call))
         .extracting(RecordedEvent::getSource)
@@ -290,11 +297,11 @@ class CoordinatorTest {
             .setErase(
                 Erase.newBuilder()
                     .addPositions(1)
-                    .setStamped(Stamped.newBuilder().setSaltSeed(Stamps.seed()))));
+                    .setStamped(Stamped.newBuilder().setSaltSeed(CommandFactory.seed()))));
     call.say(0, answer(first, Verdict.VERDICT_HAND_BACK));
     assertThat(drain(call))
         .extracting(RecordedEvent::getType)
-        .containsExactly("T", OwnType.NOTICE.type());
+        .containsExactly("T", SystemType.NOTICE.type());
   }
 
   @Test
@@ -372,7 +379,7 @@ class CoordinatorTest {
   void theLargestRecordOfProgressFitsAnEntry() {
     create(group -> group.setAttempts(1));
     Append.Builder append = Append.newBuilder();
-    IntStream.range(0, GroupRequests.MOST_BEHIND + 1)
+    IntStream.range(0, GroupRequests.MAX_BEHIND + 1)
         .forEach(i -> append.addEventsBuilder().setSource("%512d".formatted(i)).setType("T"));
     world.append("", append);
     node.raft =
@@ -380,7 +387,7 @@ class CoordinatorTest {
           assertThat(command.build().getSerializedSize()).isLessThan(4 << 20);
           return world.apply(command);
         };
-    SimulatedLeader.Call call = join(GroupRequests.MOST_CREDIT, 1);
+    SimulatedLeader.Call call = join(GroupRequests.MAX_CREDIT, 1);
     call.say(
         1,
         news(call).getDeliveriesList().stream()
@@ -391,7 +398,7 @@ class CoordinatorTest {
                         .build())
             .toArray(Answer[]::new));
     assertThat(news(call).getDeliveriesList()).isEmpty();
-    assertThat(describe().getParkedSources()).isEqualTo(GroupRequests.MOST_BEHIND);
+    assertThat(describe().getParkedSources()).isEqualTo(GroupRequests.MAX_BEHIND);
   }
 
   @Test
@@ -406,7 +413,7 @@ class CoordinatorTest {
     assertThat(world.append("", reaction).doneBefore()).isFalse();
     assertThat(world.append("other", reaction).doneBefore()).as("each log has its marks").isFalse();
 
-    node.changes.rewind(Reach.whole(GroupKey.of(name)), GroupStart.getDefaultInstance());
+    node.changes.rewind(GroupTarget.whole(GroupKey.of(name)), GroupStart.getDefaultInstance());
     reaction.addConditionsBuilder().getExpectedVersionBuilder().setSource("r").setExactly(0);
     assertThat(world.append("", reaction).doneBefore()).as("before its conditions").isTrue();
 
@@ -428,7 +435,8 @@ class CoordinatorTest {
     assertThat(ownRecords()).anyMatch(record -> record.contains("person"));
 
     world.apply(
-        Stamps.drop("t-a", NewEvent.newBuilder().setSource("d").setType("D").build(), world.now()));
+        CommandFactory.drop(
+            "t-a", NewEvent.newBuilder().setSource("d").setType("D").build(), world.now()));
     node.changes.forget("t-a");
     world.append("t-b", "other", "T");
     assertThat(drain(call)).hasSize(1);

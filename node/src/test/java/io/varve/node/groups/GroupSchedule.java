@@ -18,7 +18,7 @@ import io.varve.proto.v1.Join;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.RecordedEvent;
 import io.varve.proto.v1.Verdict;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.GroupChecker;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -131,7 +131,11 @@ final class GroupSchedule {
     GroupKey key = GroupKey.of(group);
     DescribeGroupResponse.Builder backlog =
         Backlog.of(
-            records, records.find(key).orElseThrow(), Reach.whole(key), 0, Duration.ofHours(1));
+            records,
+            records.find(key).orElseThrow(),
+            GroupTarget.whole(key),
+            0,
+            Duration.ofHours(1));
     return backlog.getWaiting() + backlog.getParkedEvents();
   }
 
@@ -166,10 +170,11 @@ final class GroupSchedule {
   }
 
   private void resume() {
-    leader.attempt(() -> leader.changes.resume(Reach.whole(GroupKey.of(group)), Optional.empty()));
+    leader.attempt(
+        () -> leader.changes.resume(GroupTarget.whole(GroupKey.of(group)), Optional.empty()));
   }
 
-  private List<Outcome> replicate(SimulatedLeader node, Command.Builder command) {
+  private List<AppendOutcome> replicate(SimulatedLeader node, Command.Builder command) {
     int fate = calm ? 100 : random.nextInt(100);
     if (bug == Bug.NO_FENCE && command.hasAppendBatch()) {
       command.getAppendBatchBuilder().getAppendsBuilder(0).clearConditions();
@@ -185,7 +190,7 @@ final class GroupSchedule {
     throw new Replicator.OutcomeUnknownException("no answer", new TimeoutException());
   }
 
-  private List<Outcome> applyWithBug(Command.Builder command) {
+  private List<AppendOutcome> applyWithBug(Command.Builder command) {
     NewEvent.Builder event =
         command.getAppendBatchBuilder().getAppendsBuilder(0).getEventsBuilder(0);
     if (!event.getSource().startsWith(GroupRecords.PROGRESS)) {

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.StatusRuntimeException;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.membership.Replicator;
 import io.varve.node.membership.Replicator.OutcomeUnknownException;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
@@ -21,9 +21,9 @@ import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class SimulatedLeader implements Replicator {
           Command.newBuilder()
               .setFounding(
                   Founding.newBuilder()
-                      .setLogIdentity(Stamps.seed())
+                      .setLogIdentity(CommandFactory.seed())
                       .setLog("default")
                       .setDedupWindow(1_000)
                       .setScopeStepLimit(1_000)));
@@ -63,7 +63,7 @@ final class SimulatedLeader implements Replicator {
       return Instant.parse("2026-01-01T00:00:00Z").plusNanos(nanos);
     }
 
-    List<Outcome> apply(Command.Builder command) {
+    List<AppendOutcome> apply(Command.Builder command) {
       return core.apply(
               1,
               core.appliedIndex() + 1,
@@ -72,20 +72,20 @@ final class SimulatedLeader implements Replicator {
     }
 
     void create(String... logs) {
-      apply(Stamps.create(List.of(logs), now()));
+      apply(CommandFactory.create(List.of(logs), now()));
     }
 
     LogReader log(String name) {
-      return Leading.find(name, core.reader(), core.logs()).orElseThrow();
+      return LeaderContext.find(name, core.reader(), core.logs()).orElseThrow();
     }
 
-    Outcome.Appended append(String log, Append.Builder append) {
-      Command.Builder command = Stamps.append(append, now());
+    AppendOutcome.Appended append(String log, Append.Builder append) {
+      Command.Builder command = CommandFactory.append(append, now());
       command.getAppendBatchBuilder().addLogs(log);
-      return (Outcome.Appended) apply(command).get(0);
+      return (AppendOutcome.Appended) apply(command).get(0);
     }
 
-    Outcome.Appended append(String log, String source, String type) {
+    AppendOutcome.Appended append(String log, String source, String type) {
       return append(
           log,
           Append.newBuilder().addEvents(NewEvent.newBuilder().setSource(source).setType(type)));
@@ -101,13 +101,13 @@ final class SimulatedLeader implements Replicator {
   static final class Call implements MessageSink<ConsumeResponse> {
     final Deque<ConsumeResponse> heard = new ArrayDeque<>();
     final SimulatedLeader node;
-    final Worker worker;
+    final ConsumerSession worker;
     Optional<Error> error = Optional.empty();
     boolean ended;
 
     private Call(SimulatedLeader node, Join join, Predicate<String> mayUse) {
       this.node = node;
-      this.worker = new Worker(join, mayUse, OptionalLong.empty(), this);
+      this.worker = new ConsumerSession(join, mayUse, OptionalLong.empty(), this);
     }
 
     void say(int credit, Answer... answers) {
@@ -170,10 +170,11 @@ final class SimulatedLeader implements Replicator {
   boolean believesItLeads = true;
 
   /** Applies a command, or throws. */
-  Function<Command.Builder, List<Outcome>> raft;
+  Function<Command.Builder, List<AppendOutcome>> raft;
 
   SimulatedLeader(World world) {
-    Leading leading = new Leading(this, world.core.reader(), world.core.logs(), world::now);
+    LeaderContext leading =
+        new LeaderContext(this, world.core.reader(), world.core.logs(), world::now);
     this.coordinator = new Coordinator(leading, () -> world.nanos, counters);
     this.changes = new GroupChanges(leading, coordinator);
     this.raft = world::apply;
@@ -215,7 +216,7 @@ final class SimulatedLeader implements Replicator {
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(Command command) {
+  public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
     try {
       return CompletableFuture.completedFuture(raft.apply(command.toBuilder()));
     } catch (OutcomeUnknownException e) {

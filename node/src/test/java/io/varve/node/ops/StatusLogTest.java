@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.varve.node.cluster.Standing;
+import io.varve.node.cluster.RaftStatus;
 import io.varve.proto.v1.MemberRole;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ class StatusLogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(StatusLog.class);
   private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
   private Optional<String> notReady = Optional.of("it opens its store");
-  private Optional<Standing> standing = Optional.empty();
+  private Optional<RaftStatus> standing = Optional.empty();
   private Map<String, String> absent = Map.of();
   private long nanos = Long.MAX_VALUE - 1_000;
   private final StatusLog log = new StatusLog("n1", () -> notReady, () -> nanos);
@@ -57,8 +57,8 @@ class StatusLogTest {
     nanos += StatusLog.REASONS_APART.toNanos();
   }
 
-  private static Optional<Standing> standing(MemberRole role, String leader, long term) {
-    return Optional.of(new Standing(role, Optional.of(leader).filter(l -> !l.isEmpty()), term));
+  private static Optional<RaftStatus> standing(MemberRole role, String leader, long term) {
+    return Optional.of(new RaftStatus(role, Optional.of(leader).filter(l -> !l.isEmpty()), term));
   }
 
   @Test

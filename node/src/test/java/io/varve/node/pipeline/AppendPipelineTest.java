@@ -14,7 +14,7 @@ import io.varve.node.pipeline.PipelineAnswer.Unknown;
 import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.Eventually;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,7 +39,7 @@ class AppendPipelineTest {
   private final PipelineOptions options =
       PipelineOptions.defaults()
           .withMaxInFlight(1)
-          .withOutside(InstantSource.fixed(NOW), System::nanoTime, SALT::clone);
+          .withClocksAndSalts(InstantSource.fixed(NOW), System::nanoTime, SALT::clone);
   private AppendPipeline pipeline = AppendPipeline.start(raft, options);
 
   @AfterEach
@@ -54,7 +54,7 @@ class AppendPipelineTest {
 
   /** With a clock that stands still until the test moves it. */
   private PipelineOptions withOwnTime() {
-    return options.withOutside(InstantSource.fixed(NOW), nanoTime::get, SALT::clone);
+    return options.withClocksAndSalts(InstantSource.fixed(NOW), nanoTime::get, SALT::clone);
   }
 
   private List<TestAppend> submit(String... names) {
@@ -75,7 +75,7 @@ class AppendPipelineTest {
     assertThat(append.isAnswered()).isFalse();
     entry.land();
     assertThat(append.answer())
-        .isEqualTo(new Decided(new Outcome.Appended(1, 1, List.of(), 0, false)));
+        .isEqualTo(new Decided(new AppendOutcome.Appended(1, 1, List.of(), 0, false)));
   }
 
   @Test
@@ -88,7 +88,7 @@ class AppendPipelineTest {
     GatedReplicator.Entry entry = raft.take();
     decided.addAll(submit("b", "c", "d"));
     TestAppend tooMany = submit("e").get(0);
-    entry.outcomes().complete(List.of(new Outcome.Appended(1, 1, List.of(), 0, false)));
+    entry.outcomes().complete(List.of(new AppendOutcome.Appended(1, 1, List.of(), 0, false)));
     GatedReplicator.Entry second = raft.take();
     Condition version = Condition.newBuilder().setExpectedVersion(any()).build();
     Condition scope =
@@ -97,12 +97,12 @@ class AppendPipelineTest {
         .outcomes()
         .complete(
             List.of(
-                new Outcome.Appended(1, 1, List.of(), 0, true),
-                new Outcome.Conflict(
+                new AppendOutcome.Appended(1, 1, List.of(), 0, true),
+                new AppendOutcome.Conflict(
                     List.of(
-                        new Outcome.FailedCondition(0, version, 1, Optional.empty()),
-                        new Outcome.FailedCondition(1, scope, 0, Optional.empty()))),
-                new Outcome.Refused(Outcome.Refusal.SCOPE_TOO_WIDE, "", "")));
+                        new AppendOutcome.FailedCondition(0, version, 1, Optional.empty()),
+                        new AppendOutcome.FailedCondition(1, scope, 0, Optional.empty()))),
+                new AppendOutcome.Refused(AppendOutcome.Refusal.SCOPE_TOO_WIDE, "", "")));
     for (TestAppend append : decided) {
       append.answer();
     }
@@ -162,7 +162,7 @@ class AppendPipelineTest {
     second.land();
     for (int i = 0; i < later.size(); i++) {
       assertThat(later.get(i).answer())
-          .isEqualTo(new Decided(new Outcome.Appended(i + 1, i + 1, List.of(), 0, false)));
+          .isEqualTo(new Decided(new AppendOutcome.Appended(i + 1, i + 1, List.of(), 0, false)));
     }
   }
 

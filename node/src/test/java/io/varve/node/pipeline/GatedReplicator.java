@@ -3,7 +3,7 @@ package io.varve.node.pipeline;
 import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.Eventually;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class GatedReplicator implements Replicator {
 
   /** An entry that was handed over. */
-  record Entry(Command command, CompletableFuture<List<Outcome>> outcomes) {
+  record Entry(Command command, CompletableFuture<List<AppendOutcome>> outcomes) {
 
     /** The event types of its appends' first events, in order: what the tests tell appends by. */
     List<String> names() {
@@ -31,9 +31,9 @@ final class GatedReplicator implements Replicator {
 
     /** Every append lands, at position = number of the append in the entry, from 1. */
     void land() {
-      List<Outcome> landed = new ArrayList<>();
+      List<AppendOutcome> landed = new ArrayList<>();
       for (int i = 1; i <= command.getAppendBatch().getAppendsCount(); i++) {
-        landed.add(new Outcome.Appended(i, i, List.of(), 0, false));
+        landed.add(new AppendOutcome.Appended(i, i, List.of(), 0, false));
       }
       outcomes.complete(landed);
     }
@@ -49,7 +49,7 @@ final class GatedReplicator implements Replicator {
 
   /** The next entry handed over; fails the test when none comes. */
   Entry take() throws InterruptedException {
-    Entry entry = handedOver.poll(Eventually.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    Entry entry = handedOver.poll(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     if (entry == null) {
       throw new AssertionError("no entry was handed over");
     }
@@ -80,7 +80,7 @@ final class GatedReplicator implements Replicator {
   }
 
   @Override
-  public CompletableFuture<List<Outcome>> replicate(Command command) {
+  public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
     Entry entry = new Entry(command, new CompletableFuture<>());
     handedOver.add(entry);
     return entry.outcomes();

@@ -60,15 +60,15 @@ class LogQuotasTest {
     AppendQueue queue = new AppendQueue(1_000, 1_000_000);
     for (int i = 0; i < 5_000; i++) {
       PendingAppend append = append("flood-" + i % floods, payloadBytes);
-      assertThat(queue.hasHadItsShare(append) || queue.offer(append)).isTrue();
+      assertThat(queue.exceedsFairShare(append) || queue.offer(append)).isTrue();
     }
     assertThat(Math.max(queue.size(), queue.bytes() / 1_000)).isGreaterThanOrEqualTo(500);
 
     PendingAppend quiet = append("quiet", payloadBytes);
-    assertThat(!queue.hasHadItsShare(quiet) && queue.offer(quiet)).isTrue();
+    assertThat(!queue.exceedsFairShare(quiet) && queue.offer(quiet)).isTrue();
 
     queue.drain(append -> {});
-    assertThat(queue.hasHadItsShare(append("flood-0", payloadBytes))).isFalse();
+    assertThat(queue.exceedsFairShare(append("flood-0", payloadBytes))).isFalse();
   }
 
   private static PendingAppend append(String log, int payloadBytes) {

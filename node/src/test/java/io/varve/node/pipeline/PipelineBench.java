@@ -8,7 +8,7 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -105,15 +105,15 @@ public final class PipelineBench {
     }
 
     @Override
-    public CompletableFuture<List<Outcome>> replicate(Command command) {
-      CompletableFuture<List<Outcome>> answer = new CompletableFuture<>();
+    public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
+      CompletableFuture<List<AppendOutcome>> answer = new CompletableFuture<>();
       byte[] encoded = command.toByteArray();
       int appends = command.getAppendBatch().getAppendsCount();
       apply.execute(
           () -> {
-            List<Outcome> outcomes = new ArrayList<>(appends);
+            List<AppendOutcome> outcomes = new ArrayList<>(appends);
             for (int i = 0; i < appends; i++) {
-              outcomes.add(new Outcome.Appended(1, encoded.length, List.of(), 0, false));
+              outcomes.add(new AppendOutcome.Appended(1, encoded.length, List.of(), 0, false));
             }
             answer.complete(outcomes);
           });

@@ -5,19 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.Requests;
-import io.varve.node.config.OwnQuota;
+import io.varve.node.config.QuotaOverride;
 import io.varve.node.membership.Replicator;
 import io.varve.node.metrics.Metrics;
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.wire.Errors;
 import io.varve.proto.replicated.v1.Activation;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -64,12 +64,15 @@ class RetriesTest {
     }
 
     @Override
-    public Optional<Objection> check(String log, Append append, int fromEvent) {
+    public Optional<AppendRejection> check(String log, Append append, int fromEvent) {
       return IntStream.range(0, append.getEventsCount())
           .boxed()
           .filter(i -> revision > 0 && i >= fromEvent && append.getEvents(i).getType().equals(BAD))
           .findFirst()
-          .map(i -> new Objection(i, new PipelineAnswer.Refused(Errors.invalid("event " + i, ""))));
+          .map(
+              i ->
+                  new AppendRejection(
+                      i, new PipelineAnswer.Refused(Errors.invalid("event " + i, ""))));
     }
   }
 
@@ -91,8 +94,8 @@ class RetriesTest {
     }
 
     @Override
-    public OwnQuota quotaOf(String log) {
-      return new OwnQuota(OptionalLong.empty(), OptionalLong.of(1));
+    public QuotaOverride quotaOf(String log) {
+      return new QuotaOverride(OptionalLong.empty(), OptionalLong.of(1));
     }
 
     @Override
@@ -101,7 +104,7 @@ class RetriesTest {
     }
 
     @Override
-    public CompletableFuture<List<Outcome>> replicate(Command command) {
+    public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
       return raft.replicate(command);
     }
 
@@ -132,7 +135,8 @@ class RetriesTest {
     @Override
     protected void answered(PipelineAnswer given) {
       if (given instanceof PipelineAnswer.Decided decided) {
-        answer = decided.outcome() instanceof Outcome.Appended ? "landed" : decided.toString();
+        answer =
+            decided.outcome() instanceof AppendOutcome.Appended ? "landed" : decided.toString();
       } else if (given instanceof PipelineAnswer.Refused refused) {
         answer = refused.error().getField();
       } else {
@@ -156,7 +160,7 @@ class RetriesTest {
     Command.Builder activation =
         Command.newBuilder().setActivation(Activation.getDefaultInstance());
     for (Command.Builder command :
-        List.of(activation, Stamps.create(List.of(TENANT), Instant.now()))) {
+        List.of(activation, CommandFactory.create(List.of(TENANT), Instant.now()))) {
       var unused = raft.replicate(command.setFormat(FormatLevel.NEWEST).build()).join();
     }
     PipelineOptions options = PipelineOptions.defaults().withMaxInFlight(3);
@@ -164,7 +168,7 @@ class RetriesTest {
         new Batcher(
             new Leader(),
             new Check(),
-            options.withOutside(options.clock(), nanoTime::get, options.saltSeeds()),
+            options.withClocksAndSalts(options.clock(), nanoTime::get, options.saltSeeds()),
             new Metrics(),
             () -> {});
   }

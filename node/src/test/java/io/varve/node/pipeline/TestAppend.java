@@ -46,6 +46,6 @@ final class TestAppend extends PendingAppend {
   }
 
   PipelineAnswer answer() throws Exception {
-    return answer.get(Eventually.PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    return answer.get(Eventually.TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 }

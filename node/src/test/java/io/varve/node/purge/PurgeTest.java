@@ -47,7 +47,7 @@ class PurgeTest extends WithClusterApi {
                     .withRaft(raft -> raft.withDiskReserveBytes(reserveBytes))
                     .withPipeline(
                         options ->
-                            options.withOutside(
+                            options.withClocksAndSalts(
                                 () -> erasedAt.plus(elapsed),
                                 options.nanoTime(),
                                 options.saltSeeds())));

@@ -26,9 +26,9 @@ class PacedRequestsTest {
   private final AtomicInteger sent = new AtomicInteger();
 
   private PacedRequests<Integer> requests(int count, Duration patience) {
-    List<Integer> pieces = IntStream.range(0, count).boxed().toList();
+    List<Integer> chunks = IntStream.range(0, count).boxed().toList();
     return new PacedRequests<>(
-        pieces.iterator(), answered::get, () -> failed.getAndSet(false), patience);
+        chunks.iterator(), answered::get, () -> failed.getAndSet(false), patience);
   }
 
   private CompletableFuture<Void> sendAll(PacedRequests<Integer> requests) {

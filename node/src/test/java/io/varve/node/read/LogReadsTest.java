@@ -79,7 +79,7 @@ class LogReadsTest {
     raft.close();
   }
 
-  private void open(UnaryOperator<ReadOptions> change) {
+  private void open(UnaryOperator<ReadLimits> change) {
     reads =
         new LogReads(
             raft.reader(),
@@ -87,11 +87,11 @@ class LogReadsTest {
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,
-            change.apply(ReadOptions.defaults()));
+            change.apply(ReadLimits.defaults()));
     raft.onHeadMoved(reads::headMoved);
   }
 
-  private void reopen(UnaryOperator<ReadOptions> change) {
+  private void reopen(UnaryOperator<ReadLimits> change) {
     reads.close();
     open(change);
   }

@@ -50,7 +50,7 @@ class ManySubscriptionsTest {
             raft,
             new AppendValidator(AppendLimits.defaults()),
             () -> LocalReplicator.LOG_IDENTITY,
-            ReadOptions.defaults());
+            ReadLimits.defaults());
     raft.onHeadMoved(reads::headMoved);
   }
 

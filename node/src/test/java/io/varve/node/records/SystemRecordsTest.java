@@ -7,8 +7,8 @@ import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
 import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -50,8 +50,9 @@ class SystemRecordsTest {
         .build();
   }
 
-  private Outcome write(long version, List<NewEvent> events) {
-    return raft.replicate(Stamps.append(strict.fenced(version, events), Instant.EPOCH).build())
+  private AppendOutcome write(long version, List<NewEvent> events) {
+    return raft.replicate(
+            CommandFactory.append(strict.fenced(version, events), Instant.EPOCH).build())
         .join()
         .get(0);
   }
@@ -81,7 +82,7 @@ class SystemRecordsTest {
   void writeOnAnOldVersionIsFenced() {
     write(0, List.of(record("a", 1)));
 
-    assertThat(write(0, List.of(record("a", 2)))).isNotInstanceOf(Outcome.Appended.class);
+    assertThat(write(0, List.of(record("a", 2)))).isNotInstanceOf(AppendOutcome.Appended.class);
     assertThat(strict.get(log, "a")).hasValue(1);
   }
 

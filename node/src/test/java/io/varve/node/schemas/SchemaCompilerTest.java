@@ -29,7 +29,7 @@ class SchemaCompilerTest {
   }
 
   private static CompiledSchema compile(String schema) {
-    return SchemaCompiler.compileNew(StrictJson.read(json(schema)));
+    return SchemaCompiler.compileNew(SchemaJsonReader.read(json(schema)));
   }
 
   /** The rule and the pointer, or "valid". */

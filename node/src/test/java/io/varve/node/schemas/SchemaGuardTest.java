@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
-import io.varve.node.leader.Leading;
+import io.varve.node.leader.LeaderContext;
 import io.varve.node.metrics.Metrics;
 import io.varve.node.pipeline.PipelineAnswer;
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.proto.v1.AddSchemaRequest;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.CheckSchemasRequest;
@@ -20,7 +20,7 @@ import io.varve.proto.v1.ListSchemasResponse;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.SchemaMode;
 import io.varve.proto.v1.SetSchemaModeRequest;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class SchemaGuardTest {
 
   private final Metrics metrics = new Metrics();
   private LocalReplicator raft;
-  private Leading leader;
+  private LeaderContext leader;
   private SchemaChanges changes;
   private SchemaCatalog catalog;
   private SchemaGuard guard;
@@ -54,13 +54,13 @@ class SchemaGuardTest {
   @BeforeEach
   void start() {
     raft = new LocalReplicator(directory, 1_000);
-    leader = new Leading(raft, raft.reader(), raft.logs(), InstantSource.system());
+    leader = new LeaderContext(raft, raft.reader(), raft.logs(), InstantSource.system());
     changes = new SchemaChanges(leader);
     catalog = new SchemaCatalog(raft.reader());
     guard = new SchemaGuard(catalog, metrics);
     assertThatThrownBy(() -> add("", "Sold", 1, SEAT)).hasMessageContaining("format level 4");
     raft.activate();
-    leader.replicate(Stamps.create(List.of("t-a", "t-b"), Instant.now()));
+    leader.replicate(CommandFactory.create(List.of("t-a", "t-b"), Instant.now()));
   }
 
   @AfterEach
@@ -80,7 +80,7 @@ class SchemaGuardTest {
     return changes
         .add(
             AddSchemaRequest.newBuilder()
-                .setScope(SchemaLog.message(scope))
+                .setScope(SchemaRecords.message(scope))
                 .setSchema(schema(type, generation, definition))
                 .build())
         .getAdded();
@@ -90,7 +90,7 @@ class SchemaGuardTest {
     var unused =
         changes.setMode(
             SetSchemaModeRequest.newBuilder()
-                .setScope(SchemaLog.message(scope))
+                .setScope(SchemaRecords.message(scope))
                 .setMode(mode)
                 .build());
   }
@@ -110,7 +110,7 @@ class SchemaGuardTest {
   private Optional<Error> refusal(String log, Append append) {
     return guard
         .check(log, append, 0)
-        .map(objection -> ((PipelineAnswer.Refused) objection.answer()).error());
+        .map(rejection -> ((PipelineAnswer.Refused) rejection.answer()).error());
   }
 
   /** The rule that an event breaks; "" = it is admitted. */
@@ -170,7 +170,7 @@ class SchemaGuardTest {
   void ownRecordsAndBareTombstonesPassButIntentsDoNot() {
     add("", "Sold", 1, SEAT);
     mode("", SchemaMode.SCHEMA_MODE_CLOSED);
-    assertThat(broken("", event("Other", "").setSource(OwnSource.IDENTITY.source()))).isEmpty();
+    assertThat(broken("", event("Other", "").setSource(SystemSource.IDENTITY.source()))).isEmpty();
     assertThat(broken("", event("Sold", "{}").setSource("_varve/intents/c"))).isEqualTo("required");
     assertThat(broken("", event("Other", "").setTombstone(true))).isEmpty();
     assertThat(broken("", event("Sold", "{}").setTombstone(true))).isEqualTo("required");
@@ -200,7 +200,7 @@ class SchemaGuardTest {
     List<String> listed = new ArrayList<>();
     int pages = 0;
     ListSchemasRequest.Builder request =
-        ListSchemasRequest.newBuilder().setScope(SchemaLog.message("t-a"));
+        ListSchemasRequest.newBuilder().setScope(SchemaRecords.message("t-a"));
     do {
       ListSchemasResponse page = changes.list(request.build());
       page.getSchemasList().forEach(one -> listed.add(one.getSchema().getType()));
@@ -221,7 +221,7 @@ class SchemaGuardTest {
         .forEach(event -> leader.append(event.build()));
     CheckSchemasRequest.Builder request =
         CheckSchemasRequest.newBuilder().setSchema(schema("Sold", 1, SEAT));
-    SchemaTrials hurried = new SchemaTrials(leader, catalog, Duration.ZERO);
+    StoredEventValidator hurried = new StoredEventValidator(leader, catalog, Duration.ZERO);
     List<String> parts = new ArrayList<>();
     do {
       CheckSchemasResponse part = hurried.check(request.build());
@@ -232,7 +232,7 @@ class SchemaGuardTest {
 
     add("", "Sold", 1, SEAT);
     CheckSchemasResponse all =
-        new SchemaTrials(leader, catalog, Eventually.PATIENCE)
+        new StoredEventValidator(leader, catalog, Eventually.TIMEOUT)
             .check(CheckSchemasRequest.getDefaultInstance());
     assertThat(
             List.of(

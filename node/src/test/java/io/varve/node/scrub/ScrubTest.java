@@ -6,7 +6,7 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.scheduling.Scheduler;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -67,7 +67,7 @@ class ScrubTest {
   }
 
   /** A file that tells when it is read. */
-  private record Watched(WholeFile file, List<String> checked) implements CheckedFile {
+  private record Watched(FileChecksum file, List<String> checked) implements CheckedFile {
     @Override
     public Path path() {
       return file.path();
@@ -81,9 +81,10 @@ class ScrubTest {
   }
 
   /** Adds a file that was last changed so long ago. */
-  private WholeFile file(String name, int minutesAgo) throws IOException {
-    WholeFile file =
-        WholeFile.of(Files.write(directory.resolve(name), name.getBytes(StandardCharsets.UTF_8)));
+  private FileChecksum file(String name, int minutesAgo) throws IOException {
+    FileChecksum file =
+        FileChecksum.of(
+            Files.write(directory.resolve(name), name.getBytes(StandardCharsets.UTF_8)));
     Files.setLastModifiedTime(
         file.path(),
         FileTime.fromMillis(System.currentTimeMillis() - TimeUnit.MINUTES.toMillis(minutesAgo)));
@@ -111,7 +112,7 @@ class ScrubTest {
   void aPassReadsAllFromTheOldestOnAndNamesWhatIsDamaged() throws IOException {
     file("middle", 2);
     file("oldest", 3);
-    WholeFile newest = file("newest", 1);
+    FileChecksum newest = file("newest", 1);
     Files.write(newest.path(), "newesT".getBytes(StandardCharsets.UTF_8));
     Files.delete(file("gone", 4).path());
 
@@ -129,7 +130,7 @@ class ScrubTest {
 
   @Test
   void whatIsWholeAtTheSecondLookIsNotDamaged() throws IOException {
-    WholeFile file = file("file", 1);
+    FileChecksum file = file("file", 1);
     AtomicInteger looks = new AtomicInteger();
     files.set(
         0,
@@ -156,12 +157,12 @@ class ScrubTest {
 
   @Test
   void linksToOneFileAreReadOnce() throws IOException {
-    WholeFile file = file("file", 1);
+    FileChecksum file = file("file", 1);
     files.clear();
     Path link = Files.createLink(directory.resolve("link"), file.path());
     files.add(file);
-    files.add(new WholeFile(link, file.bytes(), file.crc32c()));
-    files.add(new WholeFile(link, file.bytes(), file.crc32c() + 1));
+    files.add(new FileChecksum(link, file.bytes(), file.crc32c()));
+    files.add(new FileChecksum(link, file.bytes(), file.crc32c() + 1));
 
     start(FAST);
     awaitPass();
@@ -176,7 +177,7 @@ class ScrubTest {
     file("first", 4);
     file("second", 3);
     CountDownLatch reached = new CountDownLatch(1);
-    WholeFile third = file("third", 2);
+    FileChecksum third = file("third", 2);
     files.set(
         2,
         new CheckedFile() {
@@ -243,7 +244,7 @@ class ScrubTest {
   @Test
   void itReadsNoFasterThanItMay() throws IOException {
     byte[] bytes = new byte[1 << 20];
-    files.add(WholeFile.of(Files.write(directory.resolve("file"), bytes)));
+    files.add(FileChecksum.of(Files.write(directory.resolve("file"), bytes)));
     long started = System.nanoTime();
 
     start(2 << 20);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.varve.node.LocalReplicator;
-import io.varve.node.records.Stamps;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.ManualClock;
 import io.varve.node.scheduling.Scheduler;
@@ -72,7 +72,8 @@ class AccessTokensTest {
             .event(token.type())
             .setKey("t")
             .setData(ByteString.copyFromUtf8(token.data()));
-    raft.replicate(Stamps.append(Append.newBuilder().addEvents(event), clock.instant()).build())
+    raft.replicate(
+            CommandFactory.append(Append.newBuilder().addEvents(event), clock.instant()).build())
         .join();
   }
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,17 +16,17 @@ import java.util.Map;
 public final class ModelLog {
 
   private final List<String> events = new ArrayList<>();
-  private final Map<ByteString, Outcome.Appended> landed = new HashMap<>();
+  private final Map<ByteString, AppendOutcome.Appended> landed = new HashMap<>();
 
   /** Applies an entry and decides each of its appends. */
-  List<Outcome> apply(Command command) {
-    List<Outcome> outcomes = new ArrayList<>();
+  List<AppendOutcome> apply(Command command) {
+    List<AppendOutcome> outcomes = new ArrayList<>();
     for (Append append : command.getAppendBatch().getAppendsList()) {
       ByteString id = append.getAppendId().getId();
-      Outcome.Appended before = landed.get(id);
+      AppendOutcome.Appended before = landed.get(id);
       if (before != null) {
         outcomes.add(
-            new Outcome.Appended(
+            new AppendOutcome.Appended(
                 before.firstPosition(), before.lastPosition(), List.of(), 0, true));
         continue;
       }
@@ -34,7 +34,8 @@ public final class ModelLog {
       for (NewEvent event : append.getEventsList()) {
         events.add(event.getData().toStringUtf8());
       }
-      Outcome.Appended outcome = new Outcome.Appended(first, events.size(), List.of(), 0, false);
+      AppendOutcome.Appended outcome =
+          new AppendOutcome.Appended(first, events.size(), List.of(), 0, false);
       if (!id.isEmpty()) {
         landed.put(id, outcome);
       }

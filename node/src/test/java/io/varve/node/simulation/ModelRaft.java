@@ -2,7 +2,7 @@ package io.varve.node.simulation;
 
 import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,7 +28,8 @@ public final class ModelRaft {
   private static final int SYNC_MILLIS = 6;
 
   /** An entry that a leader has taken and no majority is known to have. */
-  private record Entry(Command command, CompletableFuture<List<Outcome>> answer, String leader) {}
+  private record Entry(
+      Command command, CompletableFuture<List<AppendOutcome>> answer, String leader) {}
 
   private final VirtualTime time;
   private final SimulatedNetwork network;
@@ -141,7 +142,7 @@ public final class ModelRaft {
     for (Entry entry : spreading) {
       if (survive > 0) {
         survive--;
-        List<Outcome> unheard = log.apply(entry.command);
+        List<AppendOutcome> unheard = log.apply(entry.command);
         assert !unheard.isEmpty();
       }
       stranded.add(entry);
@@ -189,7 +190,7 @@ public final class ModelRaft {
     do {
       next = spreading.remove();
       Entry applied = next;
-      List<Outcome> outcomes = log.apply(applied.command);
+      List<AppendOutcome> outcomes = log.apply(applied.command);
       time.in(0, () -> applied.answer.complete(outcomes));
     } while (!next.equals(entry));
   }
@@ -208,7 +209,7 @@ public final class ModelRaft {
       }
 
       @Override
-      public CompletableFuture<List<Outcome>> replicate(Command command) {
+      public CompletableFuture<List<AppendOutcome>> replicate(Command command) {
         if (!leads()) {
           return CompletableFuture.failedFuture(new NotAppendedException(node + " does not lead"));
         }

@@ -111,7 +111,7 @@ public final class SimulatedNetwork {
   }
 
   /** Everything arrives again, what was sent meanwhile too, as TCP repeats it. */
-  public void mend() {
+  public void heal() {
     cuts.clear();
     for (Connection connection : List.copyOf(connections)) {
       connection.toServer.deliverHeld();

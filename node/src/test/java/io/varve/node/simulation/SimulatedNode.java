@@ -98,7 +98,7 @@ public final class SimulatedNode {
       Replicator replicator = between.apply(raft.of(id));
       PipelineOptions options =
           PipelineOptions.defaults()
-              .withOutside(() -> Instant.EPOCH, time::nanoTime, () -> new byte[16]);
+              .withClocksAndSalts(() -> Instant.EPOCH, time::nanoTime, () -> new byte[16]);
       SteppedPipeline pipeline = new SteppedPipeline(replicator, options, this::later);
       this.router =
           new AppendRouter(

@@ -1,7 +1,7 @@
 package io.varve.statemachine.audit;
 
-import io.varve.sources.OwnSource;
-import io.varve.statemachine.Gone;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
@@ -25,11 +25,16 @@ final class IndexAudit {
 
   private final StoreContents contents;
   private final Numbering numbering;
-  private final Problems problems;
+  private final AuditProblems problems;
   private final long head;
-  private final Gone gone;
+  private final RemovalTotals gone;
 
-  IndexAudit(StoreContents contents, Numbering numbering, Problems problems, long head, Gone gone) {
+  IndexAudit(
+      StoreContents contents,
+      Numbering numbering,
+      AuditProblems problems,
+      long head,
+      RemovalTotals gone) {
     this.gone = gone;
     this.contents = contents;
     this.numbering = numbering;
@@ -74,7 +79,7 @@ final class IndexAudit {
   /** Checks that each key points to an event with its label. */
   Lists postings() {
     // A restore by 0.3 could cut off all removed events, and leave their label numbers unused.
-    boolean restored = numbering.of(OwnSource.RESTORES.source()) != 0;
+    boolean restored = numbering.of(SystemSource.RESTORES.source()) != 0;
     Lists lists = new Lists("labels", gone.newest() > 0 || restored);
     contents.forEachPosting(row -> audit(row, lists));
     return lists;

@@ -1,8 +1,8 @@
 package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.Gone;
 import io.varve.statemachine.Notice;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.Stub;
 import io.varve.statemachine.store.StoreContents;
@@ -19,7 +19,7 @@ final class RecordAudit {
 
   private final StoreContents contents;
   private final Numbering numbering;
-  private final Problems problems;
+  private final AuditProblems problems;
   private final long chainPosition;
   private final Chain chain = new Chain();
 
@@ -28,7 +28,7 @@ final class RecordAudit {
   private ByteString hashAtPosition = chain.hash();
   private long hashedPosition;
   private Optional<Hole> nextHole = Optional.empty();
-  private Gone found = Gone.NOTHING;
+  private RemovalTotals found = RemovalTotals.NOTHING;
 
   /** Whether a key may lack its row, because its newest event is gone. */
   private boolean keysMayBeGone;
@@ -38,7 +38,8 @@ final class RecordAudit {
   private Set<Long> noticed = Set.of();
 
   /** Creates an audit that reports the hash at {@code chainPosition}, or at the head if lower. */
-  RecordAudit(StoreContents contents, Numbering numbering, Problems problems, long chainPosition) {
+  RecordAudit(
+      StoreContents contents, Numbering numbering, AuditProblems problems, long chainPosition) {
     this.contents = contents;
     this.numbering = numbering;
     this.problems = problems;
@@ -46,7 +47,7 @@ final class RecordAudit {
   }
 
   void run(LongConsumer onPosition) {
-    Gone noted = contents.gone();
+    RemovalTotals noted = contents.gone();
     keysMayBeGone = noted.newest() > 0;
     nextHole = contents.holeAfter(0);
     contents.forEachEvent(
@@ -65,7 +66,7 @@ final class RecordAudit {
   }
 
   /** The totals of the stubs and holes found. */
-  Gone gone() {
+  RemovalTotals gone() {
     return found;
   }
 
@@ -75,7 +76,7 @@ final class RecordAudit {
       jump(hole.hashBefore(), hole.hashAfter());
       head = hole.last();
       recordedMicros = Math.max(recordedMicros, hole.recordedMicros());
-      found = found.and(new Gone(hole.last() - hole.first() + 1, head, 0, 0, 0));
+      found = found.and(new RemovalTotals(hole.last() - hole.first() + 1, head, 0, 0, 0));
       noteHash(head);
       nextHole = contents.holeAfter(hole.first());
     }
@@ -96,7 +97,9 @@ final class RecordAudit {
     } else {
       jump(stub.hashBefore(), stub.hashAfter());
     }
-    found = found.and(new Gone(0, 0, 1, event.position(), stub.proves() ? 0 : event.position()));
+    found =
+        found.and(
+            new RemovalTotals(0, 0, 1, event.position(), stub.proves() ? 0 : event.position()));
     if (stub.notice() != notice) {
       notice = stub.notice();
       noticed =

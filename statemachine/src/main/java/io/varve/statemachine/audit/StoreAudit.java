@@ -3,7 +3,7 @@ package io.varve.statemachine.audit;
 import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.EmptyStoreException;
-import io.varve.statemachine.Gone;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.NoSuchElementException;
 public final class StoreAudit {
 
   /** A report lists no more problems than this; the others are counted. */
-  public static final int MOST_PROBLEMS = 100;
+  public static final int MAX_PROBLEMS = 100;
 
   private StoreAudit() {}
 
@@ -35,7 +35,7 @@ public final class StoreAudit {
    * @param appliedIndex its Raft index; −1 = none
    * @param logIdentity the log identity, 16 bytes; empty if the log is not founded
    * @param problems the inconsistencies, each with column family and key; at most {@value
-   *     #MOST_PROBLEMS}
+   *     #MAX_PROBLEMS}
    * @param problemCount the number of problems, listed or not
    * @param gone the stubs and holes found in the reported log
    * @param logs the number of logs checked
@@ -49,7 +49,7 @@ public final class StoreAudit {
       ByteString logIdentity,
       List<String> problems,
       long problemCount,
-      Gone gone,
+      RemovalTotals gone,
       long logs) {
     public Report {
       problems = List.copyOf(problems);

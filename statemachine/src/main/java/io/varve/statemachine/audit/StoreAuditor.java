@@ -2,8 +2,8 @@ package io.varve.statemachine.audit;
 
 import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.Gone;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.LogSettings;
@@ -30,9 +30,9 @@ final class StoreAuditor {
   private static final int LOG_IDENTITY_BYTES = 16;
 
   private final StoreContents contents;
-  private final Problems problems;
+  private final AuditProblems problems;
 
-  private StoreAuditor(StoreContents contents, Problems problems) {
+  private StoreAuditor(StoreContents contents, AuditProblems problems) {
     this.contents = contents;
     this.problems = problems;
   }
@@ -40,19 +40,20 @@ final class StoreAuditor {
   /** See {@link StoreAudit#run(Path, long)}. */
   static StoreAudit.Report run(
       Path directory, String reported, long chainPosition, StoreAudit.Listener listener) {
-    Problems problems = new Problems();
+    AuditProblems problems = new AuditProblems();
     try (StoreContents contents = StoreContents.open(directory, problems::add)) {
       StoreAuditor auditor = new StoreAuditor(contents, problems);
-      List<LogEntry> others = auditor.reading("meta", List.<LogEntry>of(), contents::otherLogs);
-      Optional<LogEntry> last =
+      List<CatalogEntry> others =
+          auditor.reading("meta", List.<CatalogEntry>of(), contents::otherLogs);
+      Optional<CatalogEntry> last =
           others.stream().filter(log -> log.name().equals(reported)).findAny();
       if (last.isEmpty() && !LogNames.isDefault(reported)) {
         throw new NoSuchElementException("the store has no log named " + reported);
       }
-      long logs = 1 + others.stream().filter(log -> !LogNames.isOwn(log.name())).count();
+      long logs = 1 + others.stream().filter(log -> !LogNames.isSystem(log.name())).count();
       auditor.reading("meta", contents::findStrayRows);
       // The reported log comes last, so that its report has the problems of all.
-      Stream.concat(others.stream().map(Optional::of), Stream.of(Optional.<LogEntry>empty()))
+      Stream.concat(others.stream().map(Optional::of), Stream.of(Optional.<CatalogEntry>empty()))
           .filter(log -> !log.equals(last))
           .forEach(log -> auditor.within(log, one -> one.run(0, (position, head) -> {}, logs)));
       return auditor.within(last, one -> one.run(chainPosition, listener, logs));
@@ -61,7 +62,7 @@ final class StoreAuditor {
 
   /** Audits a further log, or the default one if none is given. */
   private StoreAudit.Report within(
-      Optional<LogEntry> log, Function<StoreAuditor, StoreAudit.Report> audit) {
+      Optional<CatalogEntry> log, Function<StoreAuditor, StoreAudit.Report> audit) {
     problems.within(log.map(one -> "log " + one.name() + ": ").orElse(""));
     if (log.isEmpty()) {
       return audit.apply(this);
@@ -83,7 +84,7 @@ final class StoreAuditor {
             numbering,
             problems,
             records.head(),
-            reading("meta", Gone.NOTHING, contents::gone));
+            reading("meta", RemovalTotals.NOTHING, contents::gone));
     reading("by_source", () -> indexes.sources(indexes.versions(), state.nextSource()));
     reading("labels", () -> indexes.labels(indexes.postings(), state.nextLabel()));
     reading("latest", indexes::latest);

@@ -1,7 +1,7 @@
 package io.varve.statemachine.command;
 
-import static io.varve.statemachine.command.Fields.number;
-import static io.varve.statemachine.command.Fields.sized;
+import static io.varve.statemachine.command.WireFields.number;
+import static io.varve.statemachine.command.WireFields.sized;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -40,7 +40,7 @@ public record BatchBytes(
    * @return empty unless the command is a batch with only known fields, in field order
    */
   public static Optional<BatchBytes> read(byte[] command, int length) {
-    Fields in = new Fields();
+    WireFields in = new WireFields();
     in.start(command, 0, length);
     long format = in.takes(number(Command.FORMAT_FIELD_NUMBER), length) ? in.varint() : 0;
     if (!in.takes(sized(Command.APPEND_BATCH_FIELD_NUMBER), length) || in.enter() != length) {

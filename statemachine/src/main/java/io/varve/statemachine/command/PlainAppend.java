@@ -1,7 +1,7 @@
 package io.varve.statemachine.command;
 
-import static io.varve.statemachine.command.Fields.number;
-import static io.varve.statemachine.command.Fields.sized;
+import static io.varve.statemachine.command.WireFields.number;
+import static io.varve.statemachine.command.WireFields.sized;
 
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
@@ -20,7 +20,7 @@ import java.util.List;
  * except expected versions. Reused between appends; not thread-safe.
  */
 public final class PlainAppend {
-  private final Fields in = new Fields();
+  private final WireFields in = new WireFields();
   private final PlainEvent event = new PlainEvent();
   private final EncodedEvents events;
   private final List<Expected> expected = new ArrayList<>();

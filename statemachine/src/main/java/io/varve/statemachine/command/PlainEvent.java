@@ -1,7 +1,7 @@
 package io.varve.statemachine.command;
 
-import static io.varve.statemachine.command.Fields.number;
-import static io.varve.statemachine.command.Fields.sized;
+import static io.varve.statemachine.command.WireFields.number;
+import static io.varve.statemachine.command.WireFields.sized;
 
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.NewEvent;
@@ -22,7 +22,7 @@ final class PlainEvent {
   private int nanos;
 
   /** Reads an event, and returns whether it is well-formed and has only known fields, in order. */
-  boolean read(Fields in) {
+  boolean read(WireFields in) {
     int end = in.enter();
     readSized(in, end, NewEvent.SOURCE_FIELD_NUMBER, NewEvent.STREAM_ID_FIELD_NUMBER);
     for (tags = 0; in.takes(sized(NewEvent.TAGS_FIELD_NUMBER), end); tags++) {
@@ -44,14 +44,14 @@ final class PlainEvent {
         && (!tombstone || lengths[NewEvent.KEY_FIELD_NUMBER] > 0);
   }
 
-  private void readSized(Fields in, int end, int firstField, int lastField) {
+  private void readSized(WireFields in, int end, int firstField, int lastField) {
     for (int field = firstField; field <= lastField; field++) {
       lengths[field] = in.takes(sized(field), end) ? in.skip() : 0;
       ends[field] = in.offset();
     }
   }
 
-  private boolean readTag(Fields in, int field) {
+  private boolean readTag(WireFields in, int field) {
     if (field == ends.length) {
       ends = Arrays.copyOf(ends, 2 * field);
       lengths = Arrays.copyOf(lengths, 2 * field);
@@ -61,7 +61,7 @@ final class PlainEvent {
     return lengths[field] > 0;
   }
 
-  private boolean readTime(Fields in) {
+  private boolean readTime(WireFields in) {
     int end = in.enter();
     seconds = in.takes(number(Timestamp.SECONDS_FIELD_NUMBER), end) ? in.varint() : 0;
     nanos = in.takes(number(Timestamp.NANOS_FIELD_NUMBER), end) ? (int) in.varint() : 0;

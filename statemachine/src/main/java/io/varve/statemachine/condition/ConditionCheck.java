@@ -4,9 +4,9 @@ import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.Existence;
 import io.varve.proto.v1.ExpectedVersion;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,11 +31,11 @@ public final class ConditionCheck {
    * @param conditions well-formed conditions, in request order
    * @param scopeStepLimit how many steps all scopes together may take
    */
-  public Optional<Outcome> check(List<Condition> conditions, long scopeStepLimit) {
+  public Optional<AppendOutcome> check(List<Condition> conditions, long scopeStepLimit) {
     if (conditions.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Outcome> refused = checkHistory(conditions);
+    Optional<AppendOutcome> refused = checkHistory(conditions);
     if (refused.isPresent()) {
       return refused;
     }
@@ -52,19 +52,19 @@ public final class ConditionCheck {
         }
       }
     }
-    return failed.isEmpty() ? Optional.empty() : Optional.of(new Outcome.Conflict(failed));
+    return failed.isEmpty() ? Optional.empty() : Optional.of(new AppendOutcome.Conflict(failed));
   }
 
   /** Refuses a scope whose position is above the head, and so comes from another history. */
-  private Optional<Outcome> checkHistory(List<Condition> conditions) {
+  private Optional<AppendOutcome> checkHistory(List<Condition> conditions) {
     for (int i = 0; i < conditions.size(); i++) {
       Condition condition = conditions.get(i);
       if (condition.hasConcurrencyScope()) {
         long after = condition.getConcurrencyScope().getAfter();
         if (Long.compareUnsigned(after, log.head()) > 0) {
           return Optional.of(
-              new Outcome.Refused(
-                  Outcome.Refusal.OUT_OF_RANGE,
+              new AppendOutcome.Refused(
+                  AppendOutcome.Refusal.OUT_OF_RANGE,
                   field(i) + ".concurrency_scope.after",
                   "after is "
                       + Long.toUnsignedString(after)
@@ -103,9 +103,9 @@ public final class ConditionCheck {
         : Optional.of(new FailedCondition(index, condition, 0, Optional.of(log.describe(match))));
   }
 
-  private static Outcome.Refused tooWide(int index, StepBudget budget) {
-    return new Outcome.Refused(
-        Outcome.Refusal.SCOPE_TOO_WIDE,
+  private static AppendOutcome.Refused tooWide(int index, StepBudget budget) {
+    return new AppendOutcome.Refused(
+        AppendOutcome.Refusal.SCOPE_TOO_WIDE,
         field(index) + ".concurrency_scope",
         "deciding this append's scopes takes more than "
             + budget.limit()

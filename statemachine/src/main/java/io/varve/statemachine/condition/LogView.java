@@ -1,6 +1,6 @@
 package io.varve.statemachine.condition;
 
-import io.varve.statemachine.Outcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 
 /**
  * The log as conditions see it: everything up to the append being decided, earlier appends of the

@@ -2,8 +2,8 @@ package io.varve.statemachine.condition;
 
 import com.google.protobuf.Timestamp;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

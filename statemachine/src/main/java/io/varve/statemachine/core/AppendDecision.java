@@ -1,11 +1,11 @@
 package io.varve.statemachine.core;
 
 import io.varve.proto.v1.Append;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.condition.ConditionCheck;
@@ -55,7 +55,7 @@ final class AppendDecision {
    *
    * @param recordedMicros when the leader received it
    */
-  Outcome decide(AppendBytes bytes, long recordedMicros) {
+  AppendOutcome decide(AppendBytes bytes, long recordedMicros) {
     Optional<LogSettings> settings = log.settings();
     if (settings.isEmpty()) {
       return NOT_FOUNDED;
@@ -91,14 +91,14 @@ final class AppendDecision {
     return appended;
   }
 
-  private Outcome decide(Append append, long recordedMicros, LogSettings settings) {
+  private AppendOutcome decide(Append append, long recordedMicros, LogSettings settings) {
     plain.encodeAll(append);
     RecordedTime recorded = recorded(append, recordedMicros);
     if (append.hasOrigin()) {
       return origins.decide(append, encoded, recorded);
     }
     if (append.hasAppendId()) {
-      Optional<Outcome> recalled =
+      Optional<AppendOutcome> recalled =
           memory.recall(append.getAppendId(), encoded, settings.dedupWindow());
       if (recalled.isPresent()) {
         return recalled.get();
@@ -114,7 +114,7 @@ final class AppendDecision {
         return Appended.doneBefore(log.recordedMicros());
       }
     }
-    Optional<Outcome> failed =
+    Optional<AppendOutcome> failed =
         conditions.check(append.getConditionsList(), settings.scopeStepLimit());
     if (failed.isPresent()) {
       return failed.get();

@@ -1,16 +1,16 @@
 package io.varve.statemachine.core;
 
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.column.CatalogColumn;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.read.CommittedLog;
-import io.varve.statemachine.store.read.Published;
+import io.varve.statemachine.store.read.PublishedState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Reads the non-default logs of a {@link StoreCore} directly from its store. */
-final class CoreLogs implements Logs {
+final class CoreLogs implements LogCatalog {
 
   /** The number of entries in the change history. */
   private static final int REMEMBERED_ENTRIES = 64;
@@ -28,13 +28,13 @@ final class CoreLogs implements Logs {
   private record Change(long index, Set<String> names) {}
 
   private final LogStore store;
-  private final Supplier<Published> published;
+  private final Supplier<PublishedState> published;
 
   // Guarded by this.
   private final Deque<Change> changes = new ArrayDeque<>();
   private long forgottenUpTo;
 
-  CoreLogs(LogStore store, Supplier<Published> published) {
+  CoreLogs(LogStore store, Supplier<PublishedState> published) {
     this.store = store;
     this.published = published;
     this.forgottenUpTo = published.get().appliedIndex();
@@ -63,18 +63,18 @@ final class CoreLogs implements Logs {
   }
 
   @Override
-  public Optional<LogEntry> find(String name) {
+  public Optional<CatalogEntry> find(String name) {
     return store.reading(() -> store.catalog().find(name));
   }
 
   @Override
-  public List<LogEntry> list(String prefix, String after, int most) {
-    int limit = most == Integer.MAX_VALUE ? most : most + 1;
+  public List<CatalogEntry> list(String prefix, String after, int max) {
+    int limit = max == Integer.MAX_VALUE ? max : max + 1;
     return store
         .reading(() -> store.catalog().list(prefix, after, limit, store.scanReads()))
         .stream()
-        .filter(log -> !LogNames.isOwn(log.name()))
-        .limit(most)
+        .filter(log -> !LogNames.isSystem(log.name()))
+        .limit(max)
         .toList();
   }
 
@@ -86,18 +86,18 @@ final class CoreLogs implements Logs {
   }
 
   @Override
-  public long bytes(LogEntry log) {
+  public long bytes(CatalogEntry log) {
     return store.reading(store.log(log.number()).events()::approximateBytes);
   }
 
   @Override
-  public LogReader reader(LogEntry entry) {
+  public LogReader reader(CatalogEntry entry) {
     LogColumns log = store.log(entry.number());
     Optional<LogSettings> settings = store.reading(log::settings);
     return new CommittedLog(
         log,
         () ->
-            new Published(
+            new PublishedState(
                 store
                     .reading(log.meta()::findState)
                     .orElseThrow(() -> new LogDroppedException(entry.name())),

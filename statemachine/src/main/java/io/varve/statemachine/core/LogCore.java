@@ -1,7 +1,7 @@
 package io.varve.statemachine.core;
 
 import io.varve.proto.replicated.v1.Founding;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.command.AppendBytes;
 import io.varve.statemachine.command.PlainAppend;
 import io.varve.statemachine.dedup.AppendIds;
@@ -46,7 +46,7 @@ final class LogCore {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
-  Outcome decide(AppendBytes append, long recordedMicros) {
+  AppendOutcome decide(AppendBytes append, long recordedMicros) {
     return decision.decide(append, recordedMicros);
   }
 

@@ -8,14 +8,14 @@ import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
 import io.varve.proto.replicated.v1.Stamped;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
-import io.varve.statemachine.Applied;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.ApplyResult;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
@@ -26,12 +26,12 @@ import io.varve.statemachine.dedup.IdsInMemory;
 import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.StoreState;
-import io.varve.statemachine.store.compaction.Rewriting;
+import io.varve.statemachine.store.compaction.StoreRewriter;
 import io.varve.statemachine.store.read.CommittedLog;
-import io.varve.statemachine.store.read.Published;
+import io.varve.statemachine.store.read.PublishedState;
 import io.varve.statemachine.store.restore.RestoredLog;
-import io.varve.statemachine.store.write.Erasing;
-import io.varve.statemachine.store.write.Expiring;
+import io.varve.statemachine.store.write.EraseOperation;
+import io.varve.statemachine.store.write.ExpireOperation;
 import io.varve.statemachine.store.write.StagedLog;
 import io.varve.statemachine.store.write.StagedStore;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ public final class StoreCore implements AutoCloseable {
   private final LogStore store;
   private final StagedStore staged;
   private final LogCore log;
-  private final AwakeLogs others;
+  private final ActiveLogCache others;
   private final EncodedEvents encoded = new EncodedEvents();
   private final PlainAppend plain = new PlainAppend(encoded);
   private final LogReader reader;
@@ -70,7 +70,7 @@ public final class StoreCore implements AutoCloseable {
   private final int knownLevel;
 
   private final AtomicLong expiredBytes = new AtomicLong();
-  private volatile Published published;
+  private volatile PublishedState published;
 
   /** Whether the applied index in memory is ahead of the store's. */
   private boolean advanced;
@@ -87,11 +87,11 @@ public final class StoreCore implements AutoCloseable {
     IdsInMemory ids = new IdsInMemory(staged.defaultLog());
     this.log = new LogCore(staged.defaultLog(), ids, plain);
     this.published =
-        new Published(
+        new PublishedState(
             store.defaultLog().state(), staged.defaultLog().settings(), staged.formatLevel());
     this.reader = new CommittedLog(store.defaultLog(), ids::find, this::readable);
     this.logs = new CoreLogs(store, this::readable);
-    this.others = new AwakeLogs(staged, logs, plain, options);
+    this.others = new ActiveLogCache(staged, logs, plain, options);
   }
 
   /**
@@ -117,25 +117,25 @@ public final class StoreCore implements AutoCloseable {
    * @param term the entry's Raft term
    * @param index the entry's Raft index
    * @param command an encoded {@code varve.replicated.v1.Command}
-   * @return {@link Applied.Skipped} for an entry at or below {@link #appliedIndex()}
+   * @return {@link ApplyResult.Skipped} for an entry at or below {@link #appliedIndex()}
    * @throws UnknownCommandException if the command's format or kind is unsupported, or its format
    *     level is not active
    */
-  public Applied apply(long term, long index, ByteString command) {
+  public ApplyResult apply(long term, long index, ByteString command) {
     return apply(term, index, command.asReadOnlyByteBuffer());
   }
 
   /** Like {@link #apply(long, long, ByteString)}, for the remaining bytes of a buffer. */
-  public Applied apply(long term, long index, ByteBuffer command) {
+  public ApplyResult apply(long term, long index, ByteBuffer command) {
     requireIntact();
     if (index <= appliedIndex()) {
-      return new Applied.Skipped();
+      return new ApplyResult.Skipped();
     }
     failed = true;
-    Applied applied = decide(command);
+    ApplyResult applied = decide(command);
     StoreState state = staged.commit(term, index);
     Set<String> changed =
-        applied instanceof Applied.LogsChanged listed
+        applied instanceof ApplyResult.LogsChanged listed
             ? Set.copyOf(listed.names())
             : others.published();
     if (!changed.isEmpty()) {
@@ -147,7 +147,7 @@ public final class StoreCore implements AutoCloseable {
     return applied;
   }
 
-  private Applied decide(ByteBuffer command) {
+  private ApplyResult decide(ByteBuffer command) {
     int size = command.remaining();
     byte[] bytes = size <= buffer.length ? buffer : new byte[size];
     command.get(command.position(), bytes, 0, size);
@@ -159,14 +159,14 @@ public final class StoreCore implements AutoCloseable {
         .orElseGet(() -> decide(parse(bytes, size)));
   }
 
-  private Applied decide(Command command) {
+  private ApplyResult decide(Command command) {
     requireKnown(command.getFormat());
     return switch (command.getKindCase()) {
       case APPEND_BATCH -> decide(BatchBytes.of(command.getFormat(), command.getAppendBatch()));
       case CREATE_LOGS -> {
         requireActive(FormatLevel.LOGS.number());
         CreateLogs create = command.getCreateLogs();
-        yield new Applied.LogsChanged(
+        yield new ApplyResult.LogsChanged(
             staged.create(
                 create.getNamesList(), create.getCreatedMicros(), create.getIdentitySeed()));
       }
@@ -179,14 +179,14 @@ public final class StoreCore implements AutoCloseable {
           staged.seedSalts(command.getDropLog().getStamped().getSaltSeed());
           record(command.getDropLog().getStamped());
         }
-        yield new Applied.LogsChanged(dropped ? List.of(name) : List.of());
+        yield new ApplyResult.LogsChanged(dropped ? List.of(name) : List.of());
       }
       case ERASE -> erase(command.getErase());
       case EXPIRE -> expire(command.getExpire());
       case REMOVE_MARKS -> {
         requireActive(FormatLevel.LOGS.number());
         staged.removeMarks(command.getRemoveMarks().getGroupId());
-        yield new Applied.LetGo();
+        yield new ApplyResult.Removed();
       }
       case FOUNDING -> activate(log.found(command.getFounding()) ? command.getFormat() : 0);
       case ACTIVATION -> activate(command.getFormat());
@@ -194,11 +194,11 @@ public final class StoreCore implements AutoCloseable {
     };
   }
 
-  private Applied decide(BatchBytes batch) {
+  private ApplyResult decide(BatchBytes batch) {
     requireKnown(batch.format());
     requireActive(Math.max(batch.format(), batch.logs().isEmpty() ? 0 : FormatLevel.LOGS.number()));
     staged.seedSalts(batch.saltSeed());
-    List<Outcome> outcomes = new ArrayList<>(batch.appends().size());
+    List<AppendOutcome> outcomes = new ArrayList<>(batch.appends().size());
     for (int i = 0; i < batch.appends().size(); i++) {
       String name = i < batch.logs().size() ? batch.logs().get(i) : "";
       outcomes.add(
@@ -206,27 +206,29 @@ public final class StoreCore implements AutoCloseable {
               ? log.decide(batch.appends().get(i), batch.recordedMicros())
               : others.decide(name, batch.appends().get(i), batch.recordedMicros()));
     }
-    return new Applied.Appends(outcomes);
+    return new ApplyResult.Appends(outcomes);
   }
 
-  private Applied erase(Erase erase) {
+  private ApplyResult erase(Erase erase) {
     requireActive(
         (erase.getWholeSourcesCount() > 0 ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS)
             .number());
     staged.seedSalts(erase.getStamped().getSaltSeed());
     Runnable record = () -> record(erase.getStamped());
-    named(erase.getLog()).ifPresentOrElse(of -> Erasing.apply(of, erase, encoded, record), record);
-    return new Applied.LetGo();
+    named(erase.getLog())
+        .ifPresentOrElse(of -> EraseOperation.apply(of, erase, encoded, record), record);
+    return new ApplyResult.Removed();
   }
 
-  private Applied expire(Expire expire) {
+  private ApplyResult expire(Expire expire) {
     requireActive(FormatLevel.LOGS.number());
     if (!expire.hasRulesVersion()
-        || expire.getRulesVersion() == log.staged().version(OwnSource.RULES.source())) {
+        || expire.getRulesVersion() == log.staged().version(SystemSource.RULES.source())) {
       named(expire.getLog())
-          .ifPresent(of -> expiredBytes.addAndGet(Expiring.apply(of, expire.getStretchesList())));
+          .ifPresent(
+              of -> expiredBytes.addAndGet(ExpireOperation.apply(of, expire.getStretchesList())));
     }
-    return new Applied.LetGo();
+    return new ApplyResult.Removed();
   }
 
   private Optional<StagedLog> named(String name) {
@@ -240,9 +242,9 @@ public final class StoreCore implements AutoCloseable {
     }
   }
 
-  private Applied activate(int level) {
+  private ApplyResult activate(int level) {
     staged.activate(level);
-    return new Applied.Level(staged.formatLevel());
+    return new ApplyResult.Level(staged.formatLevel());
   }
 
   private void requireActive(int format) {
@@ -297,7 +299,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   /** The non-default logs, usable from any thread until this core is closed. */
-  public Logs logs() {
+  public LogCatalog logs() {
     return logs;
   }
 
@@ -308,7 +310,7 @@ public final class StoreCore implements AutoCloseable {
    * @throws LogClosedException if this core is closed
    */
   public void flush() {
-    store.flushBesideWrites();
+    store.flushConcurrently();
   }
 
   /** Returns the size of the events that have expired since the last call. Thread-safe. */
@@ -335,8 +337,8 @@ public final class StoreCore implements AutoCloseable {
   }
 
   /** Starts a rewrite of the store's files, concurrent with apply. The caller must close it. */
-  public Rewriting rewriting() {
-    return new Rewriting(store);
+  public StoreRewriter rewriting() {
+    return new StoreRewriter(store);
   }
 
   /**
@@ -382,7 +384,7 @@ public final class StoreCore implements AutoCloseable {
     }
   }
 
-  private Published readable() {
+  private PublishedState readable() {
     if (store.isClosed()) {
       throw new LogClosedException();
     }
@@ -397,7 +399,7 @@ public final class StoreCore implements AutoCloseable {
   }
 
   private void publish(StoreState state) {
-    published = new Published(state, staged.defaultLog().settings(), staged.formatLevel());
+    published = new PublishedState(state, staged.defaultLog().settings(), staged.formatLevel());
     log.published();
   }
 }

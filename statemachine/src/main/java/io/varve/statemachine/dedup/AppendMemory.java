@@ -2,10 +2,10 @@ package io.varve.statemachine.dedup;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.AppendId;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.write.StagedLog;
@@ -30,7 +30,7 @@ public final class AppendMemory {
    *
    * @param window for how many positions an id is remembered
    */
-  public Optional<Outcome> recall(AppendId id, EncodedEvents events, long window) {
+  public Optional<AppendOutcome> recall(AppendId id, EncodedEvents events, long window) {
     long first = firstPosition(high(id.getId()), low(id.getId()), window);
     if (first != 0) {
       return Optional.of(answer(log.remembered(first).orElseThrow(), events));
@@ -50,7 +50,7 @@ public final class AppendMemory {
     return first > log.head() - window ? first : 0;
   }
 
-  private Optional<Outcome> checkKnownPosition(long known, long window) {
+  private Optional<AppendOutcome> checkKnownPosition(long known, long window) {
     long edge = log.head() - window;
 
     if (Long.compareUnsigned(known, log.head()) > 0) {
@@ -98,7 +98,7 @@ public final class AppendMemory {
     index.add(row);
   }
 
-  private Outcome answer(AppendRow row, EncodedEvents events) {
+  private AppendOutcome answer(AppendRow row, EncodedEvents events) {
     if (!row.isUncompared()
         && (row.digestHigh() != events.digestHigh() || row.digestLow() != events.digestLow())) {
       return new Refused(

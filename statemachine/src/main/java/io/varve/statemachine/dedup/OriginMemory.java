@@ -4,11 +4,11 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.Intents;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.RecordedTime;
 import io.varve.statemachine.store.codec.EncodedEvents;
@@ -37,7 +37,7 @@ public final class OriginMemory {
    * @param encoded its encoded events
    * @param recorded the recorded time for new events
    */
-  public Outcome decide(Append append, EncodedEvents encoded, RecordedTime recorded) {
+  public AppendOutcome decide(Append append, EncodedEvents encoded, RecordedTime recorded) {
     Origin origin = append.getOrigin();
     StagedOrigin known = log.origin(origin.getClientId(), origin.getBufferId());
     long last = known.last();

@@ -4,7 +4,7 @@ import io.varve.proto.v1.Rule;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.store.write.Expiring;
+import io.varve.statemachine.store.write.ExpireOperation;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -43,10 +43,10 @@ final class DueEvents {
    * @param rest runs after each batch; may throw to abort
    */
   boolean hasNext(int atATime, Runnable rest) {
-    for (int most = atATime;
+    for (int max = atATime;
         taken == found.length && !ended;
-        most = Math.min(Expiring.MOST, 2 * most)) {
-      look(most);
+        max = Math.min(ExpireOperation.MAX_POSITIONS, 2 * max)) {
+      look(max);
       rest.run();
     }
     return taken < found.length;
@@ -64,9 +64,9 @@ final class DueEvents {
     return found[taken++];
   }
 
-  private void look(int most) {
-    List<ListedSource> kept = log.kept(source, nextVersion, most);
-    ended = kept.size() < most;
+  private void look(int max) {
+    List<ListedSource> kept = log.kept(source, nextVersion, max);
+    ended = kept.size() < max;
     LongStream.Builder due = LongStream.builder();
     for (ListedSource event : kept) {
       long position = event.lastPosition();

@@ -3,11 +3,11 @@ package io.varve.statemachine.expiry;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Rule;
 import io.varve.sources.Intents;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.store.write.Expiring;
+import io.varve.statemachine.store.write.ExpireOperation;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -28,14 +28,14 @@ import java.util.Queue;
  */
 public final class ExpiryPass {
   /** The minimum age for expiry, which gives subscribers time to see every event. */
-  public static final Duration LEAST_AGE = Duration.ofMinutes(1);
+  public static final Duration MIN_AGE = Duration.ofMinutes(1);
 
   /** The approximate limit of the bytes that each node reads for one command. */
-  public static final long MOST_BYTES = 16 << 20;
+  public static final long MAX_BYTES = 16 << 20;
 
   private static final int SOURCES_AT_A_TIME = 65_536;
   private static final int PAGE = 1_000;
-  private static final int LEAST_LOOK = 16;
+  private static final int MIN_POLL_INTERVAL = 16;
 
   private final LogReader log;
   private final List<Rule> rules;
@@ -78,12 +78,12 @@ public final class ExpiryPass {
       if (positions.isEmpty() && sources.isEmpty() && !findSources()) {
         return List.of();
       }
-      while (positions.size() < Expiring.MOST && !sources.isEmpty()) {
+      while (positions.size() < ExpireOperation.MAX_POSITIONS && !sources.isEmpty()) {
         DueEvents source = sources.remove();
         positions.add(source.next());
         queue(source);
       }
-      List<Stretch> stretches = log.stretches(positions, MOST_BYTES);
+      List<Stretch> stretches = log.stretches(positions, MAX_BYTES);
       long last =
           stretches.isEmpty() ? Long.MAX_VALUE : stretches.get(stretches.size() - 1).getLast();
       positions.removeIf(position -> position <= last);
@@ -100,7 +100,8 @@ public final class ExpiryPass {
         rule -> !rule.getPrefix().startsWith(prefix) && !prefix.startsWith(rule.getPrefix()));
     while (findSources()) {
       for (DueEvents source = sources.poll(); source != null; source = sources.poll()) {
-        while (source.source().startsWith(prefix) && source.hasNext(Expiring.MOST, rest)) {
+        while (source.source().startsWith(prefix)
+            && source.hasNext(ExpireOperation.MAX_POSITIONS, rest)) {
           long unused = source.next();
           count++;
         }
@@ -110,7 +111,7 @@ public final class ExpiryPass {
   }
 
   private boolean findSources() {
-    long ripe = positionBefore(LEAST_AGE);
+    long ripe = positionBefore(MIN_AGE);
     while (!rulesToGo.isEmpty() && sources.size() < SOURCES_AT_A_TIME) {
       Rule rule = rulesToGo.element();
       long old =
@@ -122,7 +123,7 @@ public final class ExpiryPass {
       SourcePage page = log.sources(rule.getPrefix(), afterSource, PAGE);
       for (ListedSource source : page.sources()) {
         afterSource = source.source();
-        if (OwnSource.mayExpire(afterSource) && isLongest(rule, afterSource)) {
+        if (SystemSource.mayExpire(afterSource) && isLongest(rule, afterSource)) {
           queue(new DueEvents(log, source, limits));
         }
       }
@@ -136,7 +137,9 @@ public final class ExpiryPass {
   }
 
   private void queue(DueEvents source) {
-    if (source.hasNext(Math.max(LEAST_LOOK, Expiring.MOST / (sources.size() + 1) / 8), rest)) {
+    if (source.hasNext(
+        Math.max(MIN_POLL_INTERVAL, ExpireOperation.MAX_POSITIONS / (sources.size() + 1) / 8),
+        rest)) {
       sources.add(source);
     }
   }

@@ -1,6 +1,6 @@
 package io.varve.statemachine.ratis;
 
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.List;
 import org.apache.ratis.protocol.ClientInvocationId;
 
@@ -22,7 +22,7 @@ public interface ApplyListener {
    * @param id the submitting call
    * @param outcomes one per append
    */
-  void onOutcomes(ClientInvocationId id, List<Outcome> outcomes);
+  void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes);
 
   /** How long deciding and writing an entry took. Not called for entries the store already held. */
   default void onApplyTime(long nanos) {}

@@ -4,8 +4,8 @@ import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
-import io.varve.statemachine.snapshot.Snapshot;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
+import io.varve.statemachine.snapshot.StoreSnapshot;
 import io.varve.statemachine.store.LogStore;
 import java.io.File;
 import java.io.IOException;
@@ -147,10 +147,10 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     this.onDiskFailure = onFailure;
     var unused =
         worker.scheduleWithFixedDelay(
-            this::tendReceived, SYNC_MILLIS, SYNC_MILLIS, TimeUnit.MILLISECONDS);
+            this::maintainTransfers, SYNC_MILLIS, SYNC_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void tendReceived() {
+  private void maintainTransfers() {
     try {
       synchronized (publishing) {
         if (!paused) {
@@ -195,7 +195,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
   }
 
   /** The last snapshot taken or installed. */
-  public Optional<Snapshot> newest() {
+  public Optional<StoreSnapshot> newest() {
     Published published = newest;
     return published == null ? Optional.empty() : Optional.of(published.snapshot);
   }
@@ -338,7 +338,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
           LOG.info("dropping the snapshot at {}: another is being installed, or closing", index);
           return;
         }
-        Snapshot snapshot = directory().publish(term, index);
+        StoreSnapshot snapshot = directory().publish(term, index);
         newest = new Published(snapshot);
         published = true;
         LOG.info(
@@ -417,7 +417,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
    */
   public boolean keepOnlyNewest() {
     synchronized (publishing) {
-      long newestIndex = newest().map(Snapshot::index).orElse(RaftLog.INVALID_LOG_INDEX);
+      long newestIndex = newest().map(StoreSnapshot::index).orElse(RaftLog.INVALID_LOG_INDEX);
       if (paused
           || closed
           || sentAt.keySet().stream()
@@ -439,11 +439,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
    * corrupt snapshot in full. The returned iterator throws on corruption.
    *
    * @param snapshot a result of {@link #getLatestSnapshot}
-   * @param pieces Ratis's chunks, in order
+   * @param chunks Ratis's chunks, in order
    */
   public Iterator<InstallSnapshotRequestProto> checked(
-      SnapshotInfo snapshot, Iterator<InstallSnapshotRequestProto> pieces) {
-    return new CheckedPieces(((Published) snapshot).snapshot, pieces, this::onDamage);
+      SnapshotInfo snapshot, Iterator<InstallSnapshotRequestProto> chunks) {
+    return new CheckedChunks(((Published) snapshot).snapshot, chunks, this::onDamage);
   }
 
   private boolean isBeingSent(long index) {
@@ -462,7 +462,7 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
     // No node can recover from a corrupt snapshot, including this one after a restart.
     long complete =
         newest()
-            .map(Snapshot::index)
+            .map(StoreSnapshot::index)
             .filter(index -> !damaged.contains(index))
             .orElse(RaftLog.INVALID_LOG_INDEX);
     boolean olderInUse =
@@ -512,11 +512,11 @@ public final class RatisSnapshots implements StateMachineStorage, AutoCloseable 
 
   /** Adapts a snapshot to Ratis's interface. */
   private final class Published implements SnapshotInfo {
-    private final Snapshot snapshot;
+    private final StoreSnapshot snapshot;
     private final TermIndex termIndex;
     private final List<FileInfo> files;
 
-    Published(Snapshot snapshot) {
+    Published(StoreSnapshot snapshot) {
       this.snapshot = snapshot;
       this.termIndex = TermIndex.valueOf(snapshot.term(), snapshot.index());
       // Without a digest, Ratis computes one while it sends the file.

@@ -1,7 +1,7 @@
 package io.varve.statemachine.ratis;
 
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.LiveStore;
@@ -226,10 +226,10 @@ public final class VarveStateMachine extends BaseStateMachine {
     if (index > core.appliedIndex()) {
       disk.onCommitted(index);
       long began = System.nanoTime();
-      List<Outcome> outcomes = core.apply(term, index, command).outcomes();
+      List<AppendOutcome> outcomes = core.apply(term, index, command).outcomes();
       listener.onApplyTime(System.nanoTime() - began);
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
-      store.showIfAsFar();
+      store.switchReadersIfCaughtUp();
       listener.onOutcomes(ClientInvocationId.valueOf(body), outcomes);
       listener.onApplied(index, core.reader().head());
     }
@@ -246,7 +246,7 @@ public final class VarveStateMachine extends BaseStateMachine {
     StoreCore core = store.core();
     if (index > core.appliedIndex()) {
       core.advance(term, index);
-      store.showIfAsFar();
+      store.switchReadersIfCaughtUp();
       setLastAppliedTermIndex(TermIndex.valueOf(term, index));
       listener.onApplied(index, core.reader().head());
     }

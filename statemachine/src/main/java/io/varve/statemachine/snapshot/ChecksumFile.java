@@ -1,8 +1,8 @@
 package io.varve.statemachine.snapshot;
 
 import io.varve.statemachine.CheckedFile;
-import io.varve.statemachine.scrub.WholeFile;
-import io.varve.statemachine.snapshot.Snapshot.SnapshotFile;
+import io.varve.statemachine.scrub.FileChecksum;
+import io.varve.statemachine.snapshot.StoreSnapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
@@ -40,7 +40,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
     if (!Files.exists(path())) {
       throw new NoSuchFileException(path().toString());
     }
-    Snapshot snapshot = load(directory);
+    StoreSnapshot snapshot = load(directory);
     of(snapshot).check(onRead); // Detects altered text that parses to the same numbers.
     if (!directory.endsWith(SnapshotDirectory.name(snapshot.term(), snapshot.index()))) {
       throw new CorruptSnapshotException(path() + " is of another snapshot");
@@ -53,12 +53,12 @@ record ChecksumFile(Path directory) implements CheckedFile {
   }
 
   /** The expected length and checksum of a snapshot's checksum file. */
-  static WholeFile of(Snapshot snapshot) {
+  static FileChecksum of(StoreSnapshot snapshot) {
     byte[] text =
         text(snapshot.term(), snapshot.index(), snapshot.files()).getBytes(StandardCharsets.UTF_8);
     CRC32C crc = new CRC32C();
     crc.update(text);
-    return new WholeFile(snapshot.directory().resolve(NAME), text.length, crc.getValue());
+    return new FileChecksum(snapshot.directory().resolve(NAME), text.length, crc.getValue());
   }
 
   private static String text(long term, long index, List<SnapshotFile> files) {
@@ -88,7 +88,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
    * @throws CorruptSnapshotException if it is missing, truncated or malformed
    * @throws UncheckedIOException if it cannot be opened, which does not imply corruption
    */
-  static Snapshot read(Path directory) {
+  static StoreSnapshot read(Path directory) {
     try {
       return load(directory);
     } catch (IOException e) {
@@ -96,7 +96,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
     }
   }
 
-  private static Snapshot load(Path directory) throws IOException {
+  private static StoreSnapshot load(Path directory) throws IOException {
     Path path = directory.resolve(NAME);
     List<String> lines;
     try {
@@ -119,7 +119,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
       if (!lines.get(lines.size() - 1).equals("end " + files.size())) {
         throw new CorruptSnapshotException(path + " is cut short");
       }
-      return new Snapshot(Long.parseLong(head[2]), Long.parseLong(head[3]), directory, files);
+      return new StoreSnapshot(Long.parseLong(head[2]), Long.parseLong(head[3]), directory, files);
     } catch (IndexOutOfBoundsException | NumberFormatException e) {
       throw new CorruptSnapshotException(path + " is malformed: " + e);
     }
@@ -146,7 +146,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
    * @throws CorruptSnapshotException if one is missing or differs
    * @throws UncheckedIOException if one cannot be opened
    */
-  static void verify(Snapshot snapshot) {
+  static void verify(StoreSnapshot snapshot) {
     for (SnapshotFile file : snapshot.files()) {
       Path path = snapshot.directory().resolve(file.name());
       SnapshotFile found;
@@ -165,7 +165,7 @@ record ChecksumFile(Path directory) implements CheckedFile {
   /** Computes a file's length and checksum. */
   static SnapshotFile describe(Path path) {
     try {
-      WholeFile file = WholeFile.of(path);
+      FileChecksum file = FileChecksum.of(path);
       return new SnapshotFile(path.getFileName().toString(), file.bytes(), file.crc32c());
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -2,12 +2,12 @@ package io.varve.statemachine.snapshot;
 
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.DamageListener;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
-import io.varve.statemachine.snapshot.Snapshot.SnapshotFile;
+import io.varve.statemachine.snapshot.StoreSnapshot.SnapshotFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /** The non-default logs, valid across generations. */
-  public Logs logs() {
+  public LogCatalog logs() {
     return new SwitchingLogs(generations);
   }
 
@@ -133,7 +133,7 @@ public final class LiveStore implements AutoCloseable {
    *     is unchanged
    * @throws UncheckedIOException if files cannot be opened or written; the store is unchanged
    */
-  public void replace(Snapshot snapshot) {
+  public void replace(StoreSnapshot snapshot) {
     SnapshotDirectory.verify(snapshot);
     next(
         preparing -> {
@@ -210,14 +210,14 @@ public final class LiveStore implements AutoCloseable {
       Generations.close(old);
       FileTrees.delete(replaced);
     }
-    showIfAsFar();
+    switchReadersIfCaughtUp();
   }
 
   /**
    * Switches readers to the live core once it has caught up. Call on the apply thread after each
    * change.
    */
-  public void showIfAsFar() {
+  public void switchReadersIfCaughtUp() {
     Path old = shown;
     if (old != null && core.appliedIndex() >= reader.appliedIndex()) {
       shown = null;

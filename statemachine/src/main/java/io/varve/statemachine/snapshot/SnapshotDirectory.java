@@ -1,8 +1,8 @@
 package io.varve.statemachine.snapshot;
 
 import io.varve.statemachine.CheckedFile;
-import io.varve.statemachine.scrub.WholeFile;
-import io.varve.statemachine.snapshot.Snapshot.SnapshotFile;
+import io.varve.statemachine.scrub.FileChecksum;
+import io.varve.statemachine.snapshot.StoreSnapshot.SnapshotFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -113,7 +113,7 @@ public final class SnapshotDirectory {
     for (Path path : directories(published)) {
       files.add(new ChecksumFile(path));
       try {
-        Snapshot snapshot = ChecksumFile.read(path);
+        StoreSnapshot snapshot = ChecksumFile.read(path);
         snapshot.files().forEach(file -> files.add(whole(snapshot, file)));
       } catch (CorruptSnapshotException e) {
         // Checking the checksum file reports this error.
@@ -124,15 +124,15 @@ public final class SnapshotDirectory {
   }
 
   /** Every complete snapshot, oldest first. Contents are not verified. */
-  public List<Snapshot> list() {
+  public List<StoreSnapshot> list() {
     return list(published);
   }
 
-  private static List<Snapshot> list(Path published) {
-    List<Snapshot> snapshots = new ArrayList<>();
+  private static List<StoreSnapshot> list(Path published) {
+    List<StoreSnapshot> snapshots = new ArrayList<>();
     for (Path path : directories(published)) {
       try {
-        Snapshot snapshot = ChecksumFile.read(path);
+        StoreSnapshot snapshot = ChecksumFile.read(path);
         if (path.endsWith(name(snapshot.term(), snapshot.index()))) {
           snapshots.add(snapshot);
         } else {
@@ -142,7 +142,7 @@ public final class SnapshotDirectory {
         LOG.error("ignoring {}: {}", path, e.getMessage());
       }
     }
-    snapshots.sort(Comparator.comparingLong(Snapshot::index));
+    snapshots.sort(Comparator.comparingLong(StoreSnapshot::index));
     return snapshots;
   }
 
@@ -160,7 +160,7 @@ public final class SnapshotDirectory {
    * @param published the directory of complete snapshots
    */
   public static long newestIndex(Path published) {
-    return list(published).stream().mapToLong(Snapshot::index).max().orElse(-1);
+    return list(published).stream().mapToLong(StoreSnapshot::index).max().orElse(-1);
   }
 
   /**
@@ -174,7 +174,7 @@ public final class SnapshotDirectory {
   }
 
   /** The snapshot with the highest index. */
-  public Optional<Snapshot> latest() {
+  public Optional<StoreSnapshot> latest() {
     return list().stream().reduce((older, newer) -> newer);
   }
 
@@ -192,10 +192,10 @@ public final class SnapshotDirectory {
    *
    * @param written the checksums that the store recorded when writing the files
    */
-  public void complete(long term, long index, List<WholeFile> written) {
+  public void complete(long term, long index, List<FileChecksum> written) {
     Path prepared = preparing(term, index);
     Map<Path, SnapshotFile> known = new HashMap<>();
-    for (WholeFile file : written) {
+    for (FileChecksum file : written) {
       String name = file.path().getFileName().toString();
       known.put(prepared.resolve(name), new SnapshotFile(name, file.bytes(), file.crc32c()));
     }
@@ -217,7 +217,7 @@ public final class SnapshotDirectory {
   }
 
   /** Renames a completed snapshot into place. */
-  public Snapshot publish(long term, long index) {
+  public StoreSnapshot publish(long term, long index) {
     Path target = published.resolve(name(term, index));
     FileTrees.delete(target);
     FileTrees.rename(preparing(term, index), target);
@@ -230,7 +230,7 @@ public final class SnapshotDirectory {
 
   private Map<Object, SnapshotFile> knownFiles() {
     Map<Object, SnapshotFile> known = new HashMap<>();
-    for (Snapshot snapshot : list()) {
+    for (StoreSnapshot snapshot : list()) {
       for (SnapshotFile file : snapshot.files()) {
         Path path = snapshot.directory().resolve(file.name());
         if (Files.exists(path)) {
@@ -257,9 +257,9 @@ public final class SnapshotDirectory {
    * @param keep how many stay at least
    * @param inUse which others must stay too
    */
-  public void deleteOld(int keep, Predicate<Snapshot> inUse) {
-    List<Snapshot> snapshots = list();
-    for (Snapshot snapshot : snapshots.subList(0, Math.max(0, snapshots.size() - keep))) {
+  public void deleteOld(int keep, Predicate<StoreSnapshot> inUse) {
+    List<StoreSnapshot> snapshots = list();
+    for (StoreSnapshot snapshot : snapshots.subList(0, Math.max(0, snapshots.size() - keep))) {
       if (!inUse.test(snapshot)) {
         FileTrees.delete(snapshot.directory());
       }
@@ -267,10 +267,10 @@ public final class SnapshotDirectory {
   }
 
   /** Deletes the matching snapshots except the newest, and all with a corrupt checksum file. */
-  public void delete(Predicate<Snapshot> which) {
-    List<Snapshot> snapshots = list();
+  public void delete(Predicate<StoreSnapshot> which) {
+    List<StoreSnapshot> snapshots = list();
     Set<Path> kept = new HashSet<>();
-    for (Snapshot snapshot : snapshots) {
+    for (StoreSnapshot snapshot : snapshots) {
       boolean newest = snapshot.index() == snapshots.get(snapshots.size() - 1).index();
       if (newest || !which.test(snapshot)) {
         kept.add(snapshot.directory());
@@ -360,25 +360,25 @@ public final class SnapshotDirectory {
    * @throws CorruptSnapshotException if one is missing or differs
    * @throws UncheckedIOException if one cannot be opened, which says nothing about what is in it
    */
-  public static void verify(Snapshot snapshot) {
+  public static void verify(StoreSnapshot snapshot) {
     ChecksumFile.verify(snapshot);
   }
 
   /** The expected length and checksum of each file of a snapshot, the checksum file last. */
-  public static List<WholeFile> whole(Snapshot snapshot) {
-    List<WholeFile> files = new ArrayList<>();
+  public static List<FileChecksum> whole(StoreSnapshot snapshot) {
+    List<FileChecksum> files = new ArrayList<>();
     snapshot.files().forEach(file -> files.add(whole(snapshot, file)));
     files.add(ChecksumFile.of(snapshot));
     return files;
   }
 
-  private static WholeFile whole(Snapshot snapshot, SnapshotFile file) {
-    return new WholeFile(snapshot.directory().resolve(file.name()), file.bytes(), file.crc32c());
+  private static FileChecksum whole(StoreSnapshot snapshot, SnapshotFile file) {
+    return new FileChecksum(snapshot.directory().resolve(file.name()), file.bytes(), file.crc32c());
   }
 
   /** Every file of a snapshot, the list of checksums last. */
-  public static List<Path> paths(Snapshot snapshot) {
-    return whole(snapshot).stream().map(WholeFile::path).toList();
+  public static List<Path> paths(StoreSnapshot snapshot) {
+    return whole(snapshot).stream().map(FileChecksum::path).toList();
   }
 
   static String name(long term, long index) {

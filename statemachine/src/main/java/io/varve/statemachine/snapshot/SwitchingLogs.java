@@ -1,8 +1,8 @@
 package io.varve.statemachine.snapshot;
 
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
 import io.varve.statemachine.core.StoreCore;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The logs of the newest generation of a store. */
-final class SwitchingLogs implements Logs {
+final class SwitchingLogs implements LogCatalog {
   private final Generations generations;
 
   /** A log's reader, and the core that it reads. */
@@ -22,7 +22,7 @@ final class SwitchingLogs implements Logs {
   }
 
   @Override
-  public LogReader reader(LogEntry log) {
+  public LogReader reader(CatalogEntry log) {
     AtomicReference<@Nullable Opened> last = new AtomicReference<>();
     return new SwitchingReader(
         generations,
@@ -37,13 +37,13 @@ final class SwitchingLogs implements Logs {
   }
 
   @Override
-  public Optional<LogEntry> find(String name) {
+  public Optional<CatalogEntry> find(String name) {
     return generations.read(core -> core.logs().find(name));
   }
 
   @Override
-  public List<LogEntry> list(String prefix, String after, int most) {
-    return generations.read(core -> core.logs().list(prefix, after, most));
+  public List<CatalogEntry> list(String prefix, String after, int max) {
+    return generations.read(core -> core.logs().list(prefix, after, max));
   }
 
   @Override
@@ -52,7 +52,7 @@ final class SwitchingLogs implements Logs {
   }
 
   @Override
-  public long bytes(LogEntry log) {
+  public long bytes(CatalogEntry log) {
     return generations.read(core -> core.logs().bytes(log));
   }
 

@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.Gone;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Lookup;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.core.StoreCore;
@@ -74,7 +74,7 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public Optional<Outcome.Appended> append(UUID id) {
+  public Optional<AppendOutcome.Appended> append(UUID id) {
     return read(reader -> reader.append(id));
   }
 
@@ -89,14 +89,14 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public LatestPage latest(
-      String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
-    return read(reader -> reader.latest(source, keyPrefix, afterKey, mostEvents, mostBytes));
+  public KeyedEventPage latest(
+      String source, String keyPrefix, String afterKey, int maxEvents, long maxBytes) {
+    return read(reader -> reader.latest(source, keyPrefix, afterKey, maxEvents, maxBytes));
   }
 
   @Override
-  public SourcePage sources(String prefix, String afterSource, int most) {
-    return read(reader -> reader.sources(prefix, afterSource, most));
+  public SourcePage sources(String prefix, String afterSource, int max) {
+    return read(reader -> reader.sources(prefix, afterSource, max));
   }
 
   @Override
@@ -120,7 +120,7 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public Gone gone() {
+  public RemovalTotals gone() {
     return read(LogReader::gone);
   }
 
@@ -146,8 +146,8 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public List<SourcePage.ListedSource> kept(String source, long fromVersion, int most) {
-    return read(reader -> reader.kept(source, fromVersion, most));
+  public List<SourcePage.ListedSource> kept(String source, long fromVersion, int max) {
+    return read(reader -> reader.kept(source, fromVersion, max));
   }
 
   @Override
@@ -161,8 +161,8 @@ final class SwitchingReader implements LogReader {
   }
 
   @Override
-  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
-    return read(reader -> reader.stretches(positions, mostBytes));
+  public List<Stretch> stretches(List<Long> positions, long maxBytes) {
+    return read(reader -> reader.stretches(positions, maxBytes));
   }
 
   @Override

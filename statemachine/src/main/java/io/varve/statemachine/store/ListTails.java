@@ -7,7 +7,7 @@ import io.varve.statemachine.store.column.EventsColumn;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.ListColumn;
 import io.varve.statemachine.store.rocksdb.Batch;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,7 +69,7 @@ public final class ListTails {
     Map<String, Long> sources = new HashMap<>();
     Map<Label, Long> labels = new HashMap<>();
     long bytes = 0;
-    try (Rows events = log.events().rows(store.scanReads())) {
+    try (RowIterator events = log.events().rows(store.scanReads())) {
       for (events.seek(EventsColumn.key(listed + 1)); events.isValid(); events.next()) {
         StoredEvent event = StoredEvent.of(events.value());
         bytes += event.size();

@@ -1,13 +1,12 @@
 package io.varve.statemachine.store;
 
-import io.varve.statemachine.Gone;
 import io.varve.statemachine.Lookup;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.column.AppendIdsColumn;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.EventsColumn;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.Landing;
 import io.varve.statemachine.store.column.LandingsColumn;
@@ -17,6 +16,7 @@ import io.varve.statemachine.store.column.MarksColumn;
 import io.varve.statemachine.store.column.MetaColumn;
 import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.rocksdb.Batch;
@@ -46,7 +46,7 @@ public record LogColumns(
     OriginsColumn origins,
     ByOriginColumn byOrigin,
     MetaColumn meta,
-    GoneColumn gone,
+    RemovalsColumn gone,
     MarksColumn marks,
     LandingsColumn landings) {
 
@@ -63,7 +63,7 @@ public record LogColumns(
         new OriginsColumn(families.get(OriginsColumn.NAME), number),
         new ByOriginColumn(families.get(ByOriginColumn.NAME), number),
         new MetaColumn(families.get(MetaColumn.NAME), number),
-        new GoneColumn(families.get(MetaColumn.NAME), number),
+        new RemovalsColumn(families.get(MetaColumn.NAME), number),
         new MarksColumn(families.get(MetaColumn.NAME), number),
         new LandingsColumn(families.get(AppendsColumn.NAME), number));
   }
@@ -104,7 +104,7 @@ public record LogColumns(
   }
 
   /** The current totals of erased and expired events. */
-  public Gone totals() {
+  public RemovalTotals totals() {
     return gone.totals(store.listReads());
   }
 
@@ -120,7 +120,7 @@ public record LogColumns(
 
   /** The hole that a position is in. */
   public Optional<Hole> hole(long position) {
-    try (GoneColumn.Holes holes = gone.holes(store.listReads())) {
+    try (RemovalsColumn.Holes holes = gone.holes(store.listReads())) {
       return holes.holding(position);
     }
   }

@@ -1,16 +1,16 @@
 package io.varve.statemachine.store;
 
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.CorruptStoreException;
 import io.varve.statemachine.EmptyStoreException;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreDiskException;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoreStatistics;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.CatalogColumn;
@@ -94,7 +94,7 @@ public final class LogStore implements AutoCloseable {
   /** The manifest's preallocation. RocksDB's default is 4 MiB at each start, for a few KiB. */
   private static final long MANIFEST_BYTES = 64 << 10;
 
-  private static final int MOST_OPENING_THREADS = 16;
+  private static final int MAX_OPENING_THREADS = 16;
   private static final int FILES_PER_OPENING_THREAD = 16;
 
   private final NativeResources natives;
@@ -219,7 +219,7 @@ public final class LogStore implements AutoCloseable {
    *
    * @throws CorruptStoreException if the checkpoint, and hence its store, is corrupt
    */
-  public static List<WholeFile> tables(Path checkpoint) {
+  public static List<FileChecksum> tables(Path checkpoint) {
     try (StoreContents store = StoreContents.open(checkpoint, row -> {})) {
       return store.tables();
     }
@@ -346,7 +346,7 @@ public final class LogStore implements AutoCloseable {
   private static int openingThreads(Path directory) {
     String[] tables = directory.toFile().list((parent, name) -> name.endsWith(".sst"));
     int files = tables == null ? 0 : tables.length;
-    return Math.min(MOST_OPENING_THREADS, 1 + files / FILES_PER_OPENING_THREAD);
+    return Math.min(MAX_OPENING_THREADS, 1 + files / FILES_PER_OPENING_THREAD);
   }
 
   private void requireKnownFormat(int known) {
@@ -378,7 +378,7 @@ public final class LogStore implements AutoCloseable {
   }
 
   /** The non-default logs that are not dropped, in name order. */
-  public List<LogEntry> otherLogs() {
+  public List<CatalogEntry> otherLogs() {
     return catalog.list("", "", Integer.MAX_VALUE, scanReads);
   }
 
@@ -527,7 +527,7 @@ public final class LogStore implements AutoCloseable {
    *
    * @throws LogClosedException if the store is closed
    */
-  public void flushBesideWrites() {
+  public void flushConcurrently() {
     retain();
     try {
       flush();

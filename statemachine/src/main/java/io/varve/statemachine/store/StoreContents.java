@@ -1,16 +1,15 @@
 package io.varve.statemachine.store;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.Gone;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.AppendsColumn;
 import io.varve.statemachine.store.column.ByOriginColumn;
 import io.varve.statemachine.store.column.EventsColumn;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.LatestColumn;
@@ -19,6 +18,7 @@ import io.varve.statemachine.store.column.MetaColumn;
 import io.varve.statemachine.store.column.NamesColumn;
 import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.column.SourcesColumn;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.index.BySourceColumn;
@@ -84,7 +84,7 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** The non-default logs. */
-  public List<LogEntry> otherLogs() {
+  public List<CatalogEntry> otherLogs() {
     return log.store().otherLogs();
   }
 
@@ -97,7 +97,7 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** Opens the contents of a non-default log. Close them before this object. */
-  public StoreContents of(LogEntry other) {
+  public StoreContents of(CatalogEntry other) {
     return new StoreContents(log.store().log(other.number()), malformed, recovered);
   }
 
@@ -121,10 +121,10 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** The SST files that have a recorded whole-file checksum. */
-  public List<WholeFile> tables() {
+  public List<FileChecksum> tables() {
     return log.store().files().stream()
-        .filter(WholeFile.class::isInstance)
-        .map(WholeFile.class::cast)
+        .filter(FileChecksum.class::isInstance)
+        .map(FileChecksum.class::cast)
         .toList();
   }
 
@@ -312,13 +312,13 @@ public final class StoreContents implements AutoCloseable {
   }
 
   /** The totals of erased and expired events stored in {@code meta}. */
-  public Gone gone() {
+  public RemovalTotals gone() {
     return log.totals();
   }
 
   /** The first hole that begins after a position. */
   public Optional<Hole> holeAfter(long position) {
-    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+    try (RemovalsColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
       return holes.after(position);
     }
   }

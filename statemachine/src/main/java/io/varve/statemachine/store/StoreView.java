@@ -12,7 +12,7 @@ import org.rocksdb.Snapshot;
  */
 public final class StoreView implements AutoCloseable {
   /** The soft limit of the bytes that one multi-get returns. */
-  private static final long MOST_BYTES = 256 << 10;
+  private static final long MAX_BYTES = 256 << 10;
 
   private final LogStore store;
   private final Snapshot snapshot;
@@ -40,7 +40,7 @@ public final class StoreView implements AutoCloseable {
     this.sourceTails = ofSources;
     this.labelTails = ofLabels;
     this.snapshot = taken;
-    this.reads = new ReadOptions().setSnapshot(taken).setValueSizeSoftLimit(MOST_BYTES);
+    this.reads = new ReadOptions().setSnapshot(taken).setValueSizeSoftLimit(MAX_BYTES);
   }
 
   public ReadOptions reads() {

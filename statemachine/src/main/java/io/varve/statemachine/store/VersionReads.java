@@ -102,10 +102,10 @@ public final class VersionReads extends ListReads {
   }
 
   /** See {@link LogReader#kept}. */
-  public List<ListedSource> kept(String source, long fromVersion, int most, long head) {
+  public List<ListedSource> kept(String source, long fromVersion, int max, long head) {
     long number = log.sources().number(source);
     List<ListedSource> kept = new ArrayList<>();
-    for (long version = Math.max(1, fromVersion); number != 0 && kept.size() < most; version++) {
+    for (long version = Math.max(1, fromVersion); number != 0 && kept.size() < max; version++) {
       ListBlock block = atOrAfter(log.list(number), version);
       if (block == null) {
         break;

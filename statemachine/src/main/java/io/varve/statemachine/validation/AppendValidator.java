@@ -11,7 +11,7 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.PrefixFilter;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome.Refused;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;

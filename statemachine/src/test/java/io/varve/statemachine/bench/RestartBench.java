@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class RestartBench {
   private static final int ROUNDS = 5;
 
   /** What is left of the five seconds in which a node must be ready. */
-  private static final double MOST_SECONDS = 2;
+  private static final double MAX_SECONDS = 2;
 
   @Test
   void aMillionEventsOpenSoonWithTheirAppendIdsRemembered() {
@@ -33,14 +33,14 @@ class RestartBench {
         }
       }
       System.out.println("opening, in seconds: " + seconds);
-      assertThat(seconds).allSatisfy(opening -> assertThat(opening).isLessThan(MOST_SECONDS));
+      assertThat(seconds).allSatisfy(opening -> assertThat(opening).isLessThan(MAX_SECONDS));
     }
   }
 
   private static void assertReplayed(StoredLog log, long position) {
     Append again =
         StoredLog.withId(position, Append.newBuilder().addEvents(StoredLog.event(position)));
-    Outcome outcome = log.apply(AppendBatch.newBuilder().addAppends(again)).get(0);
+    AppendOutcome outcome = log.apply(AppendBatch.newBuilder().addAppends(again)).get(0);
     assertThat(outcome)
         .isInstanceOfSatisfying(
             Appended.class,

@@ -7,10 +7,10 @@ import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -118,9 +118,9 @@ public class ScopeCost {
 
   /** Applies the entry. */
   @Benchmark
-  public Outcome apply() {
-    List<Outcome> outcomes = log.apply(entry);
-    Outcome outcome = outcomes.get(0);
+  public AppendOutcome apply() {
+    List<AppendOutcome> outcomes = log.apply(entry);
+    AppendOutcome outcome = outcomes.get(0);
     boolean expected =
         asks == Asks.TWO_BUSY_LABELS
             ? outcome instanceof Refused refused && refused.refusal() == Refusal.SCOPE_TOO_WIDE

@@ -7,8 +7,8 @@ import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.snapshot.FileTrees;
@@ -106,11 +106,11 @@ final class StoredLog implements AutoCloseable {
     return command(batch().addAppends(append)).toByteString();
   }
 
-  List<Outcome> apply(AppendBatch.Builder batch) {
+  List<AppendOutcome> apply(AppendBatch.Builder batch) {
     return apply(command(batch).toByteString());
   }
 
-  List<Outcome> apply(ByteString command) {
+  List<AppendOutcome> apply(ByteString command) {
     return core.apply(1, core.appliedIndex() + 1, command).outcomes();
   }
 

@@ -12,7 +12,7 @@ import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.proto.v1.Reaction;
-import io.varve.statemachine.Outcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.condition.ConditionCheck;
 import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;

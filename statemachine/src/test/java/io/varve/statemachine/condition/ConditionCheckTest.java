@@ -8,12 +8,12 @@ import static io.varve.statemachine.core.TestLog.tags;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.proto.v1.Condition;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.FailedCondition;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -83,7 +83,7 @@ class ConditionCheckTest {
             });
   }
 
-  private Optional<Outcome> check(Condition... conditions) {
+  private Optional<AppendOutcome> check(Condition... conditions) {
     return check.check(List.of(conditions), LIMIT);
   }
 }

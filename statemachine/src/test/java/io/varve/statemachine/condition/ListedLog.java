@@ -1,7 +1,7 @@
 package io.varve.statemachine.condition;
 
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.Outcome.ConflictingEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -9,8 +9,8 @@ import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -117,9 +117,9 @@ public final class ApplyBenchmark implements AutoCloseable {
     for (; applied < appends; applied += APPENDS_PER_ENTRY) {
       ByteString entry = entry(core.reader().head());
       long before = threads.getCurrentThreadCpuTime();
-      List<Outcome> outcomes = core.apply(1, ++index, entry).outcomes();
+      List<AppendOutcome> outcomes = core.apply(1, ++index, entry).outcomes();
       nanos += threads.getCurrentThreadCpuTime() - before;
-      if (!outcomes.stream().allMatch(Outcome.Appended.class::isInstance)) {
+      if (!outcomes.stream().allMatch(AppendOutcome.Appended.class::isInstance)) {
         throw new IllegalStateException(outcomes.toString());
       }
     }

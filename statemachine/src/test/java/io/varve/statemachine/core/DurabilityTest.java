@@ -14,8 +14,8 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogClosedException;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.store.StoreContents;
@@ -43,7 +43,7 @@ class DurabilityTest {
     List<ByteString> entries = entries(60);
     Path killed = directory.resolve("killed");
     Path whole = directory.resolve("whole");
-    List<List<Outcome>> outcomes = apply(whole, StoreOptions.defaults(), entries);
+    List<List<AppendOutcome>> outcomes = apply(whole, StoreOptions.defaults(), entries);
 
     StoreCore first = StoreCore.open(killed, KILLED);
     for (int i = 0; i < entries.size(); i++) {
@@ -53,7 +53,7 @@ class DurabilityTest {
       }
     }
     first.close();
-    List<List<Outcome>> replayed = new ArrayList<>();
+    List<List<AppendOutcome>> replayed = new ArrayList<>();
     try (StoreCore again = StoreCore.open(killed, StoreOptions.defaults())) {
       assertThat(again.appliedIndex()).isEqualTo(20);
       for (int i = 10; i < entries.size(); i++) {
@@ -91,8 +91,8 @@ class DurabilityTest {
     List<ByteString> entries = entries(60);
     Path original = directory.resolve("original");
     Path copy = directory.resolve("copy");
-    List<List<Outcome>> expected = new ArrayList<>();
-    List<List<Outcome>> actual = new ArrayList<>();
+    List<List<AppendOutcome>> expected = new ArrayList<>();
+    List<List<AppendOutcome>> actual = new ArrayList<>();
     try (StoreCore core = StoreCore.open(original, StoreOptions.defaults())) {
       for (int i = 0; i < 30; i++) {
         core.apply(3, i, entries.get(i));
@@ -126,8 +126,8 @@ class DurabilityTest {
     Path uncached = directory.resolve("uncached");
     Path restarted = directory.resolve("restarted");
 
-    List<List<Outcome>> outcomes = apply(cached, StoreOptions.defaults(), entries);
-    List<List<Outcome>> restartedOutcomes = new ArrayList<>();
+    List<List<AppendOutcome>> outcomes = apply(cached, StoreOptions.defaults(), entries);
+    List<List<AppendOutcome>> restartedOutcomes = new ArrayList<>();
     for (int i = 0; i < entries.size(); i++) {
       try (StoreCore core = StoreCore.open(restarted, StoreOptions.defaults())) {
         restartedOutcomes.add(core.apply(1, i, entries.get(i)).outcomes());
@@ -139,12 +139,12 @@ class DurabilityTest {
     assertThat(rows(uncached)).isEqualTo(rows(cached));
     assertThat(rows(restarted)).isEqualTo(rows(cached));
     Set<Object> kinds = new HashSet<>();
-    for (List<Outcome> entry : outcomes) {
-      for (Outcome outcome : entry) {
+    for (List<AppendOutcome> entry : outcomes) {
+      for (AppendOutcome outcome : entry) {
         kinds.add(
-            outcome instanceof Outcome.Refused refused
+            outcome instanceof AppendOutcome.Refused refused
                 ? refused.refusal()
-                : outcome instanceof Outcome.Appended appended && appended.replayed()
+                : outcome instanceof AppendOutcome.Appended appended && appended.replayed()
                     ? "replayed"
                     : outcome.getClass());
       }
@@ -152,20 +152,20 @@ class DurabilityTest {
     assertThat(kinds)
         .as("the commands reach what they are meant to")
         .contains(
-            Outcome.Appended.class,
-            Outcome.Conflict.class,
+            AppendOutcome.Appended.class,
+            AppendOutcome.Conflict.class,
             "replayed",
-            Outcome.Refusal.SCOPE_TOO_WIDE,
-            Outcome.Refusal.APPEND_ID_REUSED,
-            Outcome.Refusal.FATE_UNKNOWN);
+            AppendOutcome.Refusal.SCOPE_TOO_WIDE,
+            AppendOutcome.Refusal.APPEND_ID_REUSED,
+            AppendOutcome.Refusal.FATE_UNKNOWN);
   }
 
   @Test
   void aScopeTakesTheSameStepsWhateverIsCached() {
     Append wide = when(append(event("z", "T")), scope(0, tags("even", "third")));
     for (long limit = 0; limit < 24; limit += 3) {
-      Outcome fresh;
-      Outcome reopened;
+      AppendOutcome fresh;
+      AppendOutcome reopened;
       try (TestLog log = TestLog.founded(directory.resolve("limit-" + limit), 10, limit)) {
         for (int i = 1; i <= 20; i++) {
           log.append(
@@ -225,9 +225,9 @@ class DurabilityTest {
     return positions;
   }
 
-  private static List<List<Outcome>> apply(
+  private static List<List<AppendOutcome>> apply(
       Path directory, StoreOptions options, List<ByteString> entries) {
-    List<List<Outcome>> outcomes = new ArrayList<>();
+    List<List<AppendOutcome>> outcomes = new ArrayList<>();
     try (StoreCore core = StoreCore.open(directory, options)) {
       for (int i = 0; i < entries.size(); i++) {
         outcomes.add(core.apply(1, i, entries.get(i)).outcomes());

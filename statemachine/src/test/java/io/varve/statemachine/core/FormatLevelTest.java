@@ -15,11 +15,11 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Origin;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
@@ -170,11 +170,11 @@ class FormatLevelTest {
     }
   }
 
-  private static long recorded(Outcome outcome) {
+  private static long recorded(AppendOutcome outcome) {
     return ((Appended) outcome).recordedMicros();
   }
 
-  private static Outcome land(TestLog log, int format, long recordedMicros, Append append) {
+  private static AppendOutcome land(TestLog log, int format, long recordedMicros, Append append) {
     Timestamp recorded =
         Timestamp.newBuilder()
             .setSeconds(recordedMicros / 1_000_000)
@@ -183,7 +183,7 @@ class FormatLevelTest {
     return land(log, format, append.toBuilder().setRecorded(recorded).build());
   }
 
-  private static Outcome land(TestLog log, int format, Append append) {
+  private static AppendOutcome land(TestLog log, int format, Append append) {
     AppendBatch batch =
         AppendBatch.newBuilder()
             .setRecordedMicros(TestLog.RECORDED)

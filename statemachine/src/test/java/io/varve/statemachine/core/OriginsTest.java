@@ -9,12 +9,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
-import io.varve.statemachine.Outcome.SourceVersion;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.audit.StoreAudit;
 import java.nio.file.Path;
@@ -196,7 +196,7 @@ class OriginsTest {
 
   @Test
   void laterRunsOfAnEntrySeeEarlierOnes() {
-    List<Outcome> outcomes =
+    List<AppendOutcome> outcomes =
         log.append(
             run(1, event("a", "One")),
             run(1, List.of(3L), event("a", "One"), event("a", "Two")),
@@ -227,11 +227,11 @@ class OriginsTest {
   void aConditionalAppendSeesWhatADeviceHasSynced() {
     log.append(run(1, event("canvas", "Drawn")));
 
-    Outcome.Conflict conflict =
+    AppendOutcome.Conflict conflict =
         log.conflict(when(append(event("canvas", "Cleared")), exactly("canvas", 0)));
 
     assertThat(conflict.failed().get(0).newest())
-        .contains(new Outcome.ConflictingEvent(1, "canvas", "Drawn"));
+        .contains(new AppendOutcome.ConflictingEvent(1, "canvas", "Drawn"));
     assertThat(log.appended(run(2, event("canvas", "Drawn"))).firstPosition()).isEqualTo(2);
   }
 
@@ -262,7 +262,7 @@ class OriginsTest {
       if (all) {
         break;
       }
-      for (Outcome outcome : log.append(entry.toArray(new Append[0]))) {
+      for (AppendOutcome outcome : log.append(entry.toArray(new Append[0]))) {
         assertThat(outcome).isInstanceOf(Appended.class);
       }
       if (random.nextInt(10) == 0) {

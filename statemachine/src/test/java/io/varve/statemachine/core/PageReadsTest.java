@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogClosedException;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.SourcePage;
@@ -48,7 +48,7 @@ class PageReadsTest {
       log.append(append(set("s", "b", 1), set("s", "a", 2), set("other", "a", 3)));
       log.append(append(set("s", "b", 4), event("s", "Keyless")));
 
-      LatestPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
+      KeyedEventPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
 
       assertThat(keysAndPositions(page)).containsExactly("a@2", "b@4");
       assertThat(page.lastKey()).isEmpty();
@@ -73,8 +73,8 @@ class PageReadsTest {
     try (TestLog log = TestLog.founded(directory)) {
       log.append(append(set("s", "a", 1), set("s", "b", 2), set("s", "c", 3), unset("s", "b")));
 
-      LatestPage first = log.reader().latest("s", "", "", 1, ALL_BYTES);
-      LatestPage second = log.reader().latest("s", "", "a", 1, ALL_BYTES);
+      KeyedEventPage first = log.reader().latest("s", "", "", 1, ALL_BYTES);
+      KeyedEventPage second = log.reader().latest("s", "", "a", 1, ALL_BYTES);
 
       assertThat(keysAndPositions(first)).containsExactly("a@1");
       assertThat(first.lastKey()).contains("a");
@@ -96,10 +96,10 @@ class PageReadsTest {
       }
       log.append(append(set("s", "z", 1)));
 
-      LatestPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
+      KeyedEventPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
       assertThat(page.events()).isEmpty();
       assertThat(page.lastKey()).contains("k09999");
-      LatestPage rest = log.reader().latest("s", "", "k09999", 10, ALL_BYTES);
+      KeyedEventPage rest = log.reader().latest("s", "", "k09999", 10, ALL_BYTES);
       assertThat(keysAndPositions(rest)).containsExactly("z@" + (keys + 1));
       assertThat(rest.lastKey()).isEmpty();
     }
@@ -115,7 +115,7 @@ class PageReadsTest {
               .build();
       log.append(append(large, large.toBuilder().setKey("b").build(), set("s", "c", 1)));
 
-      LatestPage page = log.reader().latest("s", "", "", 10, 1_000);
+      KeyedEventPage page = log.reader().latest("s", "", "", 10, 1_000);
       assertThat(keysAndPositions(page)).containsExactly("a@1");
       assertThat(page.lastKey()).contains("a");
       assertThat(keysAndPositions(log.reader().latest("s", "", "a", 10, 1_101)))
@@ -139,7 +139,7 @@ class PageReadsTest {
       assertThat(keysAndPositions(log.reader().latest("s", "x", "a", 10, ALL_BYTES))).hasSize(4);
       assertThat(keysAndPositions(log.reader().latest("s", "x", "y", 10, ALL_BYTES))).isEmpty();
       assertThat(log.reader().latest("nobody", "", "", 10, ALL_BYTES))
-          .isEqualTo(new LatestPage(List.of(), Optional.empty()));
+          .isEqualTo(new KeyedEventPage(List.of(), Optional.empty()));
     }
   }
 
@@ -157,7 +157,7 @@ class PageReadsTest {
               });
       long newest = 0;
       while (newest <= entries && !writing.isCompletedExceptionally()) {
-        LatestPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
+        KeyedEventPage page = log.reader().latest("s", "", "", 10, ALL_BYTES);
         long shown = page.events().stream().mapToLong(StoredEvent::position).max().orElseThrow();
         assertThat(shown).isBetween(newest, log.reader().head());
         newest = shown;
@@ -325,7 +325,7 @@ class PageReadsTest {
     assertThatThrownBy(reader::statistics).isInstanceOf(LogClosedException.class);
   }
 
-  private static List<String> keysAndPositions(LatestPage page) {
+  private static List<String> keysAndPositions(KeyedEventPage page) {
     return page.events().stream().map(event -> event.key() + "@" + event.position()).toList();
   }
 

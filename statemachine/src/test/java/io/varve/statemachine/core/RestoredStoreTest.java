@@ -10,14 +10,14 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.restore.RestoreException;
 import io.varve.statemachine.store.restore.RestorePoint;
 import io.varve.statemachine.store.restore.RestoredStore;
-import io.varve.statemachine.store.restore.RestoredStore.TakenOver;
+import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ class RestoredStoreTest {
     write(seed, whole, 400);
     long position = write(seed, stopped, STOP);
 
-    TakenOver taken =
+    RestoreResult taken =
         RestoredStore.begin(whole, OPTIONS, RestorePoint.at(position), NEW_IDENTITY).get("default");
 
     StoreAudit.Report audit = StoreAudit.run(whole);
@@ -148,7 +148,7 @@ class RestoredStoreTest {
   void anAppendIsAnsweredAsBefore() {
     Append kept = withId(new UUID(1, 1), 0, append(event("s", "T"), event("s", "T")));
     Append gone = withId(new UUID(1, 2), 0, append(event("s", "T")));
-    Outcome.Appended original;
+    AppendOutcome.Appended original;
     try (TestLog log = TestLog.founded(directory)) {
       original = log.appended(kept);
       log.appended(gone);
@@ -157,7 +157,7 @@ class RestoredStoreTest {
     RestoredStore.begin(directory, OPTIONS, RestorePoint.at(2), NEW_IDENTITY);
 
     try (TestLog log = TestLog.open(directory)) {
-      Outcome.Appended again = log.appended(kept);
+      AppendOutcome.Appended again = log.appended(kept);
       assertThat(again.replayed()).isTrue();
       assertThat(again.versions()).isEqualTo(original.versions());
       assertThat(again.recordedMicros()).isEqualTo(original.recordedMicros());
@@ -180,7 +180,8 @@ class RestoredStoreTest {
     refuses(RestorePoint.recordedBy(TestLog.RECORDED - 1), "no event of this backup is that old");
 
     RestorePoint between = RestorePoint.recordedBy(TestLog.RECORDED + 25);
-    TakenOver taken = RestoredStore.begin(directory, OPTIONS, between, NEW_IDENTITY).get("default");
+    RestoreResult taken =
+        RestoredStore.begin(directory, OPTIONS, between, NEW_IDENTITY).get("default");
 
     assertThat(taken.position()).isEqualTo(3);
     assertThat(taken.recordedMicros()).isEqualTo(TestLog.RECORDED + 20);

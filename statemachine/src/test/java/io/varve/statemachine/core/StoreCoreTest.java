@@ -21,14 +21,14 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.FailedCondition;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.SourceVersion;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.UnknownCommandException;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ class StoreCoreTest {
 
   @Test
   void laterAppendsOfAnEntrySeeEarlierOnes() {
-    List<Outcome> outcomes =
+    List<AppendOutcome> outcomes =
         log.append(
             when(append(event("a", "T", "x")), exactly("a", 0)),
             when(append(event("a", "T")), exactly("a", 0)),
@@ -128,7 +128,7 @@ class StoreCoreTest {
   void anAfterAboveTheHeadIsAnotherHistory() {
     log.append(append(event("a", "T")));
 
-    Outcome.Refused refused =
+    AppendOutcome.Refused refused =
         log.refused(when(append(event("a", "T")), exactly("a", 9), scope(2, types("T"))));
 
     assertThat(refused.refusal()).isEqualTo(Refusal.OUT_OF_RANGE);
@@ -166,7 +166,7 @@ class StoreCoreTest {
   void aRepeatedIdIsSeenWithinItsOwnEntry() {
     Append append = withId(new UUID(7, 7), 0, append(event("a", "T"), event("c", "T")));
 
-    List<Outcome> outcomes = log.append(append, append);
+    List<AppendOutcome> outcomes = log.append(append, append);
 
     assertThat(outcomes.get(1))
         .isEqualTo(

@@ -13,9 +13,9 @@ import io.varve.proto.v1.ExpectedVersion;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import java.nio.file.Path;
@@ -98,11 +98,11 @@ public final class TestLog implements AutoCloseable {
   }
 
   /** Applies appends as one entry. */
-  public List<Outcome> append(Append... appends) {
+  public List<AppendOutcome> append(Append... appends) {
     return append(RECORDED, appends);
   }
 
-  public List<Outcome> append(long recordedMicros, Append... appends) {
+  public List<AppendOutcome> append(long recordedMicros, Append... appends) {
     return apply(
         Command.newBuilder()
             .setFormat(1)
@@ -114,23 +114,23 @@ public final class TestLog implements AutoCloseable {
             .build());
   }
 
-  public Outcome appendOne(Append append) {
+  public AppendOutcome appendOne(Append append) {
     return append(append).get(0);
   }
 
-  public Outcome.Appended appended(Append append) {
-    return (Outcome.Appended) appendOne(append);
+  public AppendOutcome.Appended appended(Append append) {
+    return (AppendOutcome.Appended) appendOne(append);
   }
 
-  public Outcome.Refused refused(Append append) {
-    return (Outcome.Refused) appendOne(append);
+  public AppendOutcome.Refused refused(Append append) {
+    return (AppendOutcome.Refused) appendOne(append);
   }
 
-  public Outcome.Conflict conflict(Append append) {
-    return (Outcome.Conflict) appendOne(append);
+  public AppendOutcome.Conflict conflict(Append append) {
+    return (AppendOutcome.Conflict) appendOne(append);
   }
 
-  public List<Outcome> apply(Command command) {
+  public List<AppendOutcome> apply(Command command) {
     return core.apply(1, core.appliedIndex() + 1, command.toByteString()).outcomes();
   }
 

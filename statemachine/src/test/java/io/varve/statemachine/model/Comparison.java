@@ -6,10 +6,10 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ConcurrencyScope;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.FilterItem;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TestRecords;
 import io.varve.statemachine.model.Plan.Appends;
@@ -60,8 +60,8 @@ final class Comparison {
         replica.advance(entry.term(), entry.index());
       } else {
         long headBefore = model.head();
-        List<Outcome> actual = deliver(replica, entry);
-        List<Outcome> expected =
+        List<AppendOutcome> actual = deliver(replica, entry);
+        List<AppendOutcome> expected =
             model.apply(command.get(), believable(plan, command.get(), actual, headBefore));
         story.check("outcomes", normalized(expected), normalized(actual));
         tally.count(command.get().getAppendBatch(), expected, headBefore);
@@ -91,7 +91,7 @@ final class Comparison {
   }
 
   private static LogModel.Budget believable(
-      Plan plan, Command command, List<Outcome> claimed, long headBefore) {
+      Plan plan, Command command, List<AppendOutcome> claimed, long headBefore) {
     if (plan.scopeStepLimit() == Plans.NO_STEP_LIMIT) {
       return LogModel.Budget.UNLIMITED;
     }
@@ -144,7 +144,7 @@ final class Comparison {
     Planner planner = new Planner();
     Replica first = replicas.get(0);
     List<LogEntry> log = new ArrayList<>();
-    List<List<Outcome>> outcomes = new ArrayList<>();
+    List<List<AppendOutcome>> outcomes = new ArrayList<>();
     long[] snapshots = new long[replicas.size()];
     Arrays.fill(snapshots, -1);
     long term = 1;
@@ -222,9 +222,9 @@ final class Comparison {
   }
 
   private static void deliverAndCheck(
-      Story story, Replica replica, LogEntry entry, List<Outcome> outcomes) {
+      Story story, Replica replica, LogEntry entry, List<AppendOutcome> outcomes) {
     long before = replica.appliedIndex();
-    List<Outcome> answered = deliver(replica, entry);
+    List<AppendOutcome> answered = deliver(replica, entry);
     story.check(
         "outcomes of entry " + entry.index() + " at applied index " + before,
         entry.index() <= before ? List.of() : outcomes,
@@ -232,7 +232,7 @@ final class Comparison {
     story.check("applied index", Math.max(before, entry.index()), replica.appliedIndex());
   }
 
-  private static List<Outcome> deliver(Replica replica, LogEntry entry) {
+  private static List<AppendOutcome> deliver(Replica replica, LogEntry entry) {
     if (entry.command().isEmpty()) {
       replica.advance(entry.term(), entry.index());
       return List.of();
@@ -266,8 +266,8 @@ final class Comparison {
         Replica joined = replicas.get()) {
       Regrouper cutter = new Regrouper(sizes);
       Regrouper joiner = new Regrouper(sizes);
-      List<Outcome> outcomes = new ArrayList<>();
-      List<Outcome> joinedOutcomes = new ArrayList<>();
+      List<AppendOutcome> outcomes = new ArrayList<>();
+      List<AppendOutcome> joinedOutcomes = new ArrayList<>();
       long index = 0;
       AppendBatch.Builder pending = AppendBatch.newBuilder();
       int wanted = 0;
@@ -278,7 +278,7 @@ final class Comparison {
         }
         LogEntry entry = new LogEntry(1, index++, command);
         story.tell(entry);
-        List<Outcome> expected = deliver(whole, entry);
+        List<AppendOutcome> expected = deliver(whole, entry);
         outcomes.addAll(expected);
         long head = state.head();
         state.apply(command.get(), believable(plan, command.get(), expected, head));
@@ -292,11 +292,11 @@ final class Comparison {
           continue;
         }
         AppendBatch batch = command.get().getAppendBatch();
-        List<Outcome> pieces = new ArrayList<>();
+        List<AppendOutcome> chunks = new ArrayList<>();
         for (int from = 0; from < batch.getAppendsCount(); ) {
           int to = Math.min(batch.getAppendsCount(), from + cutter.nextSize());
           tally.count(to - from < batch.getAppendsCount() ? "entries cut" : "entries kept");
-          pieces.addAll(
+          chunks.addAll(
               cutter.deliver(
                   cut,
                   batch.toBuilder()
@@ -304,7 +304,7 @@ final class Comparison {
                       .addAllAppends(batch.getAppendsList().subList(from, to))));
           from = to;
         }
-        story.check("outcomes of a cut entry", expected, pieces);
+        story.check("outcomes of a cut entry", expected, chunks);
 
         if (wanted == 0) {
           wanted = joiner.nextSize();
@@ -342,11 +342,11 @@ final class Comparison {
       return sizes.get(size++ % sizes.size());
     }
 
-    List<Outcome> deliver(Replica replica, AppendBatch.Builder batch) {
+    List<AppendOutcome> deliver(Replica replica, AppendBatch.Builder batch) {
       return batch.getAppendsCount() == 0 ? List.of() : deliver(replica, Planner.command(batch));
     }
 
-    List<Outcome> deliver(Replica replica, Command command) {
+    List<AppendOutcome> deliver(Replica replica, Command command) {
       return Comparison.deliver(replica, new LogEntry(1, index++, Optional.of(command)));
     }
   }
@@ -354,7 +354,7 @@ final class Comparison {
   // ---- What is compared
 
   /** Messages are for people. */
-  static List<Outcome> normalized(List<Outcome> outcomes) {
+  static List<AppendOutcome> normalized(List<AppendOutcome> outcomes) {
     return outcomes.stream()
         .map(
             outcome ->
@@ -365,8 +365,8 @@ final class Comparison {
         .toList();
   }
 
-  private static List<Outcome> timeless(List<Outcome> outcomes) {
-    return outcomes.stream().map(outcome -> (Outcome) timeless((Object) outcome)).toList();
+  private static List<AppendOutcome> timeless(List<AppendOutcome> outcomes) {
+    return outcomes.stream().map(outcome -> (AppendOutcome) timeless((Object) outcome)).toList();
   }
 
   private static Map<String, Object> timeless(Map<String, Object> reads) {
@@ -432,7 +432,7 @@ final class Comparison {
         for (Object item : list) {
           text.append("\n    ");
           text.append(
-              item instanceof Outcome outcome
+              item instanceof AppendOutcome outcome
                   ? String.join("\n      ", Notation.lines(outcome)) + messageOf(outcome)
                   : item);
         }
@@ -441,7 +441,7 @@ final class Comparison {
       return value.toString();
     }
 
-    private static String messageOf(Outcome outcome) {
+    private static String messageOf(AppendOutcome outcome) {
       return outcome instanceof Refused refused ? " \"" + refused.message() + "\"" : "";
     }
 

@@ -21,7 +21,7 @@ import net.jqwik.api.RandomGenerator;
 class ConvictionTest {
 
   /** No more than the properties' own number of tries in CI. */
-  private static final int MOST_HISTORIES = 50;
+  private static final int MAX_HISTORIES = 50;
 
   private final Random random = new Random(20261121);
 
@@ -89,7 +89,7 @@ class ConvictionTest {
   }
 
   private static void assertConvicted(Enum<?> mutant, Runnable comparison) {
-    for (int histories = 1; histories <= MOST_HISTORIES; histories++) {
+    for (int histories = 1; histories <= MAX_HISTORIES; histories++) {
       try {
         comparison.run();
       } catch (AssertionError convicted) {
@@ -98,6 +98,6 @@ class ConvictionTest {
         return;
       }
     }
-    fail(mutant + " was not convicted by " + MOST_HISTORIES + " histories");
+    fail(mutant + " was not convicted by " + MAX_HISTORIES + " histories");
   }
 }

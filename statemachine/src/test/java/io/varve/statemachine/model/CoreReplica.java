@@ -3,9 +3,9 @@ package io.varve.statemachine.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.StoreCore;
@@ -47,7 +47,7 @@ final class CoreReplica implements Replica {
   }
 
   @Override
-  public List<Outcome> apply(long term, long index, ByteString command) {
+  public List<AppendOutcome> apply(long term, long index, ByteString command) {
     return core.apply(term, index, command).outcomes();
   }
 
@@ -66,7 +66,7 @@ final class CoreReplica implements Replica {
     return core.reader();
   }
 
-  Logs logs() {
+  LogCatalog logs() {
     return core.logs();
   }
 

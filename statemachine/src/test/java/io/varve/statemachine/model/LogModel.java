@@ -14,15 +14,15 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.sources.OwnType;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.FailedCondition;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
-import io.varve.statemachine.Outcome.SourceVersion;
+import io.varve.sources.SystemType;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.TestRecords;
 import java.math.BigInteger;
@@ -128,13 +128,13 @@ class LogModel {
   }
 
   /** Applies a command whose scopes are never too wide. One outcome per append. */
-  final List<Outcome> apply(Command command) {
+  final List<AppendOutcome> apply(Command command) {
     return apply(command, Budget.UNLIMITED);
   }
 
   /** Applies a command. One outcome per append. */
-  List<Outcome> apply(Command command, Budget budget) {
-    List<Outcome> outcomes = new ArrayList<>();
+  List<AppendOutcome> apply(Command command, Budget budget) {
+    List<AppendOutcome> outcomes = new ArrayList<>();
     if (command.hasFounding()) {
       formatLevel = founded ? formatLevel : command.getFormat();
       found(command.getFounding());
@@ -171,7 +171,7 @@ class LogModel {
     return founded;
   }
 
-  private Outcome append(Append append, int index, long stampedMicros, Budget budget) {
+  private AppendOutcome append(Append append, int index, long stampedMicros, Budget budget) {
     if (!founded) {
       return refused(Refusal.NOT_FOUNDED, "");
     }
@@ -182,11 +182,11 @@ class LogModel {
     if (append.hasOrigin()) {
       return uncompared(takeRun(append, recordedTime(stampedMicros)));
     }
-    Optional<Outcome> byId = append.hasAppendId() ? decideById(append) : Optional.empty();
+    Optional<AppendOutcome> byId = append.hasAppendId() ? decideById(append) : Optional.empty();
     if (byId.isPresent()) {
       return byId.get();
     }
-    Optional<Outcome> byConditions = decideByConditions(append, index, budget);
+    Optional<AppendOutcome> byConditions = decideByConditions(append, index, budget);
     if (byConditions.isPresent()) {
       return byConditions.get();
     }
@@ -201,10 +201,13 @@ class LogModel {
     for (StoredEvent event : List.copyOf(events)) {
       if (erase.getPositionsList().contains(event.position())
           && !isGone(event.position())
-          && !event.type().equals(OwnType.NOTICE.type())) {
+          && !event.type().equals(SystemType.NOTICE.type())) {
         bySource.computeIfAbsent(event.source(), any -> new ArrayList<>()).add(event);
         NewEvent nothing =
-            NewEvent.newBuilder().setSource(event.source()).setType(OwnType.ERASED.type()).build();
+            NewEvent.newBuilder()
+                .setSource(event.source())
+                .setType(SystemType.ERASED.type())
+                .build();
         events.set(
             (int) event.position() - 1,
             StoredEvent.of(
@@ -228,7 +231,7 @@ class LogModel {
           NewEvent.Builder notice =
               NewEvent.newBuilder()
                   .setSource(source)
-                  .setType(OwnType.NOTICE.type())
+                  .setType(SystemType.NOTICE.type())
                   .setData(ByteString.copyFromUtf8(json.replace(", ", ",")));
           land(
               Append.newBuilder().addEvents(notice).build(),
@@ -250,7 +253,7 @@ class LogModel {
   }
 
   /** An origin's answer where some of its numbers are gone. */
-  private Outcome uncompared(Outcome outcome) {
+  private AppendOutcome uncompared(AppendOutcome outcome) {
     if (!(outcome instanceof Appended answer)
         || answer.originPositions().stream().noneMatch(this::isGone)) {
       return outcome;
@@ -395,7 +398,7 @@ class LogModel {
   // ---- What its origin decides
 
   /** Skips what has landed of a run, lands the rest; or refuses it whole. */
-  protected Outcome takeRun(Append append, long recordedMicros) {
+  protected AppendOutcome takeRun(Append append, long recordedMicros) {
     Origin origin = append.getOrigin();
     List<Taken> before = taken(origin);
     if (leavesGap(origin.getFirstSequence(), before.size())) {
@@ -484,7 +487,7 @@ class LogModel {
   // ---- What its id decides
 
   /** The answer, if the append id alone decides it. Asked before any condition. */
-  protected Optional<Outcome> decideById(Append append) {
+  protected Optional<AppendOutcome> decideById(Append append) {
     for (Landed earlier : landed) {
       if (earlier.id().equals(append.getAppendId().getId()) && remembered(earlier)) {
         return Optional.of(
@@ -534,7 +537,7 @@ class LogModel {
   // ---- What its conditions decide
 
   /** The answer, if the conditions keep the append from landing. Refusals win over conflicts. */
-  protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
+  protected Optional<AppendOutcome> decideByConditions(Append append, int index, Budget budget) {
     List<Condition> conditions = append.getConditionsList();
     for (int i = 0; i < conditions.size(); i++) {
       if (conditions.get(i).hasConcurrencyScope()
@@ -805,7 +808,7 @@ class LogModel {
     return new ConflictingEvent(
         event.position(),
         event.source(),
-        hasExpired(event.position()) ? OwnType.MISSING.type() : event.type());
+        hasExpired(event.position()) ? SystemType.MISSING.type() : event.type());
   }
 
   protected static Refused refused(Refusal refusal, String field) {

@@ -6,11 +6,11 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
 import io.varve.statemachine.StoreOptions;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ class LongHistoryTest {
       restarting.apply(1, 0, founding.toByteString());
 
       for (int entry = 1; entry <= ENTRIES; entry++) {
-        List<Outcome> outcomes = steady.apply(1, entry, entry(entry).toByteString());
+        List<AppendOutcome> outcomes = steady.apply(1, entry, entry(entry).toByteString());
         assertThat(outcomes).allMatch(Appended.class::isInstance).hasSize(APPENDS);
         assertThat(restarting.apply(1, entry, entry(entry).toByteString())).isEqualTo(outcomes);
         if (entry % 7 == 0) {
@@ -84,7 +84,7 @@ class LongHistoryTest {
       retries.addAppends(append(n));
     }
 
-    List<Outcome> outcomes =
+    List<AppendOutcome> outcomes =
         replica.apply(1, replica.appliedIndex() + 1, Planner.command(retries).toByteString());
 
     assertThat(outcomes.subList(0, 2))

@@ -10,11 +10,11 @@ import io.varve.proto.replicated.v1.CreateLogs;
 import io.varve.proto.replicated.v1.DropLog;
 import io.varve.proto.v1.Append;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogCatalog;
 import io.varve.statemachine.LogDroppedException;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Logs;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.core.StoreCore;
 import io.varve.statemachine.store.restore.RestorePoint;
@@ -70,10 +70,10 @@ class ManyLogsTest {
               CoreReplica.SMALL.withCachedLabels(1).withCachedSources(1).withFlushOnClose(flushes));
     }
 
-    List<Outcome> apply(Command.Builder command) {
+    List<AppendOutcome> apply(Command.Builder command) {
       raftLog.add(command.setFormat(FormatLevel.LOGS.number()).build().toByteString());
       int index = raftLog.size() - 1;
-      List<Outcome> outcomes = calm.apply(1, index, raftLog.get(index));
+      List<AppendOutcome> outcomes = calm.apply(1, index, raftLog.get(index));
       assertThat(shaken.apply(1, index, raftLog.get(index))).isEqualTo(outcomes);
       return outcomes;
     }
@@ -203,15 +203,16 @@ class ManyLogsTest {
             .setSaltSeed(Planner.id(random.nextLong()));
     turns.forEach(tenant -> batch.addLogs(tenant.name).addAppends(waiting.get(tenant).next()));
 
-    List<Outcome> outcomes = cluster.apply(Command.newBuilder().setAppendBatch(batch));
+    List<AppendOutcome> outcomes = cluster.apply(Command.newBuilder().setAppendBatch(batch));
 
     for (int i = 0; i < turns.size(); i++) {
       Tenant tenant = turns.get(i);
       if (tenant.dropped) {
         assertThat(outcomes.get(i))
             .isInstanceOfSatisfying(
-                Outcome.Refused.class,
-                refused -> assertThat(refused.refusal()).isEqualTo(Outcome.Refusal.LOG_NOT_FOUND));
+                AppendOutcome.Refused.class,
+                refused ->
+                    assertThat(refused.refusal()).isEqualTo(AppendOutcome.Refusal.LOG_NOT_FOUND));
       } else {
         AppendBatch.Builder alone =
             AppendBatch.newBuilder().setRecordedMicros(clock).addAppends(batch.getAppends(i));
@@ -233,7 +234,7 @@ class ManyLogsTest {
     }
   }
 
-  private static LogReader reader(String name, LogReader defaultLog, Logs logs) {
+  private static LogReader reader(String name, LogReader defaultLog, LogCatalog logs) {
     return LogNames.isDefault(name) ? defaultLog : logs.reader(logs.find(name).orElseThrow());
   }
 

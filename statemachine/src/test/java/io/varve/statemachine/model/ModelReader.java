@@ -4,17 +4,17 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Gone;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.GapMarkers;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.Lookup;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreStatistics;
 import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
@@ -100,7 +100,7 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public Optional<Outcome.Appended> append(UUID id) {
+  public Optional<AppendOutcome.Appended> append(UUID id) {
     ByteBuffer bytes = ByteBuffer.allocate(16);
     bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()).flip();
     return model.landedAs(ByteString.copyFrom(bytes));
@@ -117,8 +117,8 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public LatestPage latest(
-      String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
+  public KeyedEventPage latest(
+      String source, String keyPrefix, String afterKey, int maxEvents, long maxBytes) {
     List<StoredEvent> page = new ArrayList<>();
     String lastKey = "";
     for (StoredEvent event : model.newestByKey(source).tailMap(afterKey, false).values()) {
@@ -127,15 +127,15 @@ final class ModelReader implements LogReader {
       }
       long bytes =
           page.stream().mapToLong(taken -> taken.data().size() + taken.metadata().size()).sum();
-      if (page.size() == mostEvents || (!page.isEmpty() && bytes >= mostBytes)) {
-        return new LatestPage(page, Optional.of(lastKey));
+      if (page.size() == maxEvents || (!page.isEmpty() && bytes >= maxBytes)) {
+        return new KeyedEventPage(page, Optional.of(lastKey));
       }
       lastKey = event.key();
       if (model.showsLatest(event)) {
         page.add(event);
       }
     }
-    return new LatestPage(page, Optional.empty());
+    return new KeyedEventPage(page, Optional.empty());
   }
 
   @Override
@@ -174,17 +174,17 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public Gone gone() {
-    Gone gone = Gone.NOTHING;
+  public RemovalTotals gone() {
+    RemovalTotals gone = RemovalTotals.NOTHING;
     for (StoredEvent event : model.events()) {
       long at = event.position();
       if (model.hasExpired(at)) {
-        gone = gone.and(new Gone(1, at, 0, 0, 0));
+        gone = gone.and(new RemovalTotals(1, at, 0, 0, 0));
       }
       if (event.isErased()) {
         gone =
             gone.and(
-                new Gone(
+                new RemovalTotals(
                     0, 0, 1, at, model.originals().get((int) at - 1).hasFirstFormat() ? at : 0));
       }
     }
@@ -262,7 +262,7 @@ final class ModelReader implements LogReader {
   }
 
   @Override
-  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+  public List<Stretch> stretches(List<Long> positions, long maxBytes) {
     return positions.stream()
         .filter(position -> !model.hasExpired(position))
         .map(
@@ -324,14 +324,14 @@ final class ModelReader implements LogReader {
         events.add(first);
       } else if (ofSource) {
         events.add(
-            StandIns.ofVersions(
+            GapMarkers.ofVersions(
                 first.source(),
                 (direction == Direction.FORWARD ? last : first).position(),
                 first.version(),
                 last.version(),
                 direction));
       } else {
-        events.add(StandIns.ofPositions(first.position(), last.position(), direction));
+        events.add(GapMarkers.ofPositions(first.position(), last.position(), direction));
       }
     }
     if (direction == Direction.BACKWARD) {

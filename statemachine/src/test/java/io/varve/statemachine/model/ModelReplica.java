@@ -3,8 +3,8 @@ package io.varve.statemachine.model;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.varve.proto.replicated.v1.Command;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -31,7 +31,7 @@ class ModelReplica implements Replica {
   }
 
   @Override
-  public List<Outcome> apply(long term, long index, ByteString command) {
+  public List<AppendOutcome> apply(long term, long index, ByteString command) {
     if (index <= appliedIndex) {
       return List.of();
     }

@@ -7,13 +7,13 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.FailedCondition;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
-import io.varve.statemachine.Outcome.SourceVersion;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -162,8 +162,8 @@ enum Mutant {
       }
 
       @Override
-      protected Optional<Outcome> decideById(Append append) {
-        Optional<Outcome> byConditions = decideByConditions(append, 0, Budget.UNLIMITED);
+      protected Optional<AppendOutcome> decideById(Append append) {
+        Optional<AppendOutcome> byConditions = decideByConditions(append, 0, Budget.UNLIMITED);
         return byConditions.isPresent() ? byConditions : super.decideById(append);
       }
     }
@@ -190,8 +190,9 @@ enum Mutant {
       }
 
       @Override
-      protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
-        Optional<Outcome> outcome = super.decideByConditions(append, index, budget);
+      protected Optional<AppendOutcome> decideByConditions(
+          Append append, int index, Budget budget) {
+        Optional<AppendOutcome> outcome = super.decideByConditions(append, index, budget);
         if (append.hasAppendId() && outcome.filter(o -> o instanceof Conflict).isPresent()) {
           landed()
               .add(
@@ -243,7 +244,8 @@ enum Mutant {
       }
 
       @Override
-      protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
+      protected Optional<AppendOutcome> decideByConditions(
+          Append append, int index, Budget budget) {
         List<FailedCondition> failed = new ArrayList<>();
         for (int i = 0; i < append.getConditionsCount(); i++) {
           Condition condition = append.getConditions(i);
@@ -262,7 +264,8 @@ enum Mutant {
       }
 
       @Override
-      protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
+      protected Optional<AppendOutcome> decideByConditions(
+          Append append, int index, Budget budget) {
         Append.Builder cut = append.toBuilder();
         while (cut.getConditionsCount() > 1) {
           cut.removeConditions(cut.getConditionsCount() - 1);
@@ -277,7 +280,8 @@ enum Mutant {
       }
 
       @Override
-      protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
+      protected Optional<AppendOutcome> decideByConditions(
+          Append append, int index, Budget budget) {
         return super.decideByConditions(append, index, budget)
             .map(
                 outcome ->
@@ -303,7 +307,7 @@ enum Mutant {
                     condition,
                     0,
                     Optional.of(
-                        new Outcome.ConflictingEvent(
+                        new AppendOutcome.ConflictingEvent(
                             event.position(), event.source(), event.type()))));
           }
         }
@@ -394,13 +398,14 @@ enum Mutant {
       }
 
       @Override
-      List<Outcome> apply(Command command, Budget budget) {
+      List<AppendOutcome> apply(Command command, Budget budget) {
         before = new LogModel(this);
         return super.apply(command, budget);
       }
 
       @Override
-      protected Optional<Outcome> decideByConditions(Append append, int index, Budget budget) {
+      protected Optional<AppendOutcome> decideByConditions(
+          Append append, int index, Budget budget) {
         return before.decideByConditions(append, index, budget);
       }
     }
@@ -455,8 +460,8 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
-        Outcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.takeRun(append, recordedMicros);
         return outcome instanceof Refused r && r.expectedSequence() > 1
             ? new Refused(r.refusal(), r.field(), r.message(), r.expectedSequence() - 1)
             : outcome;
@@ -502,8 +507,8 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
-        Outcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.takeRun(append, recordedMicros);
         if (outcome instanceof Refused refused && refused.refusal() == Refusal.ORIGIN_DIVERGED) {
           Append.Builder rest = append.toBuilder().clearEvents();
           List<Taken> before = taken(append.getOrigin());
@@ -524,8 +529,8 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
-        Outcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.takeRun(append, recordedMicros);
         if (outcome instanceof Appended appended && appended.replayed()) {
           land(append, recordedMicros);
         }
@@ -539,7 +544,7 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
         List<Taken> before = List.copyOf(taken(append.getOrigin()));
         if (append.getOrigin().getFirstSequence() <= before.size()) {
           Append.Builder skipped = append.toBuilder().clearEvents();
@@ -566,7 +571,7 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
         List<Taken> before = taken(append.getOrigin());
         if (!before.isEmpty()
             && before.stream().allMatch(number -> number.position() <= head() - dedupWindow())) {
@@ -594,8 +599,8 @@ enum Mutant {
       }
 
       @Override
-      protected Outcome takeRun(Append append, long recordedMicros) {
-        Outcome outcome = super.takeRun(append, recordedMicros);
+      protected AppendOutcome takeRun(Append append, long recordedMicros) {
+        AppendOutcome outcome = super.takeRun(append, recordedMicros);
         List<Taken> numbers = taken(append.getOrigin());
         while (!numbers.isEmpty() && numbers.get(numbers.size() - 1).event().isEmpty()) {
           numbers.remove(numbers.size() - 1);

@@ -15,12 +15,12 @@ import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.FailedCondition;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.FailedCondition;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.StoredEvent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -343,7 +343,7 @@ final class Notation {
   }
 
   /** An outcome: one line, and one more for each condition that failed. */
-  static List<String> lines(Outcome outcome) {
+  static List<String> lines(AppendOutcome outcome) {
     List<String> lines = new ArrayList<>();
     if (outcome instanceof Appended appended) {
       lines.add(line(appended));

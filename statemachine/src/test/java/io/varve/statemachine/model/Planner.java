@@ -19,7 +19,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.expiry.Erasures;
+import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.model.Plan.Again;
 import io.varve.statemachine.model.Plan.AppendPlan;
 import io.varve.statemachine.model.Plan.Appends;
@@ -312,7 +312,7 @@ final class Planner {
     return Command.newBuilder()
         .setFormat(4)
         .setErase(
-            Erasures.plan(log, positions)
+            ErasurePlanner.plan(log, positions)
                 .command()
                 .setReason("asked")
                 .setStamped(

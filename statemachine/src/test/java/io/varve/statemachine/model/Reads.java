@@ -3,7 +3,7 @@ package io.varve.statemachine.model;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
@@ -138,13 +138,13 @@ final class Reads {
       LogReader reader,
       String source,
       String prefix,
-      int mostEvents,
-      long mostBytes,
+      int maxEvents,
+      long maxBytes,
       List<StoredEvent> events) {
     List<Object> pages = new ArrayList<>();
     Optional<String> after = Optional.of("");
     while (after.isPresent()) {
-      LatestPage page = reader.latest(source, prefix, after.get(), mostEvents, mostBytes);
+      KeyedEventPage page = reader.latest(source, prefix, after.get(), maxEvents, maxBytes);
       pages.add(page.events().stream().map(event -> position(event, events)).toList());
       pages.add(page.lastKey());
       after = page.lastKey();
@@ -192,7 +192,7 @@ final class Reads {
         if (!next.get().isMissing()) {
           positions.add(position(next.get(), events));
         } else if (!next.get().data().toStringUtf8().contains("perhaps")) {
-          // What a filter says of expired events is no one answer: LettingGoTest holds it.
+          // What a filter says of expired events is no one answer: ErasureAndExpiryTest holds it.
           positions.add(next.get());
         }
         next = cursor.next();

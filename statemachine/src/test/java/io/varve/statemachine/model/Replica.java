@@ -1,15 +1,15 @@
 package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.LogReader;
-import io.varve.statemachine.Outcome;
 import java.util.List;
 
 /** A copy of the log that applies Raft entries and survives what happens to a node. */
 interface Replica extends AutoCloseable {
 
   /** Applies an entry of ours. */
-  List<Outcome> apply(long term, long index, ByteString command);
+  List<AppendOutcome> apply(long term, long index, ByteString command);
 
   /** Passes an entry of Ratis's own. */
   void advance(long term, long index);

@@ -1,7 +1,7 @@
 package io.varve.statemachine.model;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -55,7 +55,7 @@ enum ReplicaMutant {
 
   private static final class AppliesAgain extends Sound {
     @Override
-    public List<Outcome> apply(long term, long index, ByteString command) {
+    public List<AppendOutcome> apply(long term, long index, ByteString command) {
       long applied = appliedIndex();
       if (index <= applied) {
         moveIndex(index - 1);

@@ -155,7 +155,7 @@ class StoreAuditTest {
     Report report =
         audit(raw -> raw.rows("labels").forEach(row -> raw.delete("labels", row.key())));
 
-    assertThat(report.problems()).hasSize(StoreAudit.MOST_PROBLEMS);
+    assertThat(report.problems()).hasSize(StoreAudit.MAX_PROBLEMS);
     assertThat(report.problemCount()).isGreaterThan(EVENTS);
   }
 

@@ -7,10 +7,10 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.Refused;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,10 +21,10 @@ import java.util.TreeMap;
 /** Counts what a run met, so that a degenerate generator is noticed. */
 final class Tally {
 
-  private static final double LEAST_PERCENT = 2;
+  private static final double MIN_PERCENT = 2;
 
   /** Over few histories a share wobbles by a factor of two: they prove only that it is not nil. */
-  private static final double LEAST_PERCENT_OF_A_SHORT_RUN = 0.4;
+  private static final double MIN_PERCENT_OF_A_SHORT_RUN = 0.4;
 
   private static final int SHORT_RUN = 1_000;
   private static final int FEWEST_TRIES = 50;
@@ -70,7 +70,7 @@ final class Tally {
   }
 
   /** Counts appends by their outcomes and by what they asked. */
-  void count(AppendBatch batch, List<Outcome> outcomes, long head) {
+  void count(AppendBatch batch, List<AppendOutcome> outcomes, long head) {
     for (int i = 0; i < batch.getAppendsCount(); i++) {
       appends++;
       Append append = batch.getAppends(i);
@@ -123,7 +123,7 @@ final class Tally {
     }
   }
 
-  private static String kind(Append append, Outcome outcome) {
+  private static String kind(Append append, AppendOutcome outcome) {
     if (outcome instanceof Appended appended) {
       if (append.hasOrigin()) {
         return appended.replayed() ? "origin runs replayed" : "appended by origin";
@@ -141,8 +141,8 @@ final class Tally {
   }
 
   /**
-   * Every kind of append was met often enough to be worth a claim: {@value #LEAST_PERCENT} in a
-   * hundred, {@value #LEAST_PERCENT_OF_A_SHORT_RUN} in a run of fewer than {@value #SHORT_RUN}
+   * Every kind of append was met often enough to be worth a claim: {@value #MIN_PERCENT} in a
+   * hundred, {@value #MIN_PERCENT_OF_A_SHORT_RUN} in a run of fewer than {@value #SHORT_RUN}
    * histories. Says nothing of runs too short to tell, as when one history is tried again.
    *
    * @param more what else must have been
@@ -153,7 +153,7 @@ final class Tally {
     }
     List<String> kinds = new ArrayList<>(KINDS);
     kinds.addAll(more);
-    double least = tries < SHORT_RUN ? LEAST_PERCENT_OF_A_SHORT_RUN : LEAST_PERCENT;
+    double least = tries < SHORT_RUN ? MIN_PERCENT_OF_A_SHORT_RUN : MIN_PERCENT;
     for (String what : kinds) {
       assertThat(percent(what)).as("share of " + what).isGreaterThanOrEqualTo(least);
     }

@@ -5,11 +5,11 @@ import io.varve.proto.replicated.v1.AppendBatch;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Filter;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ final class Transcript {
       case "head" -> answer(List.of(Long.toString(replica.reader().head())));
       case "version" -> answer(List.of(Long.toString(replica.reader().version(words.get(1)))));
       case "find" -> {
-        Optional<Outcome.Appended> found =
+        Optional<AppendOutcome.Appended> found =
             replica.reader().append(Notation.uuid(Notation.value(words.get(1))));
         answer(List.of(found.map(Notation::line).orElse("nothing")));
       }
@@ -148,7 +148,7 @@ final class Transcript {
   /** {@code latest SOURCE [prefix=P] [after=KEY] [limit=N]}. */
   private List<String> latest(List<String> words) {
     Page asked = Page.of(Notation.rest(words, 1));
-    LatestPage page =
+    KeyedEventPage page =
         replica
             .reader()
             .latest(words.get(0), asked.prefix(), asked.after(), asked.limit(), Long.MAX_VALUE);
@@ -254,7 +254,7 @@ final class Transcript {
     Command command = Planner.command(entry.get());
     entry = Optional.empty();
     ByteString bytes = command.toByteString();
-    List<Outcome> outcomes = replica.apply(1, index++, bytes);
+    List<AppendOutcome> outcomes = replica.apply(1, index++, bytes);
     for (int i = outcomes.size() - 1; i >= 0; i--) { // From the end, so that places stay true.
       List<String> lines = new ArrayList<>();
       Notation.lines(outcomes.get(i)).forEach(line -> lines.add("  " + ANSWER + " " + line));

@@ -7,11 +7,11 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.Conflict;
-import io.varve.statemachine.Outcome.Refusal;
-import io.varve.statemachine.Outcome.Refused;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.Conflict;
+import io.varve.statemachine.AppendOutcome.Refusal;
+import io.varve.statemachine.AppendOutcome.Refused;
 import io.varve.statemachine.StoreOptions;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +101,7 @@ class WideScopeTest {
               .addEvents(event("probe"))
               .build();
 
-      Outcome outcome = log.enter(List.of(), wide);
+      AppendOutcome outcome = log.enter(List.of(), wide);
 
       assertThat(outcome)
           .isInstanceOfSatisfying(
@@ -246,7 +246,7 @@ class WideScopeTest {
     private final Scratch scratch = new Scratch();
     private final CoreReplica replica;
     private long index;
-    private Outcome last = new Refused(Refusal.NOT_FOUNDED, "", "");
+    private AppendOutcome last = new Refused(Refusal.NOT_FOUNDED, "", "");
 
     Log(StoreOptions options, long stepLimit) {
       replica = new CoreReplica(scratch, options);
@@ -258,17 +258,17 @@ class WideScopeTest {
     }
 
     /** Appends in entries of their own, and then more in one; the outcome of the last of all. */
-    Outcome enter(List<Append> appends, Append... more) {
+    AppendOutcome enter(List<Append> appends, Append... more) {
       appends.forEach(append -> enterTogether(List.of(append)));
       return more.length == 0 ? last : enterTogether(List.of(more));
     }
 
     /** Appends in one entry; the outcome of the last. */
-    Outcome enterTogether(List<Append> appends, Append... more) {
+    AppendOutcome enterTogether(List<Append> appends, Append... more) {
       AppendBatch.Builder batch = AppendBatch.newBuilder().addAllAppends(appends);
       batch.addAllAppends(List.of(more));
       Command command = Planner.command(batch);
-      List<Outcome> outcomes = replica.apply(1, index++, command.toByteString());
+      List<AppendOutcome> outcomes = replica.apply(1, index++, command.toByteString());
       last = outcomes.get(outcomes.size() - 1);
       return last;
     }

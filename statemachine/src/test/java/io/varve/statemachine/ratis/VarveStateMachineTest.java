@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CorruptStoreException;
-import io.varve.statemachine.Outcome;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.UnknownCommandException;
 import io.varve.statemachine.core.BitFlip;
@@ -14,8 +14,8 @@ import io.varve.statemachine.snapshot.CorruptSnapshotException;
 import io.varve.statemachine.snapshot.Entries;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.statemachine.snapshot.LiveStore;
-import io.varve.statemachine.snapshot.Snapshot;
 import io.varve.statemachine.snapshot.SnapshotDirectory;
+import io.varve.statemachine.snapshot.StoreSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
@@ -83,7 +83,7 @@ class VarveStateMachineTest {
     public void onLogging(ClientInvocationId id) {}
 
     @Override
-    public void onOutcomes(ClientInvocationId id, List<Outcome> outcomes) {
+    public void onOutcomes(ClientInvocationId id, List<AppendOutcome> outcomes) {
       assertThat(id.getClientId()).isEqualTo(CLIENT);
       calls.add(id.getLongId());
     }
@@ -474,7 +474,7 @@ class VarveStateMachineTest {
     start();
     applyUpTo(3);
     takeSnapshot();
-    Snapshot first = machine.snapshots().newest().orElseThrow();
+    StoreSnapshot first = machine.snapshots().newest().orElseThrow();
     SnapshotInfo sent = machine.getLatestSnapshot();
     assertThat(machine.snapshots().isSound(sent)).isTrue();
 
@@ -550,13 +550,13 @@ class VarveStateMachineTest {
 
   /** How many files of a snapshot have arrived whole when the sending of it ends. */
   private int filesSent(SnapshotInfo snapshot) throws IOException {
-    List<InstallSnapshotRequestProto> pieces = new ArrayList<>();
+    List<InstallSnapshotRequestProto> chunks = new ArrayList<>();
     for (FileInfo file : snapshot.getFiles()) {
       byte[] bytes = Files.readAllBytes(file.getPath());
       int from = 0;
       do {
         int length = Math.min(1_000, bytes.length - from);
-        FileChunkProto piece =
+        FileChunkProto chunk =
             FileChunkProto.newBuilder()
                 .setFilename("sm/" + file.getPath().getFileName())
                 .setData(
@@ -564,16 +564,16 @@ class VarveStateMachineTest {
                         bytes, from, length))
                 .setDone(from + length == bytes.length)
                 .build();
-        pieces.add(
+        chunks.add(
             InstallSnapshotRequestProto.newBuilder()
-                .setSnapshotChunk(SnapshotChunkProto.newBuilder().addFileChunks(piece))
+                .setSnapshotChunk(SnapshotChunkProto.newBuilder().addFileChunks(chunk))
                 .build());
         from += length;
       } while (from < bytes.length);
     }
     int whole = 0;
     Iterator<InstallSnapshotRequestProto> sent =
-        machine.snapshots().checked(snapshot, pieces.iterator());
+        machine.snapshots().checked(snapshot, chunks.iterator());
     try {
       while (sent.hasNext()) {
         whole += sent.next().getSnapshotChunk().getFileChunks(0).getDone() ? 1 : 0;
@@ -594,7 +594,7 @@ class VarveStateMachineTest {
       core.checkpoint(other.prepare(1, index));
     }
     other.complete(1, index, List.of());
-    Snapshot snapshot = other.publish(1, index);
+    StoreSnapshot snapshot = other.publish(1, index);
     try {
       Files.createDirectories(received);
       Files.move(snapshot.directory(), received.resolve(snapshot.directory().getFileName()));

@@ -68,7 +68,7 @@ class CheckedFilesTest {
   @Test
   void everyBitOfAnOpenStoresTablesCounts() throws IOException {
     List<CheckedFile> tables = core.reader().files();
-    assertThat(tables).hasSizeGreaterThan(4).allMatch(WholeFile.class::isInstance);
+    assertThat(tables).hasSizeGreaterThan(4).allMatch(FileChecksum.class::isInstance);
     for (CheckedFile table : tables) {
       assertFindsEveryFlip(table, table.path());
     }
@@ -122,7 +122,7 @@ class CheckedFilesTest {
 
   @Test
   void aFileThatWasDeletedIsNotDamaged() throws IOException {
-    WholeFile file = WholeFile.of(Files.write(root.resolve("file"), new byte[100]));
+    FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), new byte[100]));
     Files.delete(file.path());
     assertThatThrownBy(() -> check(file)).isInstanceOf(NoSuchFileException.class);
   }
@@ -132,7 +132,7 @@ class CheckedFilesTest {
     for (int length : new int[] {0, 1, 4_095, 4_096, 4_097, 262_144, 262_145, 700_001}) {
       byte[] bytes = new byte[length];
       new SplittableRandom(length).nextBytes(bytes);
-      WholeFile file = WholeFile.of(Files.write(root.resolve("file"), bytes));
+      FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), bytes));
       assertThat(file.bytes()).isEqualTo(length);
       AtomicLong read = new AtomicLong();
       file.check(read::addAndGet);
@@ -147,7 +147,7 @@ class CheckedFilesTest {
 
   @Test
   void aCheckEndsWhenItsListenerSaysSo() throws IOException {
-    WholeFile file = WholeFile.of(Files.write(root.resolve("file"), new byte[1 << 20]));
+    FileChecksum file = FileChecksum.of(Files.write(root.resolve("file"), new byte[1 << 20]));
     AtomicLong read = new AtomicLong();
     assertThatThrownBy(
             () ->

@@ -33,7 +33,7 @@ class LiveStoreTest {
   }
 
   /** A snapshot with a founding and so many events, at index {@code events}. */
-  private Snapshot snapshot(long events) {
+  private StoreSnapshot snapshot(long events) {
     SnapshotDirectory directory = SnapshotDirectory.open(root.resolve("sm"), root.resolve("tmp"));
     try (StoreCore core = StoreCore.open(root.resolve("other"), StoreOptions.defaults())) {
       Entries.fill(core, events);
@@ -59,7 +59,7 @@ class LiveStoreTest {
 
   @Test
   void aSnapshotReplacesTheStoreUnderItsReader() {
-    Snapshot snapshot = snapshot(50);
+    StoreSnapshot snapshot = snapshot(50);
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
       LogReader reader = store.reader();
@@ -92,7 +92,7 @@ class LiveStoreTest {
 
   @Test
   void pagesAndSingleAnswersComeFromTheNewestStore() {
-    Snapshot snapshot = snapshot(50);
+    StoreSnapshot snapshot = snapshot(50);
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
       LogReader reader = store.reader();
@@ -143,7 +143,7 @@ class LiveStoreTest {
     try (LiveStore store = open()) {
       Entries.fill(store.core(), 5);
     }
-    Snapshot snapshot = snapshot(50);
+    StoreSnapshot snapshot = snapshot(50);
     Path next = root.resolve("store/2");
     Files.createDirectories(next);
     for (Path path : SnapshotDirectory.paths(snapshot)) {
@@ -173,7 +173,7 @@ class LiveStoreTest {
 
   @Test
   void aDamagedSnapshotReplacesNothing() throws IOException {
-    Snapshot snapshot = snapshot(50);
+    StoreSnapshot snapshot = snapshot(50);
     Path sst =
         SnapshotDirectory.paths(snapshot).stream()
             .filter(path -> path.toString().endsWith(".sst"))
@@ -225,7 +225,7 @@ class LiveStoreTest {
 
   @Test
   void aDamagedStoreIsReadUntilItsSuccessorHasComeAsFar() {
-    Snapshot snapshot = snapshot(50);
+    StoreSnapshot snapshot = snapshot(50);
     List<Throwable> told = new ArrayList<>();
     try (LiveStore store =
         LiveStore.open(
@@ -244,10 +244,10 @@ class LiveStoreTest {
       assertThat(told).as("the successor is not damaged").isEmpty();
       store.replace(snapshot);
       Entries.fill(store.core(), 59);
-      store.showIfAsFar();
+      store.switchReadersIfCaughtUp();
       assertThatThrownBy(() -> store.reader().event(1)).isInstanceOf(CorruptStoreException.class);
       Entries.fill(store.core(), 60);
-      store.showIfAsFar();
+      store.switchReadersIfCaughtUp();
       assertThat(store.reader().event(1)).isInstanceOf(StoredEvent.class);
       assertThat(store.generations()).containsExactly("3");
     }

@@ -34,8 +34,8 @@ class SnapshotDirectoryTest {
     Files.writeString(directory.resolve(name), content);
   }
 
-  private static Snapshot take(SnapshotDirectory directory, long term, long index, String content)
-      throws IOException {
+  private static StoreSnapshot take(
+      SnapshotDirectory directory, long term, long index, String content) throws IOException {
     Path path = directory.prepare(term, index);
     write(path, "000001.sst", content);
     write(path, "CURRENT", "of " + index);
@@ -47,7 +47,7 @@ class SnapshotDirectoryTest {
   void aPublishedSnapshotIsListedAndVerifies() throws IOException {
     SnapshotDirectory directory = open();
 
-    Snapshot taken = take(directory, 3, 17, "abc");
+    StoreSnapshot taken = take(directory, 3, 17, "abc");
 
     assertThat(taken.term()).isEqualTo(3);
     assertThat(taken.index()).isEqualTo(17);
@@ -67,12 +67,12 @@ class SnapshotDirectoryTest {
     take(directory, 1, 9, "c");
 
     assertThat(directory.latest().orElseThrow().index()).isEqualTo(100);
-    assertThat(directory.list()).extracting(Snapshot::index).containsExactly(9L, 99L, 100L);
+    assertThat(directory.list()).extracting(StoreSnapshot::index).containsExactly(9L, 99L, 100L);
   }
 
   @Test
   void killedWhileTheCheckpointWasWritten() throws IOException {
-    Snapshot earlier = take(open(), 1, 5, "a");
+    StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(open().prepare(1, 9), "000002.sst", "half");
 
     assertThat(open().list()).containsExactly(earlier);
@@ -81,7 +81,7 @@ class SnapshotDirectoryTest {
 
   @Test
   void killedBeforeTheCompleteSnapshotWasRenamed() throws IOException {
-    Snapshot earlier = take(open(), 1, 5, "a");
+    StoreSnapshot earlier = take(open(), 1, 5, "a");
     SnapshotDirectory directory = open();
     write(directory.prepare(1, 9), "000002.sst", "all");
     directory.complete(1, 9, List.of());
@@ -93,14 +93,14 @@ class SnapshotDirectoryTest {
   @Test
   void killedRightAfterTheRename() throws IOException {
     take(open(), 1, 5, "a");
-    Snapshot newer = take(open(), 1, 9, "b");
+    StoreSnapshot newer = take(open(), 1, 9, "b");
 
     assertThat(open().latest()).contains(newer);
   }
 
   @Test
   void killedWhileFilesWereReceived() throws IOException {
-    Snapshot earlier = take(open(), 1, 5, "a");
+    StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(temporary.resolve("snapshot-4711").resolve("snapshot-1-9"), "000002.sst", "half");
 
     assertThat(open().list()).containsExactly(earlier);
@@ -109,7 +109,7 @@ class SnapshotDirectoryTest {
 
   @Test
   void killedAfterThePublishedDirectoryWasRenamedAway() throws IOException {
-    Snapshot earlier = take(open(), 1, 5, "a");
+    StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(temporary.resolve("snapshot-4711").resolve("snapshot-1-9"), "000002.sst", "all");
     Files.move(published, root.resolve("sm.tmp20261121_101112"));
 
@@ -122,7 +122,7 @@ class SnapshotDirectoryTest {
     SnapshotDirectory before = open();
     take(before, 1, 5, "a");
     Files.move(published, root.resolve("sm.tmp20261121_101112"));
-    Snapshot received = take(open0(), 1, 9, "b");
+    StoreSnapshot received = take(open0(), 1, 9, "b");
 
     assertThat(open().list()).containsExactly(received);
     assertThat(names(root)).containsExactlyInAnyOrder("sm", "tmp");
@@ -136,7 +136,7 @@ class SnapshotDirectoryTest {
 
   @Test
   void aPublishedDirectoryWithoutChecksumsIsNoSnapshot() throws IOException {
-    Snapshot earlier = take(open(), 1, 5, "a");
+    StoreSnapshot earlier = take(open(), 1, 5, "a");
     write(published.resolve("snapshot-1-9"), "000002.sst", "?");
 
     assertThat(open().list()).containsExactly(earlier);
@@ -146,10 +146,10 @@ class SnapshotDirectoryTest {
   @Test
   void aCutOrForeignListOfChecksumsIsNoSnapshot() throws IOException {
     SnapshotDirectory directory = open();
-    Snapshot cut = take(directory, 1, 5, "a");
+    StoreSnapshot cut = take(directory, 1, 5, "a");
     Path list = cut.directory().resolve("CHECKSUMS");
     Files.writeString(list, Files.readString(list).replace("end 2\n", ""));
-    Snapshot renamed = take(directory, 1, 9, "b");
+    StoreSnapshot renamed = take(directory, 1, 9, "b");
     Files.move(renamed.directory(), published.resolve("snapshot-1-10"));
     write(published, "stray.tmp", "?");
 
@@ -165,14 +165,14 @@ class SnapshotDirectoryTest {
   @Test
   void everyKindOfDamageIsFound() throws IOException {
     SnapshotDirectory directory = open();
-    Snapshot flipped = take(directory, 1, 1, "abc");
+    StoreSnapshot flipped = take(directory, 1, 1, "abc");
     Files.writeString(flipped.directory().resolve("000001.sst"), "abd");
-    Snapshot cut = take(directory, 1, 2, "abc");
+    StoreSnapshot cut = take(directory, 1, 2, "abc");
     Files.writeString(cut.directory().resolve("000001.sst"), "ab");
-    Snapshot missing = take(directory, 1, 3, "abc");
+    StoreSnapshot missing = take(directory, 1, 3, "abc");
     Files.delete(missing.directory().resolve("CURRENT"));
 
-    for (Snapshot snapshot : List.of(flipped, cut, missing)) {
+    for (StoreSnapshot snapshot : List.of(flipped, cut, missing)) {
       assertThatThrownBy(() -> SnapshotDirectory.verify(snapshot))
           .isInstanceOf(CorruptSnapshotException.class);
     }
@@ -182,7 +182,7 @@ class SnapshotDirectoryTest {
   @Test
   void aFileThatCannotBeOpenedIsNotDamaged() throws IOException {
     SnapshotDirectory directory = open();
-    Snapshot snapshot = take(directory, 1, 1, "abc");
+    StoreSnapshot snapshot = take(directory, 1, 1, "abc");
     for (String name : List.of("000001.sst", "CHECKSUMS")) {
       Path file = snapshot.directory().resolve(name);
       Files.delete(file);
@@ -197,7 +197,7 @@ class SnapshotDirectoryTest {
   @Test
   void aFileThatIsALinkToAnEarlierSnapshotsIsNotReadAgain() throws IOException {
     SnapshotDirectory directory = open();
-    Snapshot first = take(directory, 1, 1, "abc");
+    StoreSnapshot first = take(directory, 1, 1, "abc");
     Path path = directory.prepare(1, 2);
     Files.createDirectories(path);
     Files.createLink(path.resolve("000001.sst"), first.directory().resolve("000001.sst"));
@@ -205,7 +205,7 @@ class SnapshotDirectoryTest {
     Files.writeString(first.directory().resolve("000001.sst"), "xyz");
     directory.complete(1, 2, List.of());
 
-    Snapshot second = directory.publish(1, 2);
+    StoreSnapshot second = directory.publish(1, 2);
 
     assertThat(second.files().get(0)).isEqualTo(first.files().get(0));
   }
@@ -219,7 +219,7 @@ class SnapshotDirectoryTest {
 
     directory.deleteOld(2, snapshot -> snapshot.index() == 2);
 
-    assertThat(directory.list()).extracting(Snapshot::index).containsExactly(2L, 4L, 5L);
+    assertThat(directory.list()).extracting(StoreSnapshot::index).containsExactly(2L, 4L, 5L);
   }
 
   @Test

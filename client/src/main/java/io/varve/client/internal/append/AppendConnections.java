@@ -9,7 +9,7 @@ import java.util.List;
 /** The connection pool for the append streams of a client's logs. Append thread only. */
 public final class AppendConnections {
   /** Well below a node's limit on concurrent calls per connection. */
-  private static final int MOST_STREAMS = 250;
+  private static final int MAX_STREAMS = 250;
 
   /** A connection to a node, and how many logs use it. */
   static final class Connection {
@@ -33,7 +33,7 @@ public final class AppendConnections {
   /** Returns a connection with capacity for another stream. The caller must {@link #release} it. */
   Connection take(Address node) {
     for (Connection connection : sound) {
-      if (connection.address.equals(node) && connection.users < MOST_STREAMS) {
+      if (connection.address.equals(node) && connection.users < MAX_STREAMS) {
         connection.users++;
         return connection;
       }

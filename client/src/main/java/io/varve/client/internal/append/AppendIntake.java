@@ -26,7 +26,7 @@ final class AppendIntake {
   private final TaskThread thread;
   private final Runnable take;
   private final Queue<AppendOp> arrivals = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean awake = new AtomicBoolean();
+  private final AtomicBoolean active = new AtomicBoolean();
 
   /**
    * An empty intake.
@@ -39,7 +39,7 @@ final class AppendIntake {
     this.thread = thread;
     this.take =
         () -> {
-          awake.set(false);
+          active.set(false);
           take.run();
         };
   }
@@ -78,7 +78,7 @@ final class AppendIntake {
   /** Schedules a drain on the append thread, unless one is pending. */
   void wake() {
     // Read before the CAS, so that most callers avoid writing to a contended cache line.
-    if (!awake.get() && awake.compareAndSet(false, true) && !thread.execute(take)) {
+    if (!active.get() && active.compareAndSet(false, true) && !thread.execute(take)) {
       failArrivals();
     }
   }
@@ -89,6 +89,6 @@ final class AppendIntake {
     while ((op = arrivals.poll()) != null) {
       completions.fail(op, new ClientClosedException("the client is closed"));
     }
-    awake.set(false);
+    active.set(false);
   }
 }

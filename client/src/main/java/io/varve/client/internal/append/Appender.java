@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * Pipelines appends over one stream to the leader and resolves the outcome of each.
  *
  * <p>All state is confined to the append thread, which also does the stream's I/O, so there are no
- * locks. {@link AppendIntake} passes appends to that thread, {@link AppendLine} orders them, {@link
- * AppendRetry} decides on retries, and {@link AppendResults} completes the futures. No newer append
- * is sent while a retry is pending.
+ * locks. {@link AppendIntake} passes appends to that thread, {@link AppendQueues} orders them,
+ * {@link AppendRetry} decides on retries, and {@link AppendResults} completes the futures. No newer
+ * append is sent while a retry is pending.
  *
  * <p>An append sent without a definite response is {@code maybeLanded} until a later attempt is
  * answered. It never fails as "not appended".
@@ -101,7 +101,7 @@ public final class Appender implements AppendStream.Owner {
 
   // The append thread only.
   private final UuidSource uuids = new UuidSource();
-  private final AppendLine line;
+  private final AppendQueues line;
   private final AppendResults results;
   private final AppendChannel channel;
   private final Alarm alarm;
@@ -117,7 +117,7 @@ public final class Appender implements AppendStream.Owner {
   private boolean draining;
 
   /** The minimum for the next backoff, as requested by a node. */
-  private long leastPauseNanos;
+  private long minPauseNanos;
 
   /** Why the last stream ended or failed to open; null while one is open. */
   private @Nullable Failure connectFailure;
@@ -150,7 +150,7 @@ public final class Appender implements AppendStream.Owner {
     this.clock = network.clock();
     this.completions = completions;
     this.thread = network.appendThread();
-    this.line = new AppendLine(settings.appendWindow(), MAX_SENT_BYTES);
+    this.line = new AppendQueues(settings.appendWindow(), MAX_SENT_BYTES);
     OpenAppends open =
         new OpenAppends(
             settings.appendWindow() + settings.appendQueue(), MAX_SENT_BYTES + MAX_QUEUED_BYTES);
@@ -410,7 +410,7 @@ public final class Appender implements AppendStream.Owner {
   private void sendAgain(AppendOp op, long retryAfterNanos) {
     line.again().add(op);
     draining = true;
-    leastPauseNanos = Math.max(leastPauseNanos, retryAfterNanos);
+    minPauseNanos = Math.max(minPauseNanos, retryAfterNanos);
   }
 
   /** Once nothing is in flight, starts the pending retries or switches nodes. */
@@ -440,8 +440,8 @@ public final class Appender implements AppendStream.Owner {
     }
     line.requeue();
     // The stream stays open during the backoff; if it ends, reconnecting takes over.
-    pause = thread.schedule(this::resume, backoff.nextNanos(leastPauseNanos));
-    leastPauseNanos = 0;
+    pause = thread.schedule(this::resume, backoff.nextNanos(minPauseNanos));
+    minPauseNanos = 0;
   }
 
   private void resume() {
@@ -596,9 +596,9 @@ public final class Appender implements AppendStream.Owner {
               });
     }
     cancel(pause);
-    long least = Math.max(leastPauseNanos, failure.retryAfter().toNanos());
-    leastPauseNanos = 0;
-    pause = thread.schedule(this::resume, backoff.nextNanos(least));
+    long min = Math.max(minPauseNanos, failure.retryAfter().toNanos());
+    minPauseNanos = 0;
+    pause = thread.schedule(this::resume, backoff.nextNanos(min));
   }
 
   private static void cancel(@Nullable Timer task) {

@@ -16,7 +16,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.ScopeTooWideException;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
-import io.varve.client.internal.read.LookedThrough;
+import io.varve.client.internal.read.ScopeScanCache;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,13 +43,13 @@ import org.jspecify.annotations.Nullable;
 public final class CheckedAppend extends CompletableFuture<AppendResult> {
 
   /** More scans would not help: events appended between scans are not what makes a scope wide. */
-  private static final int MAX_LOOKS = 3;
+  private static final int MAX_CHECKS = 3;
 
   private final AppendRequest request;
   private final long deadlineNanos;
   private final Function<AppendOp, AppendOp> append;
   private final Function<ReadOptions, CompletableFuture<EventsPage>> read;
-  private final LookedThrough before;
+  private final ScopeScanCache before;
 
   /** The position up to which each scope was scanned, by condition index. */
   private final Map<Integer, Long> lookedUpTo = new HashMap<>();
@@ -73,7 +73,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
       long deadlineNanos,
       Function<AppendOp, AppendOp> append,
       Function<ReadOptions, CompletableFuture<EventsPage>> read,
-      LookedThrough before) {
+      ScopeScanCache before) {
     this.request = request;
     this.deadlineNanos = deadlineNanos;
     this.append = append;
@@ -178,7 +178,7 @@ public final class CheckedAppend extends CompletableFuture<AppendResult> {
       // The log was restored to an earlier state: use only the caller's positions.
       forget();
       sendAgain(SentConditions.inParts(conditions()), Optional.empty());
-    } else if (refused instanceof ScopeTooWideException tooWide && looks < MAX_LOOKS) {
+    } else if (refused instanceof ScopeTooWideException tooWide && looks < MAX_CHECKS) {
       looks++;
       look(0, tooWide);
     } else if (refused instanceof AppendIdReusedException && !found.isEmpty()) {

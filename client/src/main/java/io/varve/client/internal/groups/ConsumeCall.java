@@ -35,7 +35,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   /** Nodes send a heartbeat every 2 s. */
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private static final int MOST_ANSWERS = 2_048;
+  private static final int MAX_ANSWERS = 2_048;
 
   private final Nodes nodes;
   private final Address address;
@@ -78,8 +78,8 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   }
 
   @Override
-  public Optional<News> poll(Duration patience) throws InterruptedException {
-    return next(patience.toNanos())
+  public Optional<News> poll(Duration timeout) throws InterruptedException {
+    return next(timeout.toNanos())
         .map(
             response ->
                 new News(
@@ -91,7 +91,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
                     response.getIdle()));
   }
 
-  private synchronized Optional<ConsumeResponse> next(long patienceNanos)
+  private synchronized Optional<ConsumeResponse> next(long timeoutNanos)
       throws InterruptedException {
     long began = System.nanoTime();
     while (heard.isEmpty()) {
@@ -103,11 +103,11 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
       if (end != null) {
         throw end;
       }
-      if (now - began >= patienceNanos) {
+      if (now - began >= timeoutNanos) {
         return Optional.empty();
       }
       TimeUnit.NANOSECONDS.timedWait(
-          this, Math.min(patienceNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
+          this, Math.min(timeoutNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
     }
     ConsumeResponse first = heard.remove();
     // Deliveries are void once the call has ended, but its confirmations remain valid.
@@ -138,12 +138,12 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
 
   private void flush() {
     ConsumeRequest request = takeUnsent();
-    while (request.getAnswersCount() > MOST_ANSWERS) {
+    while (request.getAnswersCount() > MAX_ANSWERS) {
       List<io.varve.proto.v1.Answer> all = request.getAnswersList();
       call.sendMessage(
-          request.toBuilder().clearAnswers().addAllAnswers(all.subList(0, MOST_ANSWERS)).build());
+          request.toBuilder().clearAnswers().addAllAnswers(all.subList(0, MAX_ANSWERS)).build());
       request =
-          ConsumeRequest.newBuilder().addAllAnswers(all.subList(MOST_ANSWERS, all.size())).build();
+          ConsumeRequest.newBuilder().addAllAnswers(all.subList(MAX_ANSWERS, all.size())).build();
     }
     call.sendMessage(request);
   }

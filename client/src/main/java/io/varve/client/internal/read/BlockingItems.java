@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class BlockingItems implements Sink {
 
   private final Transport transport;
-  private final LinkedBlockingQueue<Chunk> chunks = new LinkedBlockingQueue<>();
+  private final LinkedBlockingQueue<ResponseItems> chunks = new LinkedBlockingQueue<>();
 
   private volatile boolean over;
   private volatile @Nullable Throwable error;
 
   // Consumer thread only.
   private @Nullable ResumableStream<?, ?> stream;
-  private @Nullable Chunk current;
+  private @Nullable ResponseItems current;
 
   BlockingItems(Transport transport) {
     this.transport = transport;
@@ -35,7 +35,7 @@ final class BlockingItems implements Sink {
   // ---- the stream ----
 
   @Override
-  public boolean take(Chunk chunk) {
+  public boolean take(ResponseItems chunk) {
     chunks.add(chunk);
     return true;
   }
@@ -43,7 +43,7 @@ final class BlockingItems implements Sink {
   @Override
   public void ended() {
     over = true;
-    chunks.add(Chunk.empty());
+    chunks.add(ResponseItems.empty());
   }
 
   @Override
@@ -66,7 +66,7 @@ final class BlockingItems implements Sink {
         current = null;
         stream.consumed();
       }
-      Chunk next = chunks.poll();
+      ResponseItems next = chunks.poll();
       if (next == null) {
         if (over && chunks.isEmpty()) {
           throwIfFailed();
@@ -101,7 +101,7 @@ final class BlockingItems implements Sink {
 
   /** Returns the next item; call only after {@link #await} returned true. */
   SubscriptionItem next() {
-    Chunk from = current;
+    ResponseItems from = current;
     if (from == null) {
       throw new IllegalStateException("no item was awaited");
     }

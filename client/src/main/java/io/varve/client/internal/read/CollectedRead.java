@@ -35,7 +35,7 @@ public final class CollectedRead implements Sink {
   }
 
   @Override
-  public boolean take(Chunk chunk) {
+  public boolean take(ResponseItems chunk) {
     while (chunk.hasNext()) {
       events.add((Event) chunk.next());
     }

@@ -4,7 +4,7 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
-import io.varve.client.internal.transport.Waiting;
+import io.varve.client.internal.transport.BlockingWait;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
@@ -113,7 +113,7 @@ final class DefaultEventStream implements EventStream {
   @Override
   public long head() {
     items.requireMayWait();
-    return Waiting.await(call.head(), deadlineNanos);
+    return BlockingWait.await(call.head(), deadlineNanos);
   }
 
   private void requireOpen() {

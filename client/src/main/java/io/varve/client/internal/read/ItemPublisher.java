@@ -47,7 +47,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
   /** One subscriber's subscription. */
   final class Delivery implements Flow.Subscription, Sink, AutoCloseable {
     private final Flow.Subscriber<? super SubscriptionItem> subscriber;
-    private final Queue<Chunk> chunks = new ConcurrentLinkedQueue<>();
+    private final Queue<ResponseItems> chunks = new ConcurrentLinkedQueue<>();
     private final AtomicLong requested = new AtomicLong();
     private final AtomicInteger signals = new AtomicInteger();
     private volatile boolean cancelled;
@@ -56,7 +56,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
     private volatile @Nullable SubscribeCall call;
 
     // Accessed only by the delivery loop.
-    private @Nullable Chunk current;
+    private @Nullable ResponseItems current;
     private boolean terminated;
 
     Delivery(Flow.Subscriber<? super SubscriptionItem> subscriber) {
@@ -114,7 +114,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
     // ---- the stream ----
 
     @Override
-    public boolean take(Chunk chunk) {
+    public boolean take(ResponseItems chunk) {
       chunks.add(chunk);
       signal();
       return true;
@@ -193,7 +193,7 @@ final class ItemPublisher implements Flow.Publisher<SubscriptionItem> {
         return false;
       }
 
-      Chunk from = current;
+      ResponseItems from = current;
       if (from == null || !from.hasNext()) {
         if (from != null) {
           current = null;

@@ -5,7 +5,7 @@ import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.client.UnavailableException;
 import io.varve.client.VarveException;
-import io.varve.client.internal.transport.Waiting;
+import io.varve.client.internal.transport.BlockingWait;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -163,7 +163,7 @@ final class MergedEventStream implements EventStream {
   public long head() {
     requireMayWait.run();
     try {
-      return Waiting.await(head);
+      return BlockingWait.await(head);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for the head", interrupted);

@@ -3,8 +3,8 @@ package io.varve.client.internal.read;
 import io.varve.client.ClientClosedException;
 import io.varve.client.Paged;
 import io.varve.client.UnavailableException;
+import io.varve.client.internal.transport.BlockingWait;
 import io.varve.client.internal.transport.Transport;
-import io.varve.client.internal.transport.Waiting;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -97,7 +97,7 @@ public final class Pages<O, T> implements Paged<T> {
   private Page<O, T> await(CompletableFuture<Page<O, T>> page) {
     transport.requireMayWait();
     try {
-      return Waiting.await(page);
+      return BlockingWait.await(page);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while waiting for a page", interrupted);

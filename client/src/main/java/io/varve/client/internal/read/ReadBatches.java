@@ -50,7 +50,7 @@ public final class ReadBatches {
   private final Completions completions;
   private final TaskThread thread;
   private final Queue<Read<?>> arrivals = new ConcurrentLinkedQueue<>();
-  private final AtomicBoolean awake = new AtomicBoolean();
+  private final AtomicBoolean active = new AtomicBoolean();
   private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -86,7 +86,7 @@ public final class ReadBatches {
             alone,
             new CompletableFuture<>());
     arrivals.add(read);
-    if (closed || (awake.compareAndSet(false, true) && !thread.execute(this::send))) {
+    if (closed || (active.compareAndSet(false, true) && !thread.execute(this::send))) {
       close();
     }
     return read.result;
@@ -104,7 +104,7 @@ public final class ReadBatches {
       CompletableFuture<T> result) {}
 
   private void send() {
-    awake.set(false);
+    active.set(false);
     Map<Way, Batch> filling = new HashMap<>();
     for (Read<?> read = arrivals.poll(); read != null; read = arrivals.poll()) {
       Batch batch = filling.computeIfAbsent(read.way, way -> new Batch(way.node));

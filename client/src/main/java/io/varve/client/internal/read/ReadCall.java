@@ -12,7 +12,7 @@ import io.varve.proto.v1.ReadConsistency;
 import io.varve.proto.v1.ReadRequest;
 import io.varve.proto.v1.ReadResponse;
 import io.varve.proto.v1.RecordedEvent;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -139,7 +139,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
       lastPosition = last.getPosition();
       lastVersion = last.getVersion();
       received += events.size();
-      buffered = sink.take(Chunk.of(events));
+      buffered = sink.take(ResponseItems.of(events));
     }
     if (response.getLookedAt() > 0 && !pastHead) {
       lastPosition = response.getLookedAt();
@@ -169,7 +169,7 @@ final class ReadCall extends ResumableStream<ReadRequest, ReadResponse> {
   }
 
   static boolean isMissing(RecordedEvent event) {
-    return event.getType().equals(OwnType.MISSING.type());
+    return event.getType().equals(SystemType.MISSING.type());
   }
 
   /** Increases whenever a node reports scan progress. */

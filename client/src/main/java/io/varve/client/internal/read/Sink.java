@@ -8,7 +8,7 @@ interface Sink {
    *
    * @return whether it was queued, in which case {@link ResumableStream#consumed} will follow
    */
-  boolean take(Chunk chunk);
+  boolean take(ResponseItems chunk);
 
   /** Called when the stream completes. */
   void ended();

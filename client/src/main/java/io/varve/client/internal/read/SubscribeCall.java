@@ -25,7 +25,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
   private static final long NONE = -1;
 
   /** A node reports its position within 1.5 s, even if the filter skips all new events. */
-  private static final long LAST_WORDS_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long STALL_GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LogState log;
   private final SubscribeOptions options;
@@ -130,7 +130,7 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
             }
           }
         },
-        Math.min(silenceNanos, LAST_WORDS_NANOS));
+        Math.min(silenceNanos, STALL_GRACE_NANOS));
   }
 
   @Override
@@ -169,17 +169,17 @@ final class SubscribeCall extends ResumableStream<SubscribeRequest, SubscribeMes
         if (options.source().isPresent()) {
           afterVersion = last.version();
         }
-        return sink.take(Chunk.ofItems(events));
+        return sink.take(ResponseItems.ofItems(events));
       }
       case CAUGHT_UP -> {
         long position = response.getCaughtUp().getPosition();
         passed(position);
-        return sink.take(Chunk.of(new CaughtUp(position)));
+        return sink.take(ResponseItems.of(new CaughtUp(position)));
       }
       case CHECKPOINT -> {
         long position = response.getCheckpoint().getPosition();
         passed(position);
-        return sink.take(Chunk.of(new Checkpoint(position)));
+        return sink.take(ResponseItems.of(new Checkpoint(position)));
       }
       case NOTICE_NOT_SET -> {
         // Ignore unknown notices from a newer node.

@@ -41,7 +41,7 @@ public final class LeaderSearch {
   }
 
   /** How long to wait for the other nodes after the first response. */
-  private static final long HURRY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long STRAGGLER_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final Nodes nodes;
   private final LogState log;
@@ -256,7 +256,7 @@ public final class LeaderSearch {
   /** Sets a timeout so that a hung node does not delay the next search. */
   private void hurry() {
     // If the client is closed, the calls fail as well.
-    network.networkThread().schedule(this::conclude, HURRY_NANOS);
+    network.networkThread().schedule(this::conclude, STRAGGLER_TIMEOUT_NANOS);
   }
 
   private void settled() {

@@ -19,8 +19,8 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutorGroup;
 import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 import io.grpc.stub.MetadataUtils;
 import io.varve.client.TlsOptions;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -84,10 +84,12 @@ public final class Transport implements Network {
 
   private static ChannelCredentials credentials(TlsOptions tls) {
     TlsChannelCredentials.Builder builder =
-        TlsChannelCredentials.newBuilder().trustManager(Trust.of(tls.trustedCertificates()));
+        TlsChannelCredentials.newBuilder()
+            .trustManager(ReloadingTrustManager.of(tls.trustedCertificates()));
     tls.certificateChain()
         .ifPresent(
-            chain -> builder.keyManager(new OwnCertificate(chain, tls.privateKey().orElseThrow())));
+            chain ->
+                builder.keyManager(new ReloadingKeyManager(chain, tls.privateKey().orElseThrow())));
     return builder.build();
   }
 

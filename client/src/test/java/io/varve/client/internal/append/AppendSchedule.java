@@ -86,7 +86,7 @@ final class AppendSchedule {
     breakSomething();
     time.pass(Duration.ofSeconds(4));
     calm = true;
-    network.mend();
+    network.heal();
     nodes.stream().filter(node -> !node.isRunning()).forEach(SimulatedNode::start);
     time.pass(Duration.ofSeconds(3));
     List<Handed> last = new ArrayList<>();
@@ -168,7 +168,7 @@ final class AppendSchedule {
         all.remove(one);
         Collections.shuffle(all, time.random());
         all.subList(0, 1 + time.random().nextInt(all.size())).forEach(to -> network.cut(one, to));
-        time.in(millis(4_000), network::mend);
+        time.in(millis(4_000), network::heal);
       }
       case 3, 4 -> network.resetOne();
       case 5 -> raft.stepDown();

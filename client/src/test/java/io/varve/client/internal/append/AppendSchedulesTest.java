@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.varve.node.membership.Replicator;
 import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.testing.StartsFirst;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +90,7 @@ class AppendSchedulesTest {
     }
 
     @Override
-    public CompletableFuture<List<Outcome>> replicate(Command entry) {
+    public CompletableFuture<List<AppendOutcome>> replicate(Command entry) {
       return raft.replicate(command.apply(entry))
           .exceptionallyCompose(
               failure ->

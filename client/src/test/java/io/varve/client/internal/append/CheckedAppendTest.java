@@ -17,8 +17,8 @@ import io.varve.client.InvalidArgumentException;
 import io.varve.client.NewEvent;
 import io.varve.client.ReadOptions;
 import io.varve.client.ScopeTooWideException;
-import io.varve.client.internal.read.LookedThrough;
 import io.varve.client.internal.read.MergedPage;
+import io.varve.client.internal.read.ScopeScanCache;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ class CheckedAppendTest {
   private static final NewEvent EVENT = NewEvent.builder("new", "New").tags("a", "b").build();
 
   private final PlainLog log = new PlainLog();
-  private final LookedThrough before = new LookedThrough();
+  private final ScopeScanCache before = new ScopeScanCache();
 
   private static Filter tags(String... tags) {
     return Filter.tags(tags);
@@ -93,7 +93,7 @@ class CheckedAppendTest {
       PlainLog plain = new PlainLog();
       plain.mostSteps = 100L + random.nextInt(100);
       land(plain, random, random.nextInt(200));
-      LookedThrough remembered = new LookedThrough();
+      ScopeScanCache remembered = new ScopeScanCache();
       List<Condition> conditions = conditions(plain, random);
       for (int append = 0; append < 3; append++) {
         List<AppendResult> wanted = new ArrayList<>();

@@ -3,10 +3,10 @@ package io.varve.cli.access;
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
 import io.varve.client.VarveClient;
 import io.varve.node.security.AccessToken;
@@ -118,7 +118,7 @@ public final class AccessCreateCommand extends ClientCommand {
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     Instant end;
     try {
-      end = Spans.parse(text).map(now::plus).orElseGet(() -> Instant.parse(text));
+      end = DurationFlags.parse(text).map(now::plus).orElseGet(() -> Instant.parse(text));
     } catch (DateTimeParseException e) {
       throw new UsageException("--expires must be like 12h, 90d or 2027-06-30T00:00:00Z: " + text);
     }

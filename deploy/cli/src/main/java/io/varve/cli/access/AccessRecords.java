@@ -8,7 +8,7 @@ import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Right;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -24,9 +24,9 @@ final class AccessRecords {
 
   AccessRecords(VarveClient client) {
     this.client = client;
-    this.version = client.version(OwnSource.ACCESS.source());
+    this.version = client.version(SystemSource.ACCESS.source());
     for (Event event :
-        client.readLatest(LatestOptions.builder(OwnSource.ACCESS.source()).build())) {
+        client.readLatest(LatestOptions.builder(SystemSource.ACCESS.source()).build())) {
       AccessToken.read(event.type(), event.key(), event.data().toUtf8())
           .ifPresent(token -> byName.put(event.key(), token));
     }
@@ -43,12 +43,12 @@ final class AccessRecords {
   void put(AccessToken token) {
     client
         .append(
-            NewEvent.builder(OwnSource.ACCESS.source(), token.type())
+            NewEvent.builder(SystemSource.ACCESS.source(), token.type())
                 .key(token.grant().name())
                 .contentType("application/json")
                 .data(token.data())
                 .build(),
-            ExpectedVersion.exactly(OwnSource.ACCESS.source(), version))
+            ExpectedVersion.exactly(SystemSource.ACCESS.source(), version))
         .orThrow();
   }
 

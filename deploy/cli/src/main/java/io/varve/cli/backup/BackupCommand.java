@@ -3,11 +3,11 @@ package io.varve.cli.backup;
 import com.google.protobuf.Timestamp;
 import io.grpc.StatusException;
 import io.varve.backup.Backup;
+import io.varve.backup.BackupCatalog;
 import io.varve.backup.BackupNodes;
 import io.varve.backup.BackupTarget;
 import io.varve.backup.BackupWriter;
 import io.varve.backup.Backups;
-import io.varve.backup.Catalog;
 import io.varve.backup.CopiedStore;
 import io.varve.backup.Deletion;
 import io.varve.backup.Lineage;
@@ -21,7 +21,7 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.MemberNames;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.cli.command.ProgressBar;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.command.Version;
 import io.varve.cli.text.Sizes;
@@ -145,7 +145,7 @@ public final class BackupCommand extends ClientCommand {
   protected ExitCode run(VarveClient client, Output output) throws InterruptedException {
     try (BackupTarget target = at.open(console)) {
       // List first, so that an unusable target fails before it puts load on the cluster.
-      Catalog before =
+      BackupCatalog before =
           new Backups(target).list(broken -> output.remark("varve: " + broken.getMessage()));
       Instant taken = Instant.now();
       String last = before.lastWritten(any -> true).map(Backup::node).orElse("");
@@ -188,11 +188,11 @@ public final class BackupCommand extends ClientCommand {
   }
 
   private ExitCode back(
-      CopiedStore store, BackupTarget target, Catalog before, Instant taken, Output output)
+      CopiedStore store, BackupTarget target, BackupCatalog before, Instant taken, Output output)
       throws IOException, InterruptedException {
     StoreCopy copy = store.description();
     long bytes = copy.getFilesList().stream().mapToLong(StoreFile::getBytes).sum();
-    Progress progress = new Progress(output, "MiB").alsoInLogs();
+    ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
     BackupWriter.Written written;
     try {
       written =
@@ -217,7 +217,8 @@ public final class BackupCommand extends ClientCommand {
   }
 
   /** Warns of unrelated logs: a node on an empty disk may have founded a new log unnoticed. */
-  private static void nameOtherLogs(Catalog before, Lineage lineage, Backup made, Output output) {
+  private static void nameOtherLogs(
+      BackupCatalog before, Lineage lineage, Backup made, Output output) {
     List<Backup> unrelated =
         before.newestOfEachHistory().stream()
             .filter(other -> !lineage.related(other.logIdentity(), made.logIdentity()))

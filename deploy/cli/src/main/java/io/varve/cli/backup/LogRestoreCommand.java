@@ -21,10 +21,10 @@ import io.varve.client.internal.transport.Convert;
 import io.varve.node.removal.ErasureRecord;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
-import io.varve.node.restore.RestoreLog;
+import io.varve.node.restore.RestoreRecords;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
@@ -168,7 +168,7 @@ public final class LogRestoreCommand extends ClientCommand {
       try (EventStream later =
           client.read(
               ReadOptions.builder()
-                  .source(OwnSource.ERASURES.source())
+                  .source(SystemSource.ERASURES.source())
                   .fromPosition(running.equals(backedUp) ? head + 1 : 1)
                   .build())) {
         later.forEach(event -> repeat.accept(Convert.event(event.toNewEvent())));
@@ -211,10 +211,10 @@ public final class LogRestoreCommand extends ClientCommand {
   private static List<UUID> identities(VarveClient client) {
     List<UUID> identities = new ArrayList<>(List.of(client.head().logIdentity()));
     try (EventStream restores =
-        client.read(ReadOptions.builder().source(OwnSource.RESTORES.source()).build())) {
+        client.read(ReadOptions.builder().source(SystemSource.RESTORES.source()).build())) {
       restores.forEach(
           event ->
-              RestoreLog.restored(event.type(), ByteString.copyFrom(event.data().toByteArray()))
+              RestoreRecords.restored(event.type(), ByteString.copyFrom(event.data().toByteArray()))
                   .ifPresent(restore -> identities.add(restore.logIdentity())));
     }
     return identities;

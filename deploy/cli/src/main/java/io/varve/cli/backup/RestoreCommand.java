@@ -10,14 +10,14 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.cli.command.ProgressBar;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.servers.NodeConfigOptions;
 import io.varve.client.json.Json;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.restore.Restoration;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.restore.RestoreException;
@@ -99,7 +99,7 @@ public final class RestoreCommand implements Callable<Integer> {
       Backups backups = new Backups(target);
       Backup backup = chosen.findSole(backups, output);
       requireTime(backup, until);
-      Progress progress = new Progress(output, "MiB").alsoInLogs();
+      ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
       var revocations = new Revocations(target).lackedBy(backup.logIdentity());
       Restoration.Result result = restore(backups, backup, config, until, revocations, progress);
       RestoreReport.print(backup, result, config, progress.seconds(), output);
@@ -149,9 +149,9 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private static void requireClocksOfOtherLogs(Backup backup, Path store) {
     try (StoreContents contents = StoreContents.open(store, row -> {})) {
-      for (LogEntry log : contents.otherLogs()) {
+      for (CatalogEntry log : contents.otherLogs()) {
         try (StoreContents other = contents.of(log)) {
-          if (!LogNames.isOwn(log.name())) {
+          if (!LogNames.isSystem(log.name())) {
             requireClock(
                 backup,
                 RestoreReport.instant(other.state().recordedMicros()),
@@ -179,7 +179,7 @@ public final class RestoreCommand implements Callable<Integer> {
       ClusterConfig config,
       RestorePoint until,
       Restoration.LaterRecords revocations,
-      Progress progress)
+      ProgressBar progress)
       throws IOException {
     try {
       return Restoration.run(

@@ -10,7 +10,7 @@ import io.varve.node.config.ClusterConfig;
 import io.varve.node.removal.ErasureReplay;
 import io.varve.node.restore.Restoration;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.store.restore.RestoredStore.TakenOver;
+import io.varve.statemachine.store.restore.RestoredStore.RestoreResult;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -31,7 +31,7 @@ final class RestoreReport {
       ClusterConfig config,
       double seconds,
       Output output) {
-    TakenOver taken = result.taken();
+    RestoreResult taken = result.taken();
     List<String> others =
         result.members().stream().filter(id -> !id.equals(config.nodeId())).toList();
     output.result(
@@ -112,8 +112,8 @@ final class RestoreReport {
   }
 
   /** The logs that the restored cluster has. */
-  private static Map<String, TakenOver> logs(Restoration.Result result) {
-    Map<String, TakenOver> logs = new LinkedHashMap<>(result.logs());
+  private static Map<String, RestoreResult> logs(Restoration.Result result) {
+    Map<String, RestoreResult> logs = new LinkedHashMap<>(result.logs());
     result.droppedAgain().forEach(logs::remove);
     return logs;
   }
@@ -121,8 +121,8 @@ final class RestoreReport {
   private static void writeLogs(JsonGenerator out, Backup backup, Restoration.Result result)
       throws IOException {
     out.writeArrayFieldStart("logs");
-    for (Map.Entry<String, TakenOver> log : logs(result).entrySet()) {
-      TakenOver taken = log.getValue();
+    for (Map.Entry<String, RestoreResult> log : logs(result).entrySet()) {
+      RestoreResult taken = log.getValue();
       out.writeStartObject();
       out.writeStringField("log", log.getKey());
       out.writeNumberField("position", taken.position());

@@ -4,7 +4,7 @@ import io.varve.backup.Backup;
 import io.varve.backup.Backups;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.cli.command.ProgressBar;
 import io.varve.cli.text.Sizes;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -50,7 +50,7 @@ final class ScratchDirectory implements AutoCloseable {
   static ScratchDirectory fetch(Backups backups, Backup backup, Path parent, Output output)
       throws IOException {
     ScratchDirectory scratch = new ScratchDirectory(parent);
-    Progress progress = new Progress(output, "MiB").alsoInLogs();
+    ProgressBar progress = new ProgressBar(output, "MiB").alsoInLogs();
     try {
       scratch.deleteAbandoned();
       requireSpace(backup, scratch.store());

@@ -6,7 +6,7 @@ import io.varve.cli.command.GatewayAddress;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
-import io.varve.cli.gateway.GatewayException;
+import io.varve.cli.gateway.GatewayCallException;
 import io.varve.cli.load.GatewayBench;
 import io.varve.cli.load.LoadResult;
 import io.varve.cli.load.Timing;
@@ -121,7 +121,7 @@ public final class BenchGatewayCommand implements Callable<Integer> {
     LoadResult measured;
     try {
       measured = GatewayBench.run(http, plan);
-    } catch (GatewayException e) {
+    } catch (GatewayCallException e) {
       throw GatewayAddress.failure(e);
     }
     output.result(

@@ -52,9 +52,9 @@ abstract class BenchLoadCommand extends EventsCommand {
     return ExitCode.DONE;
   }
 
-  static void range(String option, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new UsageException(option + " must be " + least + " to " + most + ": " + value);
+  static void range(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new UsageException(option + " must be " + min + " to " + max + ": " + value);
     }
   }
 }

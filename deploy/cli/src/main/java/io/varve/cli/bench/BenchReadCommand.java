@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
       "Each read fetches one event at a random position. The log must not be empty."
     })
 public final class BenchReadCommand extends BenchLoadCommand {
-  private static final int MOST_SOURCES = 10_000;
+  private static final int MAX_SOURCES = 10_000;
 
   @Option(
       names = "--in-flight",
@@ -77,7 +77,7 @@ public final class BenchReadCommand extends BenchLoadCommand {
       return ReadBench.events(client, inFlight, consistency, head, timing);
     }
     try (Paged<SourceState> all = client.listSources(ListSourcesOptions.builder().build())) {
-      List<String> sources = all.stream().limit(MOST_SOURCES).map(SourceState::source).toList();
+      List<String> sources = all.stream().limit(MAX_SOURCES).map(SourceState::source).toList();
       return ReadBench.versions(client, inFlight, consistency, sources, timing);
     }
   }

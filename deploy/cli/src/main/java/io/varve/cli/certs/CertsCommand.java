@@ -1,12 +1,12 @@
 package io.varve.cli.certs;
 
 import com.google.common.net.InetAddresses;
+import io.varve.cli.command.CauseMessages;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Reasons;
 import io.varve.cli.command.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -79,7 +79,7 @@ public final class CertsCommand implements Callable<Integer> {
     try {
       outcome = TrialSecrets.write(out, nodeHosts, gatewayHosts, days) ? "renewed" : "made";
     } catch (IOException e) {
-      throw CommandException.invalid("cannot write " + out + ": " + Reasons.of(e), "--out");
+      throw CommandException.invalid("cannot write " + out + ": " + CauseMessages.of(e), "--out");
     }
     Output output = new Output(console, globals.json());
     output.result(

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 /** Waits for elections and membership changes. */
 final class ClusterProgress {
 
-  private static final long LOOK_MILLIS = 250;
+  private static final long POLL_MILLIS = 250;
 
   /** Long enough for several elections in a busy cluster. */
   private static final Duration ELECTION = Duration.ofSeconds(5);
@@ -29,21 +29,21 @@ final class ClusterProgress {
         throw new CommandException(
             ExitCode.UNAVAILABLE, "UNAVAILABLE", "no node leads; see that a majority runs", "");
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       leader = client.describe().leaderId();
     }
     return leader.get();
   }
 
   /** Waits until a member votes; returns false on timeout. */
-  static boolean votes(VarveClient client, String id, Duration patience)
+  static boolean votes(VarveClient client, String id, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (!votes(client.describe(), id)) {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
     }
     return true;
   }

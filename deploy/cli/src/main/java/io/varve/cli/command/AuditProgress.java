@@ -6,7 +6,7 @@ import java.nio.file.Path;
 /** Audits a store and shows progress. */
 public final class AuditProgress {
   /** Reading the clock for every event would be too slow. */
-  private static final int EVENTS_A_LOOK = 1_024;
+  private static final int EVENTS_PER_UPDATE = 1_024;
 
   /** If the events took longer than this, the index check is slow enough to announce. */
   private static final int LONG_SECONDS = 10;
@@ -15,7 +15,7 @@ public final class AuditProgress {
 
   /** See {@link StoreAudit#run(Path, long)}. */
   public static StoreAudit.Report run(Path store, String log, long chainPosition, Output output) {
-    Progress progress = new Progress(output).alsoInLogs();
+    ProgressBar progress = new ProgressBar(output).alsoInLogs();
     try {
       return StoreAudit.run(
           store,
@@ -25,7 +25,7 @@ public final class AuditProgress {
             if (position == head && progress.seconds() > LONG_SECONDS) {
               progress.clear();
               output.remark("all events are read; checking the indexes");
-            } else if (position % EVENTS_A_LOOK == 0) {
+            } else if (position % EVENTS_PER_UPDATE == 0) {
               progress.show(position, (double) position / head);
             }
           });

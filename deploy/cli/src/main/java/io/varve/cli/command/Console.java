@@ -21,7 +21,7 @@ import java.util.Map;
  */
 public record Console(
     InputStream in,
-    Results out,
+    StandardOutput out,
     PrintStream err,
     Map<String, String> environment,
     boolean terminal,
@@ -51,7 +51,7 @@ public record Console(
       Lifetime lifetime) {
     return new Console(
         in,
-        new Results(out),
+        new StandardOutput(out),
         new PrintStream(err, true, StandardCharsets.UTF_8),
         Map.copyOf(environment),
         terminal,

@@ -1,7 +1,7 @@
 package io.varve.cli.command;
 
 import io.varve.cli.demo.DemoPorts;
-import io.varve.cli.gateway.GatewayException;
+import io.varve.cli.gateway.GatewayCallException;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -39,7 +39,7 @@ public final class GatewayAddress {
   }
 
   /** Converts a gateway failure to a command error. */
-  public static CommandException failure(GatewayException failure) {
+  public static CommandException failure(GatewayCallException failure) {
     return failure.answered()
         ? CommandException.refused(failure.getMessage())
         : new CommandException(ExitCode.UNAVAILABLE, "UNAVAILABLE", failure.getMessage(), "--http");

@@ -1,8 +1,8 @@
 package io.varve.cli.command;
 
 import io.varve.client.TlsOptions;
-import io.varve.tls.OwnCertificate;
-import io.varve.tls.Trust;
+import io.varve.tls.ReloadingKeyManager;
+import io.varve.tls.ReloadingTrustManager;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -35,10 +35,10 @@ public final class GatewayHttp {
 
   public static SSLContext context(TlsOptions tls) {
     try {
-      return Trust.of(tls.trustedCertificates())
+      return ReloadingTrustManager.of(tls.trustedCertificates())
           .context(
               tls.certificateChain()
-                  .map(chain -> new OwnCertificate(chain, tls.privateKey().orElseThrow())));
+                  .map(chain -> new ReloadingKeyManager(chain, tls.privateKey().orElseThrow())));
     } catch (UncheckedIOException e) {
       throw new UsageException("--tls-ca, --tls-cert, --tls-key: " + e.getMessage());
     }

@@ -27,12 +27,12 @@ final class Importer {
   private static final int MAX_CONDITIONS = 64;
 
   private final VarveClient client;
-  private final Ledger ledger;
+  private final AcknowledgedDigests ledger;
   private final boolean emptyLog;
   private final Map<String, Long> versions = new HashMap<>();
 
   /** {@code emptyLog} is whether the log was empty when the demo started. */
-  Importer(VarveClient client, Ledger ledger, boolean emptyLog) {
+  Importer(VarveClient client, AcknowledgedDigests ledger, boolean emptyLog) {
     this.client = client;
     this.ledger = ledger;
     this.emptyLog = emptyLog;
@@ -58,7 +58,7 @@ final class Importer {
     long begin = System.nanoTime();
     while (history.hasNext() && failure.get() == null) {
       List<NewEvent> together = history.next();
-      List<byte[]> digests = Ledger.digests(together);
+      List<byte[]> digests = AcknowledgedDigests.digests(together);
       var unused =
           appends
               .append(conditional(together))

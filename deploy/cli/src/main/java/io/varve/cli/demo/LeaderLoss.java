@@ -39,7 +39,7 @@ final class LeaderLoss {
   private final DemoCluster cluster;
   private final VarveClient writer;
   private final VarveClient subscriber;
-  private final Ledger ledger;
+  private final AcknowledgedDigests ledger;
 
   private final long versionBefore;
   private final AtomicLong landed = new AtomicLong();
@@ -47,7 +47,8 @@ final class LeaderLoss {
   private final AtomicBoolean enough = new AtomicBoolean();
   private final List<Event> delivered = new ArrayList<>();
 
-  LeaderLoss(DemoCluster cluster, VarveClient writer, VarveClient subscriber, Ledger ledger) {
+  LeaderLoss(
+      DemoCluster cluster, VarveClient writer, VarveClient subscriber, AcknowledgedDigests ledger) {
     this.cluster = cluster;
     this.writer = writer;
     this.subscriber = subscriber;
@@ -114,7 +115,7 @@ final class LeaderLoss {
                   .deadline(LIMIT)
                   .build());
       check(result instanceof Appended, "a heartbeat met a conflict: " + result);
-      ledger.landed((Appended) result, Ledger.digests(events));
+      ledger.landed((Appended) result, AcknowledgedDigests.digests(events));
       long now = System.nanoTime();
       longestGapNanos.accumulateAndGet(now - last, Math::max);
       last = now;

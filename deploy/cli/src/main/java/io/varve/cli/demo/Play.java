@@ -55,13 +55,13 @@ public final class Play {
   private static final int STORY_ORDER = 17;
   private static final int STORY_LINES = 6;
 
-  private final Stage stage;
+  private final DemoPrinter stage;
   private final DemoCluster cluster;
   private final Path home;
   private final int orders;
   private final VarveClient client;
   private final long headBefore;
-  private final Ledger ledger;
+  private final AcknowledgedDigests ledger;
 
   /** One client per node, pinned to it regardless of leadership. */
   private final List<VarveClient> pinned = new ArrayList<>();
@@ -85,7 +85,7 @@ public final class Play {
     }
   }
 
-  private Play(Stage stage, DemoCluster cluster, Setting setting) {
+  private Play(DemoPrinter stage, DemoCluster cluster, Setting setting) {
     this.stage = stage;
     this.cluster = cluster;
     this.home = setting.home();
@@ -101,7 +101,7 @@ public final class Play {
               .build());
     }
     this.headBefore = client.head().position();
-    this.ledger = new Ledger(headBefore);
+    this.ledger = new AcknowledgedDigests(headBefore);
   }
 
   /**
@@ -119,7 +119,7 @@ public final class Play {
     boolean temporary = setting.data().isEmpty();
     boolean held = false;
     try {
-      held = run(setting, directory, new Stage(out, json), onStop);
+      held = run(setting, directory, new DemoPrinter(out, json), onStop);
     } finally {
       if (temporary && held) {
         FileTrees.delete(directory);
@@ -131,7 +131,7 @@ public final class Play {
   }
 
   private static boolean run(
-      Setting setting, Path directory, Stage stage, Consumer<Runnable> onStop)
+      Setting setting, Path directory, DemoPrinter stage, Consumer<Runnable> onStop)
       throws InterruptedException {
     stage.open(
         "Varve keeps one log: a sequence of events in one order, on several nodes at once.",
@@ -348,7 +348,7 @@ public final class Play {
           (leftWon ? "both" : "none") + " of two appends expecting version " + version + " landed");
       ledger.landed(
           (Appended) (leftWon ? leftResult : rightResult).join(),
-          Ledger.digests(leftWon ? left : right));
+          AcknowledgedDigests.digests(leftWon ? left : right));
       check(client.version(source) == version + 1, "the version is not " + (version + 1));
       wins += leftWon ? 1 : 0;
     }
@@ -385,7 +385,7 @@ public final class Play {
 
   private void readBack() {
     stage.step("What is read back equals what was written, on every node");
-    Ledger.Content written = ledger.written();
+    AcknowledgedDigests.Content written = ledger.written();
     long head = client.head().position();
     check(
         head == headBefore + written.count(),
@@ -397,7 +397,7 @@ public final class Play {
             + headBefore);
     for (int node = 0; node < DemoPorts.NODES; node++) {
       long begin = System.nanoTime();
-      Ledger.Content read;
+      AcknowledgedDigests.Content read;
       try (EventStream events =
           pinned
               .get(node)
@@ -487,7 +487,7 @@ public final class Play {
   private AppendResult append(AppendRequest request) {
     AppendResult result = client.append(request);
     if (result instanceof Appended appended) {
-      ledger.landed(appended, Ledger.digests(request.events()));
+      ledger.landed(appended, AcknowledgedDigests.digests(request.events()));
     }
     return result;
   }

@@ -23,7 +23,7 @@ final class SeatStory {
 
   private SeatStory() {}
 
-  static void play(DemoCluster cluster, VarveClient client, Stage stage)
+  static void play(DemoCluster cluster, VarveClient client, DemoPrinter stage)
       throws InterruptedException {
     stage.step("Two visitors of a theatre are offline, and both take seat " + SEAT);
     client.logs().create(THEATRE);

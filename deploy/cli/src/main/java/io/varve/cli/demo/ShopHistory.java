@@ -63,10 +63,10 @@ final class ShopHistory implements Iterator<List<NewEvent>> {
       "please leave it with the neighbour on the second floor and ring twice because the bell is"
           + " quiet or call when you are near thank you very much ";
 
-  private final Chance chance;
+  private final SeededDistributions chance;
   private final int orders;
-  private final Chance.Zipf customers = new Chance.Zipf(2_000, 0.8);
-  private final Chance.Zipf products = new Chance.Zipf(500, 1.0);
+  private final SeededDistributions.Zipf customers = new SeededDistributions.Zipf(2_000, 0.8);
+  private final SeededDistributions.Zipf products = new SeededDistributions.Zipf(500, 1.0);
   private final Set<Integer> registered = new HashSet<>();
   private final PriorityQueue<Step> pending = new PriorityQueue<>();
 
@@ -77,7 +77,7 @@ final class ShopHistory implements Iterator<List<NewEvent>> {
   private double now;
 
   ShopHistory(long seed, int orders) {
-    this.chance = new Chance(seed);
+    this.chance = new SeededDistributions(seed);
     this.orders = orders;
     scheduleNextOrder();
   }

@@ -31,7 +31,7 @@ public final class Tenants {
             .deadline(Duration.ofMinutes(1))
             .build()) {
       settle(client);
-      Housekeeping.begin(client);
+      DemoRules.begin(client);
     }
   }
 
@@ -59,7 +59,7 @@ public final class Tenants {
     return NewEvent.builder(INVOICE, "InvoiceSent").data("{\"from\":\"" + tenant + "\"}").build();
   }
 
-  static void play(VarveClient client, Stage stage) {
+  static void play(VarveClient client, DemoPrinter stage) {
     stage.step("Two customers get a log each, on the same nodes");
     for (String name : settle(client)) {
       List<Event> events = new ArrayList<>();

@@ -53,14 +53,14 @@ public final class Bundle implements AutoCloseable {
 
   /** Adds each node's report and admin port responses. */
   public void nodes(Survey survey) throws IOException {
-    for (NodeSight node : survey.nodes().values()) {
+    for (SurveyedNode node : survey.nodes().values()) {
       String directory = "nodes/" + node.id() + "/";
       add(directory + "report.txt", node.report() + "\n");
       add(
           directory + "cluster.txt",
           lines(node.cluster().members().stream().map(String::valueOf)) + node.cluster() + "\n");
       if (node.admin().isPresent()) {
-        AdminAnswers admin = node.admin().get();
+        AdminResponses admin = node.admin().get();
         add(directory + "live.txt", admin.live());
         add(directory + "ready.txt", admin.ready());
         add(directory + "metrics.txt", admin.metrics());
@@ -70,7 +70,7 @@ public final class Bundle implements AutoCloseable {
 
   /** Adds a node's non-secret settings. */
   public void settings(Path file, Supplier<Overrides> overrides) throws IOException {
-    add("settings.txt", OpenSettings.of(file, overrides));
+    add("settings.txt", RedactedSettings.of(file, overrides));
   }
 
   /** Adds a thread dump of a local node. */

@@ -20,7 +20,7 @@ final class ClockCheckup {
   /** A node's clock offset from this machine, and its uncertainty. */
   private record Clock(String node, Duration ahead, Duration error) {}
 
-  static List<Finding> of(Collection<NodeSight> nodes) {
+  static List<Finding> of(Collection<SurveyedNode> nodes) {
     List<Clock> clocks =
         nodes.stream()
             .flatMap(
@@ -42,14 +42,14 @@ final class ClockCheckup {
               "clocks",
               last.node(),
               "its clock is "
-                  + Figures.seconds(apart)
+                  + UnitText.seconds(apart)
                   + " ahead of "
                   + first.node()
                   + "'s: recorded times jump, or stand still, when another node leads",
               TODO));
     } else {
       findings.add(
-          Finding.ok("clocks", "", "the nodes' clocks agree to " + Figures.seconds(apart)));
+          Finding.ok("clocks", "", "the nodes' clocks agree to " + UnitText.seconds(apart)));
     }
     Clock middle = clocks.get(clocks.size() / 2);
     if (certainlyFar(middle.ahead().abs(), middle.error())) {
@@ -58,7 +58,7 @@ final class ClockCheckup {
               "clocks",
               "",
               "this machine's clock is "
-                  + Figures.seconds(middle.ahead().abs())
+                  + UnitText.seconds(middle.ahead().abs())
                   + (middle.ahead().isNegative() ? " ahead of " : " behind ")
                   + middle.node()
                   + "'s",

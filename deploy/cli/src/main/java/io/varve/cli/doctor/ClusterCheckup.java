@@ -35,7 +35,7 @@ public final class ClusterCheckup {
    */
   public static List<Finding> of(Survey survey, boolean expected) {
     ClusterCheckup checkup = new ClusterCheckup(survey);
-    Optional<NodeSight> best = survey.best();
+    Optional<SurveyedNode> best = survey.best();
     if (best.isEmpty()) {
       checkup.unreachable(expected);
     } else {
@@ -89,7 +89,7 @@ public final class ClusterCheckup {
     return refused ? CERTIFICATES : todo;
   }
 
-  private void leader(NodeSight best) {
+  private void leader(SurveyedNode best) {
     findings.add(
         best.cluster()
             .leaderId()
@@ -104,7 +104,7 @@ public final class ClusterCheckup {
                             "start the nodes that are away; docs/runbook.md#no-leader"))));
   }
 
-  private void majority(NodeSight best) {
+  private void majority(SurveyedNode best) {
     List<Member> members = best.cluster().members();
     long listeners = members.stream().filter(member -> member.role() == Role.LISTENER).count();
     long voters = members.size() - listeners;
@@ -137,7 +137,7 @@ public final class ClusterCheckup {
     };
   }
 
-  private void member(NodeSight best, Member member) {
+  private void member(SurveyedNode best, Member member) {
     if (!member.reachable()) {
       findings.add(
           Finding.problem(
@@ -209,7 +209,7 @@ public final class ClusterCheckup {
     }
   }
 
-  private void node(NodeSight node) {
+  private void node(SurveyedNode node) {
     String notReady = node.report().notReady();
     Map<Boolean, List<String>> aboutClocks =
         node.report().remarks().stream()
@@ -236,7 +236,7 @@ public final class ClusterCheckup {
                   + " docs/runbook.md#a-node-is-not-ready"));
     } else if (node.report().started().isPresent()) {
       Duration up = Duration.between(node.report().started().get(), node.report().clock().get());
-      findings.add(Finding.ok("ready", node.id(), "ready, up for " + Figures.age(up)));
+      findings.add(Finding.ok("ready", node.id(), "ready, up for " + UnitText.age(up)));
     }
     if (node.report().diskSizeBytes() > 0) {
       findings.add(

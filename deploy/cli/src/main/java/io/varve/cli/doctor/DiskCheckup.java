@@ -127,9 +127,9 @@ public final class DiskCheckup {
     Duration median = syncs.get(SYNCS / 2);
     String seen =
         "writing and syncing 4 KiB takes "
-            + Figures.millis(median)
+            + UnitText.millis(median)
             + ", at worst "
-            + Figures.millis(syncs.get(SYNCS - 1))
+            + UnitText.millis(syncs.get(SYNCS - 1))
             + " of "
             + SYNCS
             + " times; no append is answered sooner";

@@ -20,7 +20,7 @@ record DiskSpace(long free, long reserved, long size, long data) {
   private static final long SOON_DAYS = 30;
 
   /** Growth over a shorter period probably reflects an initial import. */
-  private static final Duration LEAST_AGE = Duration.ofDays(1);
+  private static final Duration MIN_AGE = Duration.ofDays(1);
 
   private static final String TODO =
       "enlarge the volume, or delete what is not Varve's; docs/runbook.md#a-disk-is-full";
@@ -32,13 +32,13 @@ record DiskSpace(long free, long reserved, long size, long data) {
    */
   Finding finding(String node, Optional<Instant> halfway, Instant now) {
     String seen =
-        Figures.bytes(free)
+        UnitText.bytes(free)
             + " of "
-            + Figures.bytes(size)
+            + UnitText.bytes(size)
             + " are free, "
-            + Figures.bytes(reserved)
+            + UnitText.bytes(reserved)
             + " of them not for appends; the data takes "
-            + Figures.bytes(data);
+            + UnitText.bytes(data);
     if (free < reserved) {
       return Finding.problem("disk-space", node, seen + ": it takes no more appends", TODO);
     }
@@ -53,7 +53,7 @@ record DiskSpace(long free, long reserved, long size, long data) {
 
   /** Extrapolates from {@code age}, the time in which the newer half of the data was written. */
   private Optional<Long> daysLeft(Duration age) {
-    return age.compareTo(LEAST_AGE) < 0 || data == 0
+    return age.compareTo(MIN_AGE) < 0 || data == 0
         ? Optional.empty()
         : Optional.of((long) ((free - reserved) / (data / 2.0) * age.toHours() / 24));
   }

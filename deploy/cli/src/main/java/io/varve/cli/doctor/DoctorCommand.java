@@ -55,7 +55,7 @@ import picocli.CommandLine.Option;
 public final class DoctorCommand implements Callable<Integer> {
 
   /** A node that takes longer to respond is unhealthy. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = "--config",
@@ -108,7 +108,7 @@ public final class DoctorCommand implements Callable<Integer> {
             addresses,
             this::connect,
             globals.tls(console.environment()).map(GatewayHttp::context),
-            globals.deadline(PATIENCE));
+            globals.deadline(TIMEOUT));
     config.ifPresent(node -> findings.addAll(local(node, survey)));
     if (!addresses.isEmpty()) {
       findings.addAll(ClusterCheckup.of(survey, named));
@@ -169,7 +169,7 @@ public final class DoctorCommand implements Callable<Integer> {
       return globals
           .client(console.environment(), address)
           .learnAddresses(false)
-          .deadline(globals.deadline(PATIENCE))
+          .deadline(globals.deadline(TIMEOUT))
           .build();
     } catch (IllegalArgumentException e) {
       throw new UsageException("--target: " + e.getMessage());

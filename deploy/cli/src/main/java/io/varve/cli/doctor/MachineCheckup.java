@@ -15,8 +15,8 @@ public final class MachineCheckup {
   static final String MORE_FILES =
       "let the node open at least 65536: LimitNOFILE= of a systemd unit, or ulimit -n";
 
-  private static final long LEAST_FILES = 4_096;
-  private static final long LEAST_MEMORY = 512L << 20;
+  private static final long MIN_FILES = 4_096;
+  private static final long MIN_MEMORY = 512L << 20;
 
   private MachineCheckup() {}
 
@@ -31,7 +31,7 @@ public final class MachineCheckup {
       long files = unix.getMaxFileDescriptorCount();
       String seen = "this shell's programs may open " + files + " files";
       findings.add(
-          files < LEAST_FILES
+          files < MIN_FILES
               ? Finding.warning("open-files", "", seen, MORE_FILES)
               : Finding.ok("open-files", "", seen));
     }
@@ -46,7 +46,7 @@ public final class MachineCheckup {
       return Finding.problem("memory", "", String.valueOf(e.getMessage()), "correct the variable");
     }
     String seen = "a node here takes " + MemoryBudget.ofNode(limit);
-    return limit < LEAST_MEMORY
+    return limit < MIN_MEMORY
         ? Finding.warning(
             "memory", "", seen, "give it at least 512 MiB; docs/configuration.md#memory")
         : Finding.ok("memory", "", seen);

@@ -36,7 +36,7 @@ final class MetricsCheckup {
               "replace the disk if it happens again; docs/runbook.md#a-disk-is-lost-or-damaged"));
 
   /** Every connection and store file needs a descriptor. */
-  private static final double LEAST_FILES = 4_096;
+  private static final double MIN_FILES = 4_096;
 
   private MetricsCheckup() {}
 
@@ -60,7 +60,7 @@ final class MetricsCheckup {
     if (files != null) {
       String seen = String.format(Locale.ROOT, "%.0f of %.0f files are open", open, files);
       findings.add(
-          files < LEAST_FILES || open > files * 0.8
+          files < MIN_FILES || open > files * 0.8
               ? Finding.warning("open-files", node, seen, MachineCheckup.MORE_FILES)
               : Finding.ok("open-files", node, seen));
     }

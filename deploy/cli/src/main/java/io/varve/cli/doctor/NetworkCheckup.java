@@ -2,7 +2,7 @@ package io.varve.cli.doctor;
 
 import io.varve.node.NodeConfig;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -70,14 +70,14 @@ public final class NetworkCheckup {
     return config.members().stream()
         .filter(member -> member.id().equals(config.nodeId()))
         .findFirst()
-        .or(() -> config.joining().map(Joining::self))
+        .or(() -> config.joining().map(JoinConfig::self))
         .orElseThrow();
   }
 
   /** Returns all configured addresses except this node's listen addresses. */
   private Stream<String> addresses() {
     Stream<MemberConfig> members =
-        Stream.concat(config.members().stream(), config.joining().stream().map(Joining::self));
+        Stream.concat(config.members().stream(), config.joining().stream().map(JoinConfig::self));
     return Stream.concat(
         members.flatMap(member -> Stream.of(member.clientAddress(), member.peerAddress())),
         config.joining().stream().flatMap(joining -> joining.contacts().stream()));

@@ -14,9 +14,9 @@ final class ReleaseCheckup {
 
   private ReleaseCheckup() {}
 
-  static Finding of(Collection<NodeSight> nodes, ClusterDescription cluster) {
+  static Finding of(Collection<SurveyedNode> nodes, ClusterDescription cluster) {
     Map<String, Set<String>> byRelease = new TreeMap<>();
-    for (NodeSight node : nodes) {
+    for (SurveyedNode node : nodes) {
       byRelease.computeIfAbsent(release(node), release -> new TreeSet<>()).add(node.id());
     }
     String seen =
@@ -37,7 +37,7 @@ final class ReleaseCheckup {
   }
 
   /** Includes the format level, because 0.2 and 0.3 report the same version. */
-  private static String release(NodeSight node) {
+  private static String release(SurveyedNode node) {
     // 0.1 sends no report, and so no clock.
     String unknown = node.report().clock().isPresent() ? "an unpacked build" : "an older release";
     return (node.report().version().isEmpty() ? unknown : node.report().version())

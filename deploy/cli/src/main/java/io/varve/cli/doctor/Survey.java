@@ -38,7 +38,7 @@ import javax.net.ssl.SSLContext;
  * @param halfway the recorded time of the log's middle event; empty = unknown
  */
 public record Survey(
-    Map<String, NodeSight> nodes, Map<String, String> silent, Optional<Instant> halfway) {
+    Map<String, SurveyedNode> nodes, Map<String, String> silent, Optional<Instant> halfway) {
 
   private static final int THREADS = 16;
 
@@ -48,7 +48,7 @@ public record Survey(
   }
 
   /** The result of querying one address. */
-  private record Asked(String address, Optional<NodeSight> sight, String failure) {}
+  private record Asked(String address, Optional<SurveyedNode> sight, String failure) {}
 
   /**
    * Queries the addresses, then any further members that they report.
@@ -65,11 +65,11 @@ public record Survey(
     Function<String, Asked> question = address -> ask(address, connect, tls, deadline);
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
-      Map<String, NodeSight> nodes = new LinkedHashMap<>();
+      Map<String, SurveyedNode> nodes = new LinkedHashMap<>();
       Map<String, String> silent = new LinkedHashMap<>();
       hear(addresses, question, threads, nodes, silent);
       Set<String> others = new LinkedHashSet<>();
-      for (NodeSight sight : nodes.values()) {
+      for (SurveyedNode sight : nodes.values()) {
         sight.cluster().members().stream()
             .filter(member -> !nodes.containsKey(member.id()))
             .map(Member::clientAddress)
@@ -96,7 +96,7 @@ public record Survey(
       Collection<String> addresses,
       Function<String, Asked> question,
       ExecutorService threads,
-      Map<String, NodeSight> nodes,
+      Map<String, SurveyedNode> nodes,
       Map<String, String> silent)
       throws InterruptedException {
     List<Callable<Asked>> questions = new ArrayList<>();
@@ -133,13 +133,13 @@ public record Survey(
       return new Asked(
           address,
           Optional.of(
-              new NodeSight(
+              new SurveyedNode(
                   address,
                   cluster,
                   report,
                   ahead,
                   half,
-                  AdminAnswers.ask(address, report.adminAddress(), tls, deadline))),
+                  AdminResponses.ask(address, report.adminAddress(), tls, deadline))),
           "");
     } catch (VarveException e) {
       return new Asked(address, Optional.empty(), String.valueOf(e.getMessage()));
@@ -147,7 +147,8 @@ public record Survey(
   }
 
   /** Reads the recorded time of the middle event in the node's log. */
-  private static Optional<Instant> halfway(NodeSight node, Function<String, VarveClient> connect) {
+  private static Optional<Instant> halfway(
+      SurveyedNode node, Function<String, VarveClient> connect) {
     long head = node.member(node.id()).map(Member::head).orElse(0L);
     if (head < 2) {
       return Optional.empty();
@@ -170,18 +171,18 @@ public record Survey(
   }
 
   /** Returns the node with the highest term, preferring the leader. */
-  Optional<NodeSight> best() {
+  Optional<SurveyedNode> best() {
     return nodes.values().stream()
         .max(
-            Comparator.comparingLong((NodeSight node) -> node.cluster().term())
-                .thenComparing(NodeSight::leads));
+            Comparator.comparingLong((SurveyedNode node) -> node.cluster().term())
+                .thenComparing(SurveyedNode::leads));
   }
 
   /** Returns the node's report if it responded at this address. */
   public Optional<NodeReport> reportAt(String id, String address) {
     return Optional.ofNullable(nodes.get(id))
         .filter(node -> node.address().equals(address))
-        .map(NodeSight::report);
+        .map(SurveyedNode::report);
   }
 
   /** Returns the cluster id reported by any node other than {@code id}. */

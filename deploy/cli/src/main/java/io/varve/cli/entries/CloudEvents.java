@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads CloudEvents 1.0 in JSON. Attributes without a matching event field become metadata. */
-final class CloudEvents implements OtherStore {
+final class CloudEvents implements ForeignEventFormat {
   private static final Set<String> PLACED =
       Set.of("source", "type", "id", "time", "datacontenttype", "data", "data_base64");
 
@@ -61,7 +61,7 @@ final class CloudEvents implements OtherStore {
     return data.kind() == Cell.Kind.TEXT
             && !EventJson.isJson(contentType)
             && !contentType.startsWith("text/json")
-        ? OtherStore.bytes(data, "data")
+        ? ForeignEventFormat.bytes(data, "data")
         : Bytes.utf8(data.json());
   }
 }

@@ -20,7 +20,7 @@ final class EscapedRows implements TableRow.Reader {
 
   /** If {@code windows} is set, lines end with CRLF; otherwise a CR is part of its cell. */
   EscapedRows(InputStream utf8, boolean windows) {
-    this.in = new BufferedReader(Decoded.reader(utf8));
+    this.in = new BufferedReader(LenientUtf8.reader(utf8));
     this.windows = windows;
   }
 

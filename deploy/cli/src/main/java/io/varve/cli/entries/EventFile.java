@@ -40,7 +40,7 @@ public record EventFile(
    * @throws FileFormatException if it uses another compression format
    */
   public static InputStream unpack(InputStream file) throws IOException {
-    return Packed.unpack(file);
+    return CompressionFormat.unpack(file);
   }
 
   /**
@@ -75,8 +75,8 @@ public record EventFile(
     }
     return switch (found) {
       case JSONL -> new JsonLines(text, events, format.isEmpty());
-      case TEXT -> new JsonValues(EscapedRows.unescaping(Decoded.reader(text)), events);
-      default -> new JsonValues(Decoded.reader(text), events);
+      case TEXT -> new JsonValues(EscapedRows.unescaping(LenientUtf8.reader(text)), events);
+      default -> new JsonValues(LenientUtf8.reader(text), events);
     };
   }
 

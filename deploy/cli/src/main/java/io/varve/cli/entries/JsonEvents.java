@@ -28,7 +28,7 @@ final class JsonEvents {
   private final Columns columns;
   private final boolean recordedAsOccurred;
   private final boolean literally;
-  private final List<OtherStore> stores =
+  private final List<ForeignEventFormat> stores =
       List.of(new CloudEvents(), new KafkaRecords(), new KurrentEvents());
   private @Nullable Supplier<String> first;
   private @Nullable JsonRows rows;
@@ -77,7 +77,7 @@ final class JsonEvents {
       }
     }
     Map<String, Cell> fields = JsonFields.of(json);
-    for (OtherStore store : stores) {
+    for (ForeignEventFormat store : stores) {
       if (store.recognises(fields)) {
         if (!columns.payload().equals(Columns.Payload.NONE)) {
           throw EntryException.ambiguous(

@@ -47,7 +47,7 @@ final class JsonValues implements Entries {
                 throw new EntryException(
                     "it is longer than " + LineReader.MAX_LINE_BYTES + " bytes");
               }
-              return Decoded.require(text.toString());
+              return LenientUtf8.require(text.toString());
             }));
   }
 

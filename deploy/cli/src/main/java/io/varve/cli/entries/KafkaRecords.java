@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * Reads Kafka records from {@code kcat -J}. Topic, partition, offset and headers become metadata.
  */
-final class KafkaRecords implements OtherStore {
+final class KafkaRecords implements ForeignEventFormat {
 
   @Override
   public String name() {
@@ -49,7 +49,7 @@ final class KafkaRecords implements OtherStore {
             .data(
                 payload.kind() == Cell.Kind.JSON
                     ? Bytes.utf8(payload.json())
-                    : OtherStore.bytes(payload, "payload"))
+                    : ForeignEventFormat.bytes(payload, "payload"))
             .metadata(JsonFields.write(metadata));
     return Optional.of(
         event.tombstone(payload.isAbsent() && !event.build().key().isEmpty()).build());

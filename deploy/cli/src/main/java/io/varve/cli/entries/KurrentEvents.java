@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * Reads KurrentDB events from its HTTP API or Node.js client. Skips system streams and event types,
  * which begin with {@code $}. Not thread-safe.
  */
-final class KurrentEvents implements OtherStore {
+final class KurrentEvents implements ForeignEventFormat {
   private String lastStream = "";
   private long lastNumber;
 

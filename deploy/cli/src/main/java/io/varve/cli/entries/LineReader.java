@@ -69,7 +69,7 @@ final class LineReader {
               .toString();
       return Optional.of(new Line(number, text, ""));
     } catch (CharacterCodingException e) {
-      return Optional.of(new Line(number, "", Decoded.NOT_UTF_8));
+      return Optional.of(new Line(number, "", LenientUtf8.NOT_UTF_8));
     }
   }
 

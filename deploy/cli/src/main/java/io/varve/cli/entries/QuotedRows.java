@@ -22,7 +22,7 @@ final class QuotedRows implements TableRow.Reader {
 
   /** {@code skippedLines} is the number of lines already consumed. */
   QuotedRows(InputStream utf8, char separator, int skippedLines) throws IOException {
-    this.in = CSV.createParser(Decoded.reader(utf8));
+    this.in = CSV.createParser(LenientUtf8.reader(utf8));
     this.in.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
     this.skippedLines = skippedLines;
   }

@@ -59,8 +59,8 @@ final class Rows implements Entries {
           "it holds values: if the table has no header, --columns names its columns");
     }
     for (String name : header.cells()) {
-      if (!Decoded.isText(name)) {
-        throw new FileFormatException(Decoded.NOT_UTF_8);
+      if (!LenientUtf8.isText(name)) {
+        throw new FileFormatException(LenientUtf8.NOT_UTF_8);
       }
     }
     return header.cells();
@@ -105,7 +105,7 @@ final class Rows implements Entries {
       throw EntryException.ambiguous(
           "a cell has a backslash: say --format text if PostgreSQL's COPY or MySQL wrote the file, or --format tsv if backslashes stand for themselves");
     }
-    return nullText.equals(Optional.of(text)) ? Cell.ABSENT : Cell.of(Decoded.require(text));
+    return nullText.equals(Optional.of(text)) ? Cell.ABSENT : Cell.of(LenientUtf8.require(text));
   }
 
   /** Rejects rows whose cells would be misaligned by truncation or unquoted separators. */

@@ -11,11 +11,11 @@ final class Separator {
   /** Returns the header's most frequent unquoted separator, if any. */
   static Optional<Character> in(String header) {
     Optional<Character> best = Optional.empty();
-    long most = 0;
+    long max = 0;
     for (char separator : KNOWN) {
       long count = count(header, separator);
-      if (count > most) {
-        most = count;
+      if (count > max) {
+        max = count;
         best = Optional.of(separator);
       }
     }

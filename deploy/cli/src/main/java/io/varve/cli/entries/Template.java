@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 final class Template {
   private static final Pattern COLUMN = Pattern.compile("\\{([^{}]*)\\}");
 
-  private final List<Piece> pieces;
+  private final List<Chunk> chunks;
 
-  private Template(List<Piece> pieces) {
-    this.pieces = List.copyOf(pieces);
+  private Template(List<Chunk> chunks) {
+    this.chunks = List.copyOf(chunks);
   }
 
   /**
@@ -21,16 +21,16 @@ final class Template {
    *
    * @param path the field path within the column's JSON
    */
-  private record Piece(String text, OptionalInt column, List<String> path) {
-    static Piece text(String text) {
-      return new Piece(text, OptionalInt.empty(), List.of());
+  private record Chunk(String text, OptionalInt column, List<String> path) {
+    static Chunk text(String text) {
+      return new Chunk(text, OptionalInt.empty(), List.of());
     }
 
-    static Piece column(String name, Header header, String flag) throws FileFormatException {
+    static Chunk column(String name, Header header, String flag) throws FileFormatException {
       List<String> path = List.of(name.split("\\.", -1));
       return header.find(name).isEmpty() && header.find(path.get(0)).isPresent()
-          ? new Piece("", header.find(path.get(0)), path.subList(1, path.size()))
-          : new Piece("", OptionalInt.of(header.get(name, flag)), List.of());
+          ? new Chunk("", header.find(path.get(0)), path.subList(1, path.size()))
+          : new Chunk("", OptionalInt.of(header.get(name, flag)), List.of());
     }
 
     Cell of(List<Cell> row) {
@@ -43,7 +43,7 @@ final class Template {
   }
 
   static Template column(int column) {
-    return new Template(List.of(new Piece("", OptionalInt.of(column), List.of())));
+    return new Template(List.of(new Chunk("", OptionalInt.of(column), List.of())));
   }
 
   /**
@@ -57,27 +57,27 @@ final class Template {
     if (whole.isPresent()) {
       return column(whole.getAsInt());
     }
-    List<Piece> pieces = new ArrayList<>();
+    List<Chunk> chunks = new ArrayList<>();
     int end = 0;
     for (Matcher name = COLUMN.matcher(said); name.find(); end = name.end()) {
-      pieces.add(Piece.text(said.substring(end, name.start())));
-      pieces.add(Piece.column(name.group(1), header, flag));
+      chunks.add(Chunk.text(said.substring(end, name.start())));
+      chunks.add(Chunk.column(name.group(1), header, flag));
     }
-    pieces.add(Piece.text(said.substring(end)));
-    return new Template(pieces);
+    chunks.add(Chunk.text(said.substring(end)));
+    return new Template(chunks);
   }
 
   /** Returns the column if the template is a bare column name. */
   OptionalInt whole() {
-    return pieces.size() == 1 ? pieces.get(0).column() : OptionalInt.empty();
+    return chunks.size() == 1 ? chunks.get(0).column() : OptionalInt.empty();
   }
 
   /** Fills in the template; returns an empty string if a referenced cell is empty. */
   String of(List<Cell> row) {
     StringBuilder text = new StringBuilder();
-    for (Piece piece : pieces) {
-      if (piece.column().isPresent()) {
-        Cell cell = piece.of(row);
+    for (Chunk chunk : chunks) {
+      if (chunk.column().isPresent()) {
+        Cell cell = chunk.of(row);
         if (cell.text().isEmpty()) {
           return "";
         }
@@ -88,7 +88,7 @@ final class Template {
         }
         text.append(cell.text());
       } else {
-        text.append(piece.text());
+        text.append(chunk.text());
       }
     }
     return text.toString();

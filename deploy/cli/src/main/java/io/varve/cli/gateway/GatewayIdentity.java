@@ -36,7 +36,7 @@ public final class GatewayIdentity {
   /**
    * Whether the gateway requires client keys. In open mode it accepts any token, or none.
    *
-   * @throws GatewayException if the server is unreachable or not a gateway
+   * @throws GatewayCallException if the server is unreachable or not a gateway
    */
   public boolean asksForKeys() throws InterruptedException {
     HttpRequest request =
@@ -45,21 +45,21 @@ public final class GatewayIdentity {
     try {
       answer = http.send(request, HttpResponse.BodyHandlers.ofString());
     } catch (IOException e) {
-      throw GatewayException.unavailable(
-          "no gateway answers at " + gateway + ": " + GatewayAnswers.said(e));
+      throw GatewayCallException.unavailable(
+          "no gateway answers at " + gateway + ": " + GatewayResponses.said(e));
     }
     String mode =
-        answer.statusCode() == 200 ? GatewayAnswers.json(answer).path("mode").asText() : "";
+        answer.statusCode() == 200 ? GatewayResponses.json(answer).path("mode").asText() : "";
     return switch (mode) {
       case "keys" -> true;
       case "open" -> false;
       default ->
-          throw GatewayAnswers.refused("what answers at " + gateway + " is no gateway", answer);
+          throw GatewayResponses.refused("what answers at " + gateway + " is no gateway", answer);
     };
   }
 
   /**
-   * Obtains a token for a key. The future fails with {@link GatewayException} if the gateway
+   * Obtains a token for a key. The future fails with {@link GatewayCallException} if the gateway
    * refuses, and with {@link IOException} if it does not respond.
    */
   public CompletableFuture<GatewayToken> token(ClientKeyPair key) {
@@ -103,9 +103,9 @@ public final class GatewayIdentity {
         .thenApply(
             answer -> {
               if (answer.statusCode() != 200) {
-                throw GatewayAnswers.refused("the gateway gives this client no token", answer);
+                throw GatewayResponses.refused("the gateway gives this client no token", answer);
               }
-              return GatewayAnswers.json(answer);
+              return GatewayResponses.json(answer);
             });
   }
 

@@ -1,11 +1,11 @@
 package io.varve.cli.groups;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.EventSelection;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Filter;
 import io.varve.client.FilterItem;
@@ -36,7 +36,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
 
   @Option(
       names = "--from",
-      paramLabel = Starts.LABEL,
+      paramLabel = GroupStartParser.LABEL,
       description = "Where the group starts. Default: first.")
   private String from = "first";
 
@@ -93,13 +93,13 @@ public final class GroupCreateCommand extends OneGroupCommand {
               + " must be 1 or more: "
               + Math.min(attempts, maxBehind));
     }
-    Starts.parse("--from", from);
+    GroupStartParser.parse("--from", from);
     settings();
   }
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    GroupStart start = Starts.parse("--from", from);
+    GroupStart start = GroupStartParser.parse("--from", from);
     boolean created =
         update
             ? groups(client).createOrUpdate(name(), settings(), start)
@@ -132,7 +132,7 @@ public final class GroupCreateCommand extends OneGroupCommand {
     }
     return text.matches("[0-9]{1,9}ms")
         ? Duration.ofMillis(Long.parseLong(text.replace("ms", "")))
-        : Spans.parse(text)
+        : DurationFlags.parse(text)
             .orElseThrow(
                 () -> new UsageException(flag + " must be like 500ms, 30s, 5m or 1h: " + text));
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 public final class GroupRewindCommand extends OneGroupCommand {
   @Option(
       names = "--to",
-      paramLabel = Starts.LABEL,
+      paramLabel = GroupStartParser.LABEL,
       description = "The next event to deliver. Default: first.")
   private String to = "first";
 
@@ -37,7 +37,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
 
   @Override
   protected void check() {
-    Starts.parse("--to", to);
+    GroupStartParser.parse("--to", to);
   }
 
   @Override
@@ -52,7 +52,7 @@ public final class GroupRewindCommand extends OneGroupCommand {
                   Counts.of(status.parkedSources(), "parked source"),
                   to));
     }
-    groups(client).rewind(name(), Starts.parse("--to", to));
+    groups(client).rewind(name(), GroupStartParser.parse("--to", to));
     return told(output, "rewound", out -> {}, "goes on from " + to);
   }
 }

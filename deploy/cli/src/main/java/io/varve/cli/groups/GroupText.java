@@ -1,6 +1,6 @@
 package io.varve.cli.groups;
 
-import io.varve.cli.command.Spans;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.cli.text.TextTable;
 import io.varve.client.Group;
@@ -23,7 +23,7 @@ final class GroupText {
 
   static String span(Duration span) {
     return span.toMillis() % 1_000 == 0 && !span.isZero()
-        ? Spans.text(span)
+        ? DurationFlags.text(span)
         : span.toMillis() + "ms";
   }
 

@@ -33,7 +33,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
   private static final int ERROR_CHARACTERS = 300;
 
   /** A child of the program may keep its output open. */
-  private static final long OUTPUT_PATIENCE_SECONDS = 2;
+  private static final long OUTPUT_TIMEOUT_SECONDS = 2;
 
   private final List<String> command;
   private final String group;
@@ -98,7 +98,7 @@ final class ProgramHandler implements GroupConsumer.RawHandler, AutoCloseable {
       String said =
           results
               .thenCombine(remarks, (out, err) -> err)
-              .completeOnTimeout("", OUTPUT_PATIENCE_SECONDS, TimeUnit.SECONDS)
+              .completeOnTimeout("", OUTPUT_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join()
               .strip();
       if (process.exitValue() != 0) {

@@ -40,14 +40,14 @@ public final class AppendBench {
   private final List<Appends> writers = new ArrayList<>();
   private final Meter meter = new Meter();
   private final Slots loop;
-  private Optional<Deliveries> deliveries = Optional.empty();
+  private Optional<DeliveryLatency> deliveries = Optional.empty();
 
   /**
    * Benchmark parameters.
    *
    * @param inFlight slots, each with one append in flight
    * @param payloadBytes minimum size of a random payload
-   * @param mostPayloadBytes maximum size; sizes are uniformly distributed
+   * @param maxPayloadBytes maximum size; sizes are uniformly distributed
    * @param json a fixed payload to use instead
    * @param tags tags per event
    * @param eventsPerAppend events per append, all to one source
@@ -59,7 +59,7 @@ public final class AppendBench {
   public record Plan(
       int inFlight,
       int payloadBytes,
-      int mostPayloadBytes,
+      int maxPayloadBytes,
       Optional<Bytes> json,
       int tags,
       int eventsPerAppend,
@@ -98,7 +98,8 @@ public final class AppendBench {
       return bench.loop.run(bench.meter, Optional.empty());
     }
     try (VarveClient other = following.get();
-        Deliveries subscribers = new Deliveries(other, plan.subscribers(), bench.prefix)) {
+        DeliveryLatency subscribers =
+            new DeliveryLatency(other, plan.subscribers(), bench.prefix)) {
       bench.deliveries = Optional.of(subscribers);
       return bench.loop.run(bench.meter, Optional.of(subscribers.meter()));
     }
@@ -123,7 +124,7 @@ public final class AppendBench {
       events.add(writers.get(source % writers.size()).event(prefix + source));
       versions.set(source, 1);
       if (events.size() == CREATE_EVENTS_PER_APPEND
-          || events.size() * plan.mostPayloadBytes() >= CREATE_BYTES_PER_APPEND
+          || events.size() * plan.maxPayloadBytes() >= CREATE_BYTES_PER_APPEND
           || source + logs.size() >= plan.sources()) {
         results.add(appends.append(AppendRequest.of(events, List.of())).thenAccept(result -> {}));
         events.clear();
@@ -205,7 +206,7 @@ public final class AppendBench {
     }
 
     private Bytes randomPayload() {
-      byte[] payload = new byte[random.nextInt(plan.payloadBytes(), plan.mostPayloadBytes() + 1)];
+      byte[] payload = new byte[random.nextInt(plan.payloadBytes(), plan.maxPayloadBytes() + 1)];
       random.nextBytes(payload);
       return Bytes.wrap(payload);
     }

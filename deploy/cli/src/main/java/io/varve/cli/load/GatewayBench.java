@@ -1,8 +1,8 @@
 package io.varve.cli.load;
 
-import io.varve.cli.gateway.GatewayAnswers;
-import io.varve.cli.gateway.GatewayException;
+import io.varve.cli.gateway.GatewayCallException;
 import io.varve.cli.gateway.GatewayIdentity;
+import io.varve.cli.gateway.GatewayResponses;
 import io.varve.client.json.Json;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -71,7 +71,7 @@ public final class GatewayBench {
   /**
    * Runs the benchmark.
    *
-   * @throws GatewayException if the gateway is unreachable, or does not let clients register,
+   * @throws GatewayCallException if the gateway is unreachable, or does not let clients register,
    *     append and read
    * @throws InterruptedException if interrupted; in-flight pushes are left to finish
    */
@@ -82,21 +82,21 @@ public final class GatewayBench {
   }
 
   private LoadResult measure() throws InterruptedException {
-    List<Follower> followers = new ArrayList<>();
+    List<StreamFollower> followers = new ArrayList<>();
     List<Pushes> pushers = new ArrayList<>();
     for (int i = 0; i < plan.followers(); i++) {
-      followers.add(new Follower(client(), filter(), deliveries));
+      followers.add(new StreamFollower(client(), filter(), deliveries));
     }
     for (int i = 0; i < plan.inFlight(); i++) {
       pushers.add(new Pushes(i, client()));
     }
     try {
       together(pushers, Pushes::register);
-      together(followers, Follower::start);
+      together(followers, StreamFollower::start);
       return new Slots(plan.inFlight(), plan.timing(), pushers::get)
           .run(pushes, Optional.of(deliveries));
     } finally {
-      followers.forEach(Follower::stop);
+      followers.forEach(StreamFollower::stop);
     }
   }
 
@@ -123,11 +123,11 @@ public final class GatewayBench {
         try {
           one.join();
         } catch (CompletionException e) {
-          if (e.getCause() instanceof GatewayException refused) {
+          if (e.getCause() instanceof GatewayCallException refused) {
             throw refused;
           }
-          throw GatewayException.unavailable(
-              "the gateway does not answer: " + GatewayAnswers.said(e.getCause()));
+          throw GatewayCallException.unavailable(
+              "the gateway does not answer: " + GatewayResponses.said(e.getCause()));
         }
       }
     }
@@ -159,12 +159,12 @@ public final class GatewayBench {
               client.mayRead(),
               (append, read) -> {
                 if (append.isEmpty()) {
-                  throw GatewayException.refused(
+                  throw GatewayCallException.refused(
                       "the gateway lets new clients append to nothing: 'identity.append' of its"
                           + " configuration must name something");
                 }
                 if (plan.followers() > 0 && !read.contains(EVERYTHING)) {
-                  throw GatewayException.refused(
+                  throw GatewayCallException.refused(
                       "followers receive every client's events, and the gateway lets new clients"
                           + " read only "
                           + read
@@ -211,8 +211,8 @@ public final class GatewayBench {
 
     private static long landedThrough(HttpResponse<String> answer) {
       try {
-        return GatewayAnswers.json(answer).path("landedThrough").asLong();
-      } catch (GatewayException e) {
+        return GatewayResponses.json(answer).path("landedThrough").asLong();
+      } catch (GatewayCallException e) {
         return 0; // An unparsable response confirms nothing.
       }
     }

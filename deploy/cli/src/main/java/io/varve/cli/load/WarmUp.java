@@ -8,14 +8,14 @@ public final class WarmUp {
   /** JIT compilation comes in bursts; a shorter window could mistake a pause for the end. */
   private static final int COMPARED_SECONDS = 10;
 
-  private static final int MOST_SECONDS = 180;
+  private static final int MAX_SECONDS = 180;
   private static final double TOLERANCE = 1.05;
 
   private WarmUp() {}
 
   /** Whether measuring should begin after these seconds. */
   static boolean isOver(List<Measurement> seconds) {
-    return isSteady(seconds) || seconds.size() >= MOST_SECONDS;
+    return isSteady(seconds) || seconds.size() >= MAX_SECONDS;
   }
 
   /** Whether rate and latency of the last ten seconds are at most 5 % better than before them. */

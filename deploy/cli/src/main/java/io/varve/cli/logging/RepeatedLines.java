@@ -23,7 +23,7 @@ public final class RepeatedLines extends TurboFilter {
 
   /** Name prefixes of the rate-limited loggers. */
   private static final List<String> LOGGERS =
-      List.of("org.apache.ratis.", "io.varve.node.api.Admission", "io.varve.node.security.");
+      List.of("org.apache.ratis.", "io.varve.node.api.AuthInterceptor", "io.varve.node.security.");
 
   static final Duration ONCE_IN = Duration.ofMinutes(10);
 

@@ -13,9 +13,9 @@ import io.varve.client.NewEvent;
 import io.varve.client.Paged;
 import io.varve.client.VarveClient;
 import io.varve.node.config.ByteSize;
-import io.varve.node.config.OwnQuota;
+import io.varve.node.config.QuotaOverride;
 import io.varve.sources.LogNames;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -65,9 +65,12 @@ public final class LogLimitCommand extends ClientCommand {
     if (LogNames.isDefault(name)) {
       throw new UsageException("NAME: the log default has no quota");
     }
-    if (appends != null && (appends < 0 || appends > OwnQuota.MOST_APPENDS_PER_SECOND)) {
+    if (appends != null && (appends < 0 || appends > QuotaOverride.MAX_APPENDS_PER_SECOND)) {
       throw new UsageException(
-          "--appends-per-second must be 0 to " + OwnQuota.MOST_APPENDS_PER_SECOND + ": " + appends);
+          "--appends-per-second must be 0 to "
+              + QuotaOverride.MAX_APPENDS_PER_SECOND
+              + ": "
+              + appends);
     }
     if (bytes != null && ByteSize.parse(bytes).isEmpty()) {
       throw new UsageException("--bytes is no size such as 512MiB: " + bytes);
@@ -77,15 +80,15 @@ public final class LogLimitCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     LogText.require(client, name);
-    OwnQuota before = reset ? OwnQuota.NONE : current(client);
-    OwnQuota quota =
-        new OwnQuota(
+    QuotaOverride before = reset ? QuotaOverride.NONE : current(client);
+    QuotaOverride quota =
+        new QuotaOverride(
             appends == null ? before.appendsPerSecond() : OptionalLong.of(appends),
             bytes == null ? before.bytes() : ByteSize.parse(bytes));
     if (reset || !quota.equals(before)) {
       client
           .append(
-              NewEvent.builder(OwnSource.LIMITS.source(), OwnQuota.TYPE)
+              NewEvent.builder(SystemSource.LIMITS.source(), QuotaOverride.TYPE)
                   .key(name)
                   .data(quota.json())
                   .build())
@@ -105,16 +108,16 @@ public final class LogLimitCommand extends ClientCommand {
     return ExitCode.DONE;
   }
 
-  private OwnQuota current(VarveClient client) {
+  private QuotaOverride current(VarveClient client) {
     try (Paged<Event> records =
         client.readLatest(
-            LatestOptions.builder(OwnSource.LIMITS.source()).keyPrefix(name).build())) {
+            LatestOptions.builder(SystemSource.LIMITS.source()).keyPrefix(name).build())) {
       for (Event event : records) {
         if (event.key().equals(name)) {
-          return OwnQuota.parse(event.data().toUtf8());
+          return QuotaOverride.parse(event.data().toUtf8());
         }
       }
-      return OwnQuota.NONE;
+      return QuotaOverride.NONE;
     }
   }
 

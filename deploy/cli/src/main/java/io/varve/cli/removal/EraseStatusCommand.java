@@ -2,10 +2,10 @@ package io.varve.cli.removal;
 
 import io.varve.cli.command.ClientCommand;
 import io.varve.cli.command.Console;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Erasures;
 import io.varve.client.VarveClient;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
     })
 public final class EraseStatusCommand extends ClientCommand {
 
-  private static final long LOOK_MILLIS = 500;
+  private static final long POLL_MILLIS = 500;
 
   @Option(names = "--wait", description = "Start the purge now and wait for it to finish.")
   private boolean waits;
@@ -47,7 +47,7 @@ public final class EraseStatusCommand extends ClientCommand {
       names = "--patience",
       paramLabel = "TIME",
       description = "Timeout for --wait, such as 90s or 2h. Default: 1h.")
-  private String patience = "1h";
+  private String timeout = "1h";
 
   @Option(
       names = "--log",
@@ -62,8 +62,8 @@ public final class EraseStatusCommand extends ClientCommand {
 
   @Override
   protected void check() {
-    if (Spans.parse(patience).isEmpty()) {
-      throw new UsageException("--patience must be like 90s, 10m or 2h: " + patience);
+    if (DurationFlags.parse(timeout).isEmpty()) {
+      throw new UsageException("--patience must be like 90s, 10m or 2h: " + timeout);
     }
   }
 
@@ -75,11 +75,11 @@ public final class EraseStatusCommand extends ClientCommand {
   }
 
   private Erasures.Status await(Erasures erasures, Output output) throws InterruptedException {
-    Instant end = Instant.now().plus(Spans.parse(patience).orElseThrow());
+    Instant end = Instant.now().plus(DurationFlags.parse(timeout).orElseThrow());
     Set<Erasures.Pending> told = new HashSet<>();
     Erasures.Status status = erasures.purge();
     while (!status.gone() && Instant.now().isBefore(end)) {
-      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
       status = erasures.purge();
       status.pending().stream().filter(told::add).forEach(member -> output.remark(line(member)));
     }

@@ -1,11 +1,11 @@
 package io.varve.cli.removal;
 
 import io.varve.cli.command.Console;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Spans;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
@@ -75,7 +75,7 @@ public final class RuleSetCommand extends EventsCommand {
       throw new UsageException(
           "give either --keep, or some of --max-age, --max-count and --newest-per-key");
     }
-    if (maxAge != null && Spans.parse(maxAge).isEmpty()) {
+    if (maxAge != null && DurationFlags.parse(maxAge).isEmpty()) {
       throw new UsageException("--max-age must be like 30m, 12h or 90d: " + maxAge);
     }
     if (maxCount != null && maxCount < 1) {
@@ -88,7 +88,7 @@ public final class RuleSetCommand extends EventsCommand {
     Rule rule =
         new Rule(
             prefix,
-            Optional.ofNullable(maxAge).flatMap(Spans::parse),
+            Optional.ofNullable(maxAge).flatMap(DurationFlags::parse),
             maxCount == null ? 0 : maxCount,
             newestPerKey);
     if (yes) {

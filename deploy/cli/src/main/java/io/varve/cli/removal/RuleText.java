@@ -1,7 +1,7 @@
 package io.varve.cli.removal;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.varve.cli.command.Spans;
+import io.varve.cli.command.DurationFlags;
 import io.varve.cli.text.Counts;
 import io.varve.client.Rule;
 import io.varve.client.text.Printable;
@@ -19,7 +19,7 @@ final class RuleText {
 
   static String line(Rule rule) {
     List<String> limits = new ArrayList<>();
-    rule.maxAge().ifPresent(age -> limits.add("they are older than " + Spans.text(age)));
+    rule.maxAge().ifPresent(age -> limits.add("they are older than " + DurationFlags.text(age)));
     if (rule.maxCount() > 0) {
       limits.add("their source has " + Counts.of(rule.maxCount(), "newer event"));
     }

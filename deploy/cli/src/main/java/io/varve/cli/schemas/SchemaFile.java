@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 final class SchemaFile {
 
   /** Bounds memory, but exceeds the node's limit so that the node's error reports that limit. */
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   @Option(names = "--type", paramLabel = "T", description = "The event type.")
   private @Nullable String type;
@@ -51,8 +51,8 @@ final class SchemaFile {
     }
     FileProblems problems = new FileProblems(file, "");
     try (InputStream in = file.equals("-") ? console.in() : Files.newInputStream(Path.of(file))) {
-      byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-      if (bytes.length > MOST_BYTES) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
         throw problems.invalid(file + " is larger than a schema may be: 64 KiB");
       }
       // Some editors begin a file with a byte-order mark.

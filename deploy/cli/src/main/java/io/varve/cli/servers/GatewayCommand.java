@@ -1,9 +1,9 @@
 package io.varve.cli.servers;
 
+import io.varve.cli.command.CauseMessages;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
-import io.varve.cli.command.Reasons;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
 import io.varve.node.config.ConfigException;
@@ -76,7 +76,7 @@ public final class GatewayCommand implements Callable<Integer> {
     try {
       return Gateway.start(settings);
     } catch (RuntimeException e) {
-      throw CommandException.refused("the gateway cannot start: " + Reasons.of(e));
+      throw CommandException.refused("the gateway cannot start: " + CauseMessages.of(e));
     }
   }
 }

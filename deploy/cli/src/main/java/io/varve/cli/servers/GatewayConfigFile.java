@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  */
 public final class GatewayConfigFile {
 
-  private static final String LEAST = "targets: 'h:1'\nidentity: {mode: open}";
+  private static final String MINIMAL = "targets: 'h:1'\nidentity: {mode: open}";
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final long MIB = 1L << 20;
 
@@ -50,7 +50,7 @@ public final class GatewayConfigFile {
   public static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();
     GatewayConfig unused =
-        read(ConfigSection.recorded(LEAST, keys::add), MemoryBudget.ofGateway(1L << 30));
+        read(ConfigSection.recorded(MINIMAL, keys::add), MemoryBudget.ofGateway(1L << 30));
     return keys;
   }
 

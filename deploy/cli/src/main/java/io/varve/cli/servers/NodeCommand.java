@@ -1,9 +1,9 @@
 package io.varve.cli.servers;
 
+import io.varve.cli.command.CauseMessages;
 import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
-import io.varve.cli.command.Reasons;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.config.HostAndPort;
@@ -72,7 +72,7 @@ public final class NodeCommand implements Callable<Integer> {
       return VarveNode.start(settings);
     } catch (RuntimeException e) {
       throw CommandException.refused(
-          "node " + settings.nodeId() + " cannot start: " + Reasons.of(e));
+          "node " + settings.nodeId() + " cannot start: " + CauseMessages.of(e));
     }
   }
 }

@@ -6,9 +6,9 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GatewayAddress;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.gateway.GatewayAnswers;
-import io.varve.cli.gateway.GatewayException;
+import io.varve.cli.gateway.GatewayCallException;
 import io.varve.cli.gateway.GatewayIdentity;
+import io.varve.cli.gateway.GatewayResponses;
 import io.varve.cli.gateway.GatewayToken;
 import io.varve.gateway.identity.ClientKeyPair;
 import io.varve.gateway.identity.IdentityFormatException;
@@ -78,7 +78,7 @@ public final class TokenGetCommand implements Callable<Integer> {
             },
             ANY_TOKEN);
       }
-    } catch (GatewayException e) {
+    } catch (GatewayCallException e) {
       throw GatewayAddress.failure(e);
     }
     output.flush();
@@ -121,9 +121,9 @@ public final class TokenGetCommand implements Callable<Integer> {
     try {
       return identity.token(pair).join();
     } catch (CompletionException e) {
-      if (!(e.getCause() instanceof GatewayException refused)) {
-        throw GatewayException.unavailable(
-            "the gateway does not answer: " + GatewayAnswers.said(e.getCause()));
+      if (!(e.getCause() instanceof GatewayCallException refused)) {
+        throw GatewayCallException.unavailable(
+            "the gateway does not answer: " + GatewayResponses.said(e.getCause()));
       }
       if (refused.code().equals("CLIENT_UNKNOWN")) {
         throw new CommandException(

@@ -13,7 +13,7 @@ import io.varve.client.text.Printable;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ public final class TokenListCommand extends ClientCommand {
   @Override
   protected ExitCode run(VarveClient client, Output output) {
     LatestOptions options =
-        LatestOptions.builder(OwnSource.IDENTITY.source())
+        LatestOptions.builder(SystemSource.IDENTITY.source())
             .keyPrefix(IdentityRecords.CLIENT_PREFIX)
             .build();
     long clients = 0;

@@ -6,8 +6,8 @@ import io.varve.client.NewEvent;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
 import io.varve.proto.v1.Append;
-import io.varve.sources.OwnSource;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Instant;
@@ -75,7 +75,9 @@ final class EntryCheck {
         entry
             .content()
             .event()
-            .filter(one -> OwnSource.movesWithItsLog(one.source()) && !OwnType.isOwn(one.type()));
+            .filter(
+                one ->
+                    SystemSource.movesWithItsLog(one.source()) && !SystemType.isSystem(one.type()));
     if (event.isEmpty()) {
       return Checked.NOTHING;
     }

@@ -7,7 +7,7 @@ import io.varve.cli.command.EventsCommand;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.cli.command.ProgressBar;
 import io.varve.cli.command.UsageException;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
@@ -121,7 +121,7 @@ public final class ExportCommand extends EventsCommand {
     private final Output output;
     private final Lines lines;
     private final boolean standardOutput;
-    private final Progress progress;
+    private final ProgressBar progress;
     private long events;
     private long firstPosition;
     private long lastPosition;
@@ -130,7 +130,7 @@ public final class ExportCommand extends EventsCommand {
       this.output = output;
       this.lines = lines;
       this.standardOutput = standardOutput;
-      this.progress = new Progress(output);
+      this.progress = new ProgressBar(output);
     }
 
     /**

@@ -4,7 +4,7 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.Progress;
+import io.varve.cli.command.ProgressBar;
 import io.varve.cli.entries.Entries;
 import io.varve.cli.entries.Entry;
 import io.varve.client.ErrorCode;
@@ -66,7 +66,7 @@ final class ImportRun {
       requireRecordedTimes();
     }
     OriginProgress before = client.originProgress(OriginImport.CLIENT, buffer);
-    Progress progress = new Progress(output);
+    ProgressBar progress = new ProgressBar(output);
     // Resend the last landed entry: the log compares it, and so detects a different file imported
     // under the same name.
     long known = Math.max(0, before.lastSequence() - 1);
@@ -153,7 +153,7 @@ final class ImportRun {
   }
 
   private void report(
-      OriginImport importing, Progress progress, String buffer, long count, String noun) {
+      OriginImport importing, ProgressBar progress, String buffer, long count, String noun) {
     double seconds = progress.seconds();
     output.result(
         out -> {
@@ -173,7 +173,8 @@ final class ImportRun {
         text(importing, progress, count, noun) + moreText);
   }
 
-  private static String text(OriginImport importing, Progress progress, long count, String noun) {
+  private static String text(
+      OriginImport importing, ProgressBar progress, long count, String noun) {
     String voids =
         importing.voids() == 0
             ? ""

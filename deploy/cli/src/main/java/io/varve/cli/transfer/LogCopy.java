@@ -12,8 +12,8 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.json.Json;
-import io.varve.sources.OwnSource;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
@@ -96,7 +96,7 @@ public final class LogCopy {
       do {
         next = cursor.next().filter(event -> event.position() <= last);
       } while (next.filter(
-              event -> OwnSource.isReserved(event.source()) || OwnType.isOwn(event.type()))
+              event -> SystemSource.isReserved(event.source()) || SystemType.isSystem(event.type()))
           .isPresent());
       return next.map(event -> entry(Convert.event(event.toMessage())));
     }

@@ -9,7 +9,7 @@ import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.EmptyStoreException;
-import io.varve.statemachine.Gone;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.audit.StoreAudit;
 import io.varve.statemachine.snapshot.LiveStore;
@@ -71,7 +71,7 @@ public final class InspectCommand implements Callable<Integer> {
     }
     Output output = new Output(console, globals.json());
     StoreAudit.Report report = audit(output);
-    Gone gone = report.gone();
+    RemovalTotals gone = report.gone();
     output.result(
         fields -> {
           fields.writeStringField("outcome", report.clean() ? "sound" : "damaged");

@@ -394,7 +394,7 @@ class TenantsTest {
         .learnAddresses(false)
         .tls(cluster.showing("client"))
         .token(token)
-        .deadline(Eventually.PATIENCE)
+        .deadline(Eventually.TIMEOUT)
         .build();
   }
 

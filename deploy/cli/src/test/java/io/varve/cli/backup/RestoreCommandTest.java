@@ -195,13 +195,13 @@ class RestoreCommandTest {
         .isEqualTo("cannot restore " + name + ": " + nodes.data(0) + " is not empty: it has notes");
     Files.delete(nodes.data(0).resolve("notes"));
 
-    Path piece;
-    try (Stream<Path> pieces = Files.list(root.resolve("target/files"))) {
-      piece = pieces.findFirst().orElseThrow();
+    Path chunk;
+    try (Stream<Path> chunks = Files.list(root.resolve("target/files"))) {
+      chunk = chunks.findFirst().orElseThrow();
     }
-    Files.delete(piece);
+    Files.delete(chunk);
     assertThat(refusal())
-        .startsWith("backup " + name + " is broken: files/" + piece.getFileName() + " is missing");
+        .startsWith("backup " + name + " is broken: files/" + chunk.getFileName() + " is missing");
     assertThat(nodes.data(0)).isEmptyDirectory();
   }
 

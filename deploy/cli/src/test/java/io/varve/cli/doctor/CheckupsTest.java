@@ -99,10 +99,10 @@ class CheckupsTest {
     try {
       String admin = "127.0.0.1:" + server.getAddress().getPort();
 
-      assertThat(AdminAnswers.ask("192.0.2.1:4520", admin, Optional.empty(), Eventually.PATIENCE))
+      assertThat(AdminResponses.ask("192.0.2.1:4520", admin, Optional.empty(), Eventually.TIMEOUT))
           .isEmpty();
       assertThat(asked).hasValue(0);
-      assertThat(AdminAnswers.ask("127.0.0.1:4520", admin, Optional.empty(), Eventually.PATIENCE))
+      assertThat(AdminResponses.ask("127.0.0.1:4520", admin, Optional.empty(), Eventually.TIMEOUT))
           .isPresent();
       assertThat(asked).hasValue(3);
     } finally {
@@ -121,8 +121,8 @@ class CheckupsTest {
     assertThat(ThreadDump.of(report(self, Optional.empty()))).startsWith("none: ");
   }
 
-  private static NodeSight clock(String id, long aheadMillis, long errorMillis) {
-    return new NodeSight(
+  private static SurveyedNode clock(String id, long aheadMillis, long errorMillis) {
+    return new SurveyedNode(
         "127.0.0.1:1",
         new ClusterDescription(
             Optional.empty(), Optional.empty(), id, Optional.empty(), 1, List.of()),

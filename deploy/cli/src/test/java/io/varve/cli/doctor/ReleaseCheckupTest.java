@@ -33,8 +33,8 @@ class ReleaseCheckupTest {
       int activeLevel,
       Severity severity,
       String seen) {
-    NodeSight first = node("n1", firstVersion, 4, activeLevel);
-    NodeSight second = node("n2", secondVersion, secondLevel, activeLevel);
+    SurveyedNode first = node("n1", firstVersion, 4, activeLevel);
+    SurveyedNode second = node("n2", secondVersion, secondLevel, activeLevel);
 
     Finding finding = ReleaseCheckup.of(List.of(first, second), first.cluster());
 
@@ -42,11 +42,11 @@ class ReleaseCheckupTest {
     assertThat(finding.seen()).contains(seen);
   }
 
-  private static NodeSight node(String id, String version, int level, int activeLevel) {
+  private static SurveyedNode node(String id, String version, int level, int activeLevel) {
     Optional<UUID> founded = Optional.of(new UUID(1, 1));
     Optional<Instant> time = Optional.of(Instant.EPOCH);
     Member self = new Member(id, "", "", Role.FOLLOWER, true, 0, 0, false, level);
-    return new NodeSight(
+    return new SurveyedNode(
         "",
         new ClusterDescription(
             founded, founded, id, Optional.empty(), 1, List.of(self), List.of(), activeLevel),

@@ -36,7 +36,7 @@ class WrongClockTest {
         config ->
             wrong.contains(config.nodeId())
                 ? config.withPipeline(
-                    given -> given.withOutside(AHEAD, given.nanoTime(), given.saltSeeds()))
+                    given -> given.withClocksAndSalts(AHEAD, given.nanoTime(), given.saltSeeds()))
                 : config);
   }
 
@@ -114,7 +114,7 @@ class WrongClockTest {
   }
 
   private static long lastBackup(String adminAddress) {
-    return AdminAnswers.ask(adminAddress, adminAddress, Optional.empty(), Eventually.PATIENCE)
+    return AdminResponses.ask(adminAddress, adminAddress, Optional.empty(), Eventually.TIMEOUT)
         .orElseThrow()
         .metrics()
         .lines()

@@ -140,17 +140,17 @@ class GroupCommandsTest {
     try (TestCluster cluster =
             TestCluster.whole(directory, 3).withFastClock().start().awaitReady();
         VarveClient direct =
-            VarveClient.builder().target(cluster.target()).deadline(Eventually.PATIENCE).build()) {
+            VarveClient.builder().target(cluster.target()).deadline(Eventually.TIMEOUT).build()) {
       String follower = cluster.othersThan(cluster.awaitLeader()).get(0);
       direct.groups().create("g", GroupSettings.defaults().withAttempts(1));
       try (VarveClient through =
           VarveClient.builder()
               .target(cluster.address(follower))
               .learnAddresses(false)
-              .deadline(Eventually.PATIENCE)
+              .deadline(Eventually.TIMEOUT)
               .build()) {
         CompletableFuture<List<Delivery>> waiting =
-            through.groups().fetchAsync("g", "c", 1, 1, Eventually.PATIENCE);
+            through.groups().fetchAsync("g", "c", 1, 1, Eventually.TIMEOUT);
         direct.append(NewEvent.builder("a", "T").build());
         List<Answer> answer = List.of(Answer.acknowledge(waiting.join().get(0).number()));
         assertThat(through.groups().answerAsync("g", answer).join().confirmed()).hasSize(1);
@@ -170,12 +170,12 @@ class GroupCommandsTest {
         assertThatThrownBy(
                 () -> {
                   while (true) {
-                    stream.poll(Eventually.PATIENCE);
+                    stream.poll(Eventually.TIMEOUT);
                   }
                 })
             .isInstanceOf(UnavailableException.class);
       }
-      assertThat(direct.groups().fetchAsync("g", "c", 9, 1, Eventually.PATIENCE).join())
+      assertThat(direct.groups().fetchAsync("g", "c", 9, 1, Eventually.TIMEOUT).join())
           .extracting(delivery -> delivery.events().get(0).source() + delivery.attempt())
           .containsExactly("b1");
     }

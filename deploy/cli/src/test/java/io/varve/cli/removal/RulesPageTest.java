@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.Cli;
 import io.varve.cli.PageCommands;
-import io.varve.cli.demo.Housekeeping;
+import io.varve.cli.demo.DemoRules;
 import io.varve.client.EventsGoneException;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
@@ -75,7 +75,9 @@ class RulesPageTest {
                     3,
                     config ->
                         config.withPipeline(
-                            given -> given.withOutside(clock, given.nanoTime(), given.saltSeeds())))
+                            given ->
+                                given.withClocksAndSalts(
+                                    clock, given.nanoTime(), given.saltSeeds())))
                 .withFastClock()
                 .start()
                 .awaitReady();
@@ -119,7 +121,7 @@ class RulesPageTest {
       assertThat(read(cli, "--log=copy", "--source=sensor/1")).containsExactly("1", "3", "4");
 
       page.run(cli, 2);
-      assertThat(client.rules().list()).containsAll(Housekeeping.RULES);
+      assertThat(client.rules().list()).containsAll(DemoRules.RULES);
       Eventually.value(
           () -> read(cli, "--source=presence/main"),
           List.of("{\"firstVersion\":1,\"lastVersion\":1}", "2", "3")::equals);

@@ -33,7 +33,7 @@ class SchemaCommandsTest {
     try (TestCluster cluster =
             TestCluster.whole(directory.resolve("data"), 3).start().awaitReady();
         VarveClient client =
-            VarveClient.builder().target(cluster.target()).deadline(Eventually.PATIENCE).build()) {
+            VarveClient.builder().target(cluster.target()).deadline(Eventually.TIMEOUT).build()) {
       Cli cli = new Cli().with("VARVE_TARGET", cluster.target());
       client.logs().create("t-a");
       VarveClient log = client.log("t-a");

@@ -70,11 +70,11 @@ class DemoCommandTest {
     assertThat(identity()).isEqualTo(identity);
     assertThat(end()).isZero();
 
-    Path strangers = Files.writeString(data.resolve("not the demo's"), "precious");
+    Path foreignPeers = Files.writeString(data.resolve("not the demo's"), "precious");
     start(data, "--fresh");
     assertThat(cli.run("read", "--source", "s").lines()).isEmpty();
     assertThat(identity()).isNotEqualTo(identity);
-    assertThat(strangers).hasContent("precious");
+    assertThat(foreignPeers).hasContent("precious");
   }
 
   @Test

@@ -387,7 +387,7 @@ class GatewayCommandTest {
 
   private static HttpRequest.Builder request(String address, String path, String token) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(Eventually.PATIENCE);
+        HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(Eventually.TIMEOUT);
     return token.isEmpty() ? request : request.header("authorization", "Bearer " + token);
   }
 }

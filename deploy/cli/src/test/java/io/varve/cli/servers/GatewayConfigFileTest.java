@@ -37,7 +37,7 @@ class GatewayConfigFileTest {
 
   private static final MemoryBudget MEMORY = MemoryBudget.ofGateway(2L << 30);
 
-  private static final String LEAST = "targets: n1:4520\nidentity: {mode: open}\n";
+  private static final String MINIMAL = "targets: n1:4520\nidentity: {mode: open}\n";
 
   /** Every key, each with a value that is not its default. */
   private static final Map<String, String> EVERY =
@@ -132,7 +132,7 @@ class GatewayConfigFileTest {
 
     GatewayConfig config =
         load(
-            LEAST + "drain: 1s\nlog: a\ndeadline: 4s\n",
+            MINIMAL + "drain: 1s\nlog: a\ndeadline: 4s\n",
             GatewayConfigFile.overrides().environment(environment).set("log=c"));
 
     assertThat(config.deadline()).isEqualTo(Duration.ofSeconds(4));
@@ -153,7 +153,7 @@ class GatewayConfigFileTest {
   void whatIsLeftOutIsAsTheGatewayHasItByDefault() throws IOException {
     Path keys = Path.of("/keys/keys.json");
 
-    GatewayConfig open = load(LEAST, GatewayConfigFile.overrides());
+    GatewayConfig open = load(MINIMAL, GatewayConfigFile.overrides());
     GatewayConfig known =
         load(
             "targets: n1:4520\nidentity: {signingKeys: " + keys + "}\n",
@@ -169,9 +169,10 @@ class GatewayConfigFileTest {
 
   @Test
   void theClustersCertificateMayBeOneThatTheMachineTrusts() throws IOException {
-    assertThat(load(LEAST + "cluster: {tls: true}\n", GatewayConfigFile.overrides()).clusterTls())
+    assertThat(load(MINIMAL + "cluster: {tls: true}\n", GatewayConfigFile.overrides()).clusterTls())
         .contains(TlsOptions.systemTrust());
-    assertThat(load(LEAST + "cluster: {tls: false}\n", GatewayConfigFile.overrides()).clusterTls())
+    assertThat(
+            load(MINIMAL + "cluster: {tls: false}\n", GatewayConfigFile.overrides()).clusterTls())
         .isEmpty();
   }
 
@@ -184,16 +185,16 @@ class GatewayConfigFileTest {
       }
       List<String> ends = List.of(key.range().split(" to ", 2));
       for (String end : ends) {
-        assertThat(load(LEAST, GatewayConfigFile.overrides().set(key.path() + "=" + end)))
+        assertThat(load(MINIMAL, GatewayConfigFile.overrides().set(key.path() + "=" + end)))
             .as(key.path())
             .isNotNull();
       }
-      assertThatThrownBy(() -> load(LEAST, GatewayConfigFile.overrides().set(key.path() + "=0")))
+      assertThatThrownBy(() -> load(MINIMAL, GatewayConfigFile.overrides().set(key.path() + "=0")))
           .isInstanceOf(ConfigException.class)
           .hasMessageStartingWith("--set " + key.path() + ": '" + key.path() + "' must be ");
       String above = ends.get(1).replaceFirst("(\\d+)", "9$1");
       assertThatThrownBy(
-              () -> load(LEAST, GatewayConfigFile.overrides().set(key.path() + "=" + above)))
+              () -> load(MINIMAL, GatewayConfigFile.overrides().set(key.path() + "=" + above)))
           .isInstanceOf(ConfigException.class)
           .hasMessage(
               "--set "
@@ -240,7 +241,7 @@ class GatewayConfigFileTest {
         "streams.bufferBytes=1MB | streams.bufferBytes | must be a number of bytes"
       })
   void mistakesAreNamedByTheirKey(String setting, String key, String reason) {
-    assertThatThrownBy(() -> load(LEAST, GatewayConfigFile.overrides().set(setting)))
+    assertThatThrownBy(() -> load(MINIMAL, GatewayConfigFile.overrides().set(setting)))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("'" + key + "'")
         .hasMessageContaining(reason);
@@ -248,11 +249,11 @@ class GatewayConfigFileTest {
 
   @Test
   void mistakesInTheFileAreNamedByTheirLine() {
-    assertThatThrownBy(() -> load(LEAST + "limts: {}\n", GatewayConfigFile.overrides()))
+    assertThatThrownBy(() -> load(MINIMAL + "limts: {}\n", GatewayConfigFile.overrides()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("gateway.yaml: line 3: unknown key 'limts'; did you mean 'limits'?");
     assertThatThrownBy(
-            () -> load(LEAST + "streams:\n  hartbeat: 1s\n", GatewayConfigFile.overrides()))
+            () -> load(MINIMAL + "streams:\n  hartbeat: 1s\n", GatewayConfigFile.overrides()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("line 4: unknown key 'streams.hartbeat'; did you mean");
     assertThatThrownBy(() -> load("identity: {mode: open}\n", GatewayConfigFile.overrides()))
@@ -270,9 +271,9 @@ class GatewayConfigFileTest {
   void whatItHoldsFitsItsHeapUnlessSomebodyHasSetIt() throws IOException {
     MemoryBudget small = MemoryBudget.ofGateway(512L << 20);
 
-    GatewayConfig derived = load(LEAST, GatewayConfigFile.overrides(), small);
+    GatewayConfig derived = load(MINIMAL, GatewayConfigFile.overrides(), small);
     GatewayConfig chosen =
-        load(LEAST, GatewayConfigFile.overrides().set("streams.ringBytes=99MiB"), small);
+        load(MINIMAL, GatewayConfigFile.overrides().set("streams.ringBytes=99MiB"), small);
 
     assertThat(
             derived.streams().bufferBytes()
@@ -281,7 +282,7 @@ class GatewayConfigFileTest {
                 + derived.limits().heldPageBytes())
         .isLessThan(small.heap() / 2);
     assertThat(chosen.streams().ringBytes()).isEqualTo(99 << 20);
-    assertThat(load(LEAST, GatewayConfigFile.overrides()).streams())
+    assertThat(load(MINIMAL, GatewayConfigFile.overrides()).streams())
         .as("with a full heap")
         .isEqualTo(StreamOptions.defaults());
   }

@@ -112,7 +112,7 @@ record ReleasedTenant(Path expected, String target) {
                 !job.append(receipt).doneBefore());
     try (GroupConsumer consumer =
         GroupConsumer.builder(log, GROUP).otherwise(handler).untilIdle().start()) {
-      assertThat(consumer.done()).succeedsWithin(Eventually.PATIENCE);
+      assertThat(consumer.done()).succeedsWithin(Eventually.TIMEOUT);
     }
     return landed;
   }

@@ -32,7 +32,7 @@ class RoundTripTest {
   /** Not a shared one: other tests read whole logs, and are not made for these events. */
   @AutoClose private static TestCluster cluster;
 
-  private static final List<String> PIECES =
+  private static final List<String> CHUNKS =
       List.of(
           "a", " ", "\"", "\\", "\\n", "\n", "\r", "\t", "\2", "\033", "\177", "\u0085", "\u009b",
           "\u2028", "\u202e", "\ufeff", "\uffff", "\ufffd", "é", "😀", "NULL", "{}", ",");
@@ -138,8 +138,8 @@ class RoundTripTest {
 
   private static String name(Random random) {
     return random
-        .ints(random.nextInt(4), 0, PIECES.size())
-        .mapToObj(PIECES::get)
+        .ints(random.nextInt(4), 0, CHUNKS.size())
+        .mapToObj(CHUNKS::get)
         .collect(Collectors.joining());
   }
 

@@ -1,7 +1,7 @@
 package io.varve.client.offender;
 
 import io.grpc.Channel;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import java.util.Optional;
 import org.rocksdb.Options;
 
@@ -18,7 +18,7 @@ public final class LeakyClient {
     return Options.class;
   }
 
-  static Optional<Outcome> outcome() {
+  static Optional<AppendOutcome> outcome() {
     return Optional.empty();
   }
 }

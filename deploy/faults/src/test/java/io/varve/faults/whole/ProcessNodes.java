@@ -87,7 +87,7 @@ final class ProcessNodes implements Deployment {
       assertThat(cluster.machines().reaches(isolated, cluster.number(other))).isFalse();
     }
     pause(millis);
-    cluster.machines().mend();
+    cluster.machines().heal();
   }
 
   private static void pause(int millis) {

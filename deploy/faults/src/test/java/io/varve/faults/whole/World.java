@@ -6,8 +6,8 @@ import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
-import io.varve.sources.OwnSource;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.testing.Eventually;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,7 +55,7 @@ final class World implements AutoCloseable {
   }
 
   static VarveClient.Builder connect(String target) {
-    return VarveClient.builder().target(target).deadline(Eventually.PATIENCE);
+    return VarveClient.builder().target(target).deadline(Eventually.TIMEOUT);
   }
 
   VarveClient client(ExpectedLog log) {
@@ -109,7 +109,7 @@ final class World implements AutoCloseable {
   }
 
   static boolean isOfApplication(Event event) {
-    return !OwnSource.isReserved(event.source()) && !OwnType.isOwn(event.type());
+    return !SystemSource.isReserved(event.source()) && !SystemType.isSystem(event.type());
   }
 
   @Override

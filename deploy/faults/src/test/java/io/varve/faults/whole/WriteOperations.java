@@ -15,7 +15,7 @@ import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.faults.whole.ExpectedLog.Written;
-import io.varve.sources.OwnSource;
+import io.varve.sources.SystemSource;
 import io.varve.testing.ByteSearch;
 import io.varve.testing.Eventually;
 import java.time.Duration;
@@ -100,7 +100,7 @@ final class WriteOperations {
           type,
           World.read(
                   world.client,
-                  ReadOptions.builder().source(OwnSource.SCHEMAS.source()).backward().limit(1))
+                  ReadOptions.builder().source(SystemSource.SCHEMAS.source()).backward().limit(1))
               .get(0)
               .recorded());
       return;

@@ -11,7 +11,7 @@ import io.varve.node.cluster.ClusterNode;
 import io.varve.node.config.ClusterConfig;
 import io.varve.node.config.FoundingSettings;
 import io.varve.node.config.HostAndPort;
-import io.varve.node.config.Joining;
+import io.varve.node.config.JoinConfig;
 import io.varve.node.config.MemberConfig;
 import io.varve.node.config.RaftTuning;
 import io.varve.node.scheduling.Scheduler;
@@ -20,7 +20,7 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.NewEvent;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.ratis.Halt;
 import io.varve.statemachine.snapshot.FileTrees;
 import io.varve.testing.Elections;
@@ -258,7 +258,7 @@ public final class TestCluster implements AutoCloseable {
                 directory.resolve(id),
                 Optional.empty(),
                 List.of(),
-                Optional.of(new Joining(newMember(id), List.of(known.self().clientAddress()))),
+                Optional.of(new JoinConfig(newMember(id), List.of(known.self().clientAddress()))),
                 known.founding(),
                 known.tuning())));
   }
@@ -399,12 +399,12 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Appends one event through the current leader, retrying until it is known to have landed. */
-  public Outcome.Appended append(String source, int bytes) {
+  public AppendOutcome.Appended append(String source, int bytes) {
     return land(named().addEvents(event(source, bytes)).build());
   }
 
   /** Submits one event to a leader, without waiting or retrying. */
-  public CompletableFuture<List<Outcome>> submit(String leader, String source) {
+  public CompletableFuture<List<AppendOutcome>> submit(String leader, String source) {
     return node(leader).replicate(command(named().addEvents(event(source, 1)).build()));
   }
 
@@ -413,17 +413,17 @@ public final class TestCluster implements AutoCloseable {
         .setAppendId(AppendId.newBuilder().setId(randomBytes(16)).setKnownPosition(maxHead()));
   }
 
-  private Outcome.Appended land(Append append) {
-    Optional<Outcome.Appended> landed = Optional.empty();
-    long deadline = System.nanoTime() + Eventually.PATIENCE.toNanos();
+  private AppendOutcome.Appended land(Append append) {
+    Optional<AppendOutcome.Appended> landed = Optional.empty();
+    long deadline = System.nanoTime() + Eventually.TIMEOUT.toNanos();
     while (landed.isEmpty()) {
       if (System.nanoTime() - deadline > 0) {
         throw new AssertionError("could not append; halts: " + halts);
       }
       try {
-        Outcome outcome =
+        AppendOutcome outcome =
             node(awaitLeader()).replicate(command(append)).get(10, TimeUnit.SECONDS).get(0);
-        if (outcome instanceof Outcome.Appended appended) {
+        if (outcome instanceof AppendOutcome.Appended appended) {
           landed = Optional.of(appended);
         } else {
           throw new AssertionError("not appended: " + outcome);
@@ -457,11 +457,11 @@ public final class TestCluster implements AutoCloseable {
     return head;
   }
 
-  private record InFlight(Append append, CompletableFuture<List<Outcome>> outcomes) {}
+  private record InFlight(Append append, CompletableFuture<List<AppendOutcome>> outcomes) {}
 
   private long last(InFlight entry) {
     try {
-      return ((Outcome.Appended) entry.outcomes.join().get(0)).lastPosition();
+      return ((AppendOutcome.Appended) entry.outcomes.join().get(0)).lastPosition();
     } catch (CompletionException e) {
       // The leader has changed.
       return land(entry.append).lastPosition();

@@ -132,7 +132,7 @@ public final class Machines implements AutoCloseable {
     }
     ip("-n", namespace(machine), "addr", "add", address(machine) + "/24", "dev", name);
     neighbour(List.of(), address(machine), hardwareAddress(machine));
-    mend();
+    heal();
     writeHosts();
   }
 
@@ -145,7 +145,7 @@ public final class Machines implements AutoCloseable {
   }
 
   /** Heals all cuts between machines. */
-  public void mend() {
+  public void heal() {
     // Without permanent ARP entries, a vanished neighbour is soon reported "unreachable". Real
     // machines are usually behind a router, and get no such error.
     for (int to : addresses.keySet()) {

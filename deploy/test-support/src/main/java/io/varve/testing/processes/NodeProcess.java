@@ -30,7 +30,7 @@ public final class NodeProcess {
   /** Exit codes after SIGTERM: the node was closed, or had not started yet. */
   private static final List<Integer> STOPPED = List.of(0, 143);
 
-  private static final Duration EXIT_LIMIT = Eventually.PATIENCE;
+  private static final Duration EXIT_LIMIT = Eventually.TIMEOUT;
 
   private final String id;
   private final Path home;
@@ -244,7 +244,7 @@ public final class NodeProcess {
   }
 
   /** Returns whether the node has logged {@code text} in any of its runs. */
-  public boolean logHolds(String text) {
+  public boolean logContains(String text) {
     try (Stream<String> lines = Files.lines(logFile(), StandardCharsets.UTF_8)) {
       return lines.anyMatch(line -> line.contains(text));
     } catch (IOException e) {
@@ -253,7 +253,7 @@ public final class NodeProcess {
   }
 
   /** Returns whether the node has logged {@code text} since its last start. */
-  public boolean logHoldsSinceStart(String text) {
+  public boolean logContainsSinceStart(String text) {
     return logSinceStart().stream().anyMatch(line -> line.contains(text));
   }
 

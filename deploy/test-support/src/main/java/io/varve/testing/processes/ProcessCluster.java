@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  * exits when the test's process ends.
  */
 public final class ProcessCluster implements AutoCloseable {
-  static final Duration READY_LIMIT = Eventually.PATIENCE;
+  static final Duration READY_LIMIT = Eventually.TIMEOUT;
   private static final Duration PROBE_LIMIT = Duration.ofSeconds(3);
 
   private enum Extra {

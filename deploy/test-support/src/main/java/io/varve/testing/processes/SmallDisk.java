@@ -13,7 +13,7 @@ import java.util.List;
 /** A tmpfs for one node's data, which a test can shrink until it is full. Requires root. */
 public final class SmallDisk implements AutoCloseable {
   private static final long MIB = 1 << 20;
-  private static final int ROOMY_MIB = 2_000;
+  private static final int INITIAL_SIZE_MIB = 2_000;
 
   private final Path directory;
 
@@ -30,7 +30,14 @@ public final class SmallDisk implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    run("mount", "-t", "tmpfs", "-o", "size=" + ROOMY_MIB + "m", "varve", directory.toString());
+    run(
+        "mount",
+        "-t",
+        "tmpfs",
+        "-o",
+        "size=" + INITIAL_SIZE_MIB + "m",
+        "varve",
+        directory.toString());
   }
 
   /** Resizes the file system to leave this much free space; 0 leaves less than 1 MiB. */
@@ -46,7 +53,7 @@ public final class SmallDisk implements AutoCloseable {
 
   /** Restores the original size. */
   public void enlarge() {
-    resize(ROOMY_MIB);
+    resize(INITIAL_SIZE_MIB);
   }
 
   private void resize(long mebibytes) {

@@ -28,7 +28,7 @@ class NodeProcessTest {
   void start() {
     process = process("trap 'exit 0' TERM; echo ready; while :; do sleep 0.02; done");
     process.start();
-    Eventually.holds("the process to say so", LIMIT, () -> process.logHolds("ready"));
+    Eventually.holds("the process to say so", LIMIT, () -> process.logContains("ready"));
   }
 
   @AfterEach
@@ -99,12 +99,12 @@ class NodeProcessTest {
     NodeProcess silent = process("while :; do sleep 0.02; done");
     silent.start();
     try {
-      assertThat(silent.logHolds("ready")).isTrue();
-      assertThat(silent.logHoldsSinceStart("ready")).isFalse();
+      assertThat(silent.logContains("ready")).isTrue();
+      assertThat(silent.logContainsSinceStart("ready")).isFalse();
     } finally {
       silent.destroy();
     }
     process.start();
-    Eventually.holds("the process to say so", LIMIT, () -> process.logHoldsSinceStart("ready"));
+    Eventually.holds("the process to say so", LIMIT, () -> process.logContainsSinceStart("ready"));
   }
 }

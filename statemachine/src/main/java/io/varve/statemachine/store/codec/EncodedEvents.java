@@ -21,7 +21,7 @@ public final class EncodedEvents {
   private static final int KEPT_BYTES = 1 << 20;
 
   private final Sha256 sha256 = new Sha256();
-  private final byte[] digest = new byte[ChainHash.BYTES];
+  private final byte[] digest = new byte[ChainHasher.BYTES];
   private final EventNames names = new EventNames();
   private boolean digested;
 
@@ -49,7 +49,7 @@ public final class EncodedEvents {
     clear();
     for (StoredEvent event : events) {
       begin();
-      out.write(event.handedIn());
+      out.write(event.clientSupplied());
       payload(event.data());
     }
   }
@@ -161,7 +161,7 @@ public final class EncodedEvents {
   /** Whether a stored event has the same client-supplied fields and payload as an encoded one. */
   public boolean isIn(StoredEvent stored, int index) {
     return stored
-            .handedIn()
+            .clientSupplied()
             .equals(
                 UnsafeByteOperations.unsafeWrap(
                     out.array(), headerStarts[index], headerLength(index)))

@@ -10,14 +10,14 @@ import java.util.Map;
  * source type, stream type, stream id, tags, key. Not thread-safe.
  */
 public final class EventNames {
-  private final RepeatedText sources = new RepeatedText();
-  private final RepeatedText keys = new RepeatedText();
-  private final Map<LabelKind, RepeatedText> labels = new EnumMap<>(LabelKind.class);
+  private final LastStringCache sources = new LastStringCache();
+  private final LastStringCache keys = new LastStringCache();
+  private final Map<LabelKind, LastStringCache> labels = new EnumMap<>(LabelKind.class);
   private ByteReader in = new ByteReader(new byte[0]);
 
   EventNames() {
     for (LabelKind kind : LabelKind.values()) {
-      labels.put(kind, new RepeatedText());
+      labels.put(kind, new LastStringCache());
     }
   }
 
@@ -49,7 +49,7 @@ public final class EventNames {
     return next(keys);
   }
 
-  private String next(RepeatedText text) {
+  private String next(LastStringCache text) {
     int length = in.readLength();
     in.skip(length);
     return text.of(in.array(), in.offset() - length, length);

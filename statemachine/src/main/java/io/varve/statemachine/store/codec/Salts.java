@@ -16,7 +16,7 @@ public final class Salts {
   public static final int BYTES = StoredEvent.SALT_BYTES;
 
   private final Sha256 sha256 = new Sha256();
-  private final byte[] hash = new byte[ChainHash.BYTES];
+  private final byte[] hash = new byte[ChainHasher.BYTES];
   private byte[] input = new byte[Salts.BYTES + Long.BYTES];
 
   public void seed(ByteString seed) {

@@ -29,7 +29,7 @@ public final class Sha256 {
   /** Writes the hash to the first 32 bytes of {@code target}, and resets the digest. */
   public void digest(byte[] target) {
     try {
-      digest.digest(target, 0, ChainHash.BYTES);
+      digest.digest(target, 0, ChainHasher.BYTES);
     } catch (DigestException e) {
       throw new IllegalStateException("the target is too short", e);
     }

@@ -1,7 +1,7 @@
 package io.varve.statemachine.store.column;
 
-import io.varve.statemachine.Outcome.Appended;
-import io.varve.statemachine.Outcome.SourceVersion;
+import io.varve.statemachine.AppendOutcome.Appended;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

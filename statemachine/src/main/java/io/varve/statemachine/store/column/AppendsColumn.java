@@ -8,7 +8,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public final class AppendsColumn extends Column {
   /** Like {@link #trim}, but row by row, reporting each append. For short ranges. */
   public void remove(
       Batch batch, long after, long upTo, ReadOptions options, Consumer<AppendRow> removed) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       for (rows.seek(Keys.of(after + 1));
           rows.isValid() && Keys.first(rows.key()) <= upTo;
           rows.next()) {
@@ -87,7 +87,7 @@ public final class AppendsColumn extends Column {
 
   /** Clears the digest of every append that contains one of the ascending positions. */
   public void forgetDigests(Batch batch, LongList positions, ReadOptions options) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       int next = 0;
       while (next < positions.size()) {
         rows.seekForPrev(Keys.of(positions.get(next)));
@@ -119,7 +119,7 @@ public final class AppendsColumn extends Column {
 
   /** The appends of the last row that begins at or below a position, without those above it. */
   public List<AppendRow> lastRowUpTo(long position, ReadOptions options) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       rows.seekForPrev(Keys.of(position));
       return rows.isValid()
           ? decode(rows.key(), rows.value()).stream()
@@ -131,7 +131,7 @@ public final class AppendsColumn extends Column {
 
   /** Visits every append that starts above {@code after}, in log order. */
   public void forEachAfter(long after, ReadOptions options, Consumer<AppendRow> action) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       for (rows.seek(Keys.of(after - after % STRETCH + 1)); rows.isValid(); rows.next()) {
         for (AppendRow append : decode(rows.key(), rows.value())) {
           if (append.firstPosition() > after) {

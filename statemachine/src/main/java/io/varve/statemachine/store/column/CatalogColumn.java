@@ -2,14 +2,14 @@ package io.varve.statemachine.store.column;
 
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
 import io.varve.statemachine.store.rocksdb.PrefixScan;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class CatalogColumn extends Column {
     return key.length > 0 && key[0] >= NAME && key[0] <= UNLISTED;
   }
 
-  public void put(Batch batch, LogEntry log) {
+  public void put(Batch batch, CatalogEntry log) {
     byte[] key = key(log.name());
     put(batch, key.length).write(key);
     ByteWriter value = batch.value(2 * Long.BYTES + 1);
@@ -49,17 +49,17 @@ public final class CatalogColumn extends Column {
     value.writeByte(log.dropped() ? 1 : 0);
   }
 
-  public Optional<LogEntry> find(String name) {
+  public Optional<CatalogEntry> find(String name) {
     return Optional.ofNullable(get(key(name))).map(value -> decode(name, value));
   }
 
-  public List<LogEntry> list(String prefix, String after, int most, ReadOptions options) {
-    List<LogEntry> logs = new ArrayList<>();
+  public List<CatalogEntry> list(String prefix, String after, int max, ReadOptions options) {
+    List<CatalogEntry> logs = new ArrayList<>();
     PrefixScan scan = new PrefixScan(key(prefix), key(after));
-    try (Rows rows = rows(options)) {
-      for (scan.start(rows); logs.size() < most && scan.contains(rows); rows.next()) {
+    try (RowIterator rows = rows(options)) {
+      for (scan.start(rows); logs.size() < max && scan.contains(rows); rows.next()) {
         byte[] key = rows.key();
-        LogEntry log =
+        CatalogEntry log =
             decode(new String(key, 1, key.length - 1, StandardCharsets.UTF_8), rows.value());
         if (!log.dropped()) {
           logs.add(log);
@@ -73,9 +73,9 @@ public final class CatalogColumn extends Column {
     return ((char) NAME + name).getBytes(StandardCharsets.UTF_8);
   }
 
-  private static LogEntry decode(String name, byte[] value) {
+  private static CatalogEntry decode(String name, byte[] value) {
     ByteReader in = new ByteReader(value);
-    return new LogEntry(name, (int) in.readLong(), in.readLong(), in.readByte() != 0);
+    return new CatalogEntry(name, (int) in.readLong(), in.readLong(), in.readByte() != 0);
   }
 
   public Counts counts() {
@@ -101,7 +101,7 @@ public final class CatalogColumn extends Column {
   public Map<Integer, Long> unlisted(ReadOptions options) {
     Map<Integer, Long> logs = new TreeMap<>();
     PrefixScan scan = new PrefixScan(new byte[] {UNLISTED}, new byte[0]);
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       for (scan.start(rows); scan.contains(rows); rows.next()) {
         logs.put((int) ByteReader.longAt(rows.key(), 1), Keys.first(rows.value()));
       }

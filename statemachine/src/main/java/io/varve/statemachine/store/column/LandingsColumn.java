@@ -7,7 +7,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.List;
 import java.util.Optional;
 import org.rocksdb.ReadOptions;
@@ -42,7 +42,7 @@ public final class LandingsColumn extends Column {
   }
 
   public Optional<Landing> find(long position, ReadOptions options) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       rows.seek(Keys.of(position));
       if (rows.isValid()) {
         ByteReader in = new ByteReader(rows.value());
@@ -62,7 +62,7 @@ public final class LandingsColumn extends Column {
 
   /** Deletes the rows that end at or below a position. */
   public void forgetUpTo(Batch batch, long position, ReadOptions options) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       rows.seekToFirst();
       if (rows.isValid() && Keys.first(rows.key()) <= position) {
         deleteRange(batch, rows.key(), Keys.of(position + 1));

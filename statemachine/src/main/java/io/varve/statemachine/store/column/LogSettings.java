@@ -1,7 +1,7 @@
 package io.varve.statemachine.store.column;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.codec.Sha256;
 
 /**
@@ -18,7 +18,7 @@ public record LogSettings(
   /** Derives another log's settings. Its identity is the first 16 bytes of SHA-256(seed ‖ name). */
   public LogSettings of(String name, ByteString identitySeed) {
     byte[] input = identitySeed.concat(ByteString.copyFromUtf8(name)).toByteArray();
-    byte[] hash = new byte[ChainHash.BYTES];
+    byte[] hash = new byte[ChainHasher.BYTES];
     Sha256 sha256 = new Sha256();
     sha256.update(input, 0, input.length);
     sha256.digest(hash);

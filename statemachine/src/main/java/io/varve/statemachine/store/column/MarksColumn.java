@@ -10,7 +10,7 @@ import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import io.varve.statemachine.validation.AppendStructure;
 import java.util.function.Consumer;
 import org.rocksdb.ReadOptions;
@@ -57,7 +57,7 @@ public final class MarksColumn extends Column {
   /** Deletes a group's marks, only if it has any: a range tombstone slows reads until compacted. */
   public void deleteGroup(Batch batch, ByteString groupId, ReadOptions options) {
     ByteString first = ByteString.copyFrom(new byte[] {MARK}).concat(groupId);
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       rows.seek(first.toByteArray());
       if (rows.isValid() && ByteString.copyFrom(rows.key()).startsWith(first)) {
         deleteRange(
@@ -68,7 +68,7 @@ public final class MarksColumn extends Column {
 
   /** Visits every mark, as the reaction that has set it. */
   public void forEachMark(ReadOptions options, Consumer<Reaction> mark) {
-    try (Rows rows = rows(options)) {
+    try (RowIterator rows = rows(options)) {
       for (rows.seek(new byte[] {MARK}); rows.isValid() && has(rows.key()); rows.next()) {
         ByteReader in = new ByteReader(rows.key());
         in.skip(1);

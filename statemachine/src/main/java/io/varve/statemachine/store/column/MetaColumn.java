@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.varve.statemachine.ByteReader;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.StoreException;
-import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.Family;
@@ -64,12 +64,12 @@ public final class MetaColumn extends Column {
         in.readLong(),
         in.readLong(),
         in.readLong(),
-        in.readBytes(ChainHash.BYTES));
+        in.readBytes(ChainHasher.BYTES));
   }
 
   public void putState(Batch batch, StoreState state) {
     put(batch, STATE_KEY.length).write(STATE_KEY);
-    ByteWriter value = batch.value(6 * Long.BYTES + ChainHash.BYTES);
+    ByteWriter value = batch.value(6 * Long.BYTES + ChainHasher.BYTES);
     value.writeLong(state.appliedTerm());
     value.writeLong(state.appliedIndex());
     value.writeLong(state.head());
@@ -144,7 +144,7 @@ public final class MetaColumn extends Column {
 
   /** Whether a {@code meta} key is valid in a log with this head. */
   public static boolean isExpected(byte[] key, long head) {
-    if (CatalogColumn.has(key) || GoneColumn.has(key) || MarksColumn.has(key)) {
+    if (CatalogColumn.has(key) || RemovalsColumn.has(key) || MarksColumn.has(key)) {
       return true;
     }
     if (key.length == 1) {

@@ -1,7 +1,7 @@
 package io.varve.statemachine.store.column;
 
 import com.google.protobuf.ByteString;
-import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.ChainHasher;
 
 /**
  * A log's state record, written with every batch that uses the log.
@@ -25,7 +25,7 @@ public record StoreState(
 
   /** The state before any entry is applied. */
   public static StoreState empty() {
-    return new StoreState(0, -1, 0, 0, 1, 1, ByteString.copyFrom(new byte[ChainHash.BYTES]));
+    return new StoreState(0, -1, 0, 0, 1, 1, ByteString.copyFrom(new byte[ChainHasher.BYTES]));
   }
 
   /** Returns a copy with another applied term and index. */

@@ -7,12 +7,12 @@ import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.StoreView;
-import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.column.EventsColumn;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.MetaColumn;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.column.RemovalsColumn;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,10 +24,10 @@ import java.util.Optional;
 final class ChainWalk implements AutoCloseable {
   private final LogColumns log;
   private final StoreView view;
-  private final Rows events;
-  private final GoneColumn.Holes holes;
+  private final RowIterator events;
+  private final RemovalsColumn.Holes holes;
 
-  private ChainHash chain = new ChainHash();
+  private ChainHasher chain = new ChainHasher();
 
   /** The last position hashed. */
   private long at;
@@ -69,11 +69,11 @@ final class ChainWalk implements AutoCloseable {
   }
 
   /** See {@link LogReader#stretches}. */
-  List<Stretch> stretches(List<Long> positions, long mostBytes) {
+  List<Stretch> stretches(List<Long> positions, long maxBytes) {
     List<Stretch.Builder> stretches = new ArrayList<>();
     Stretch.Builder open = null;
     for (long position : positions) {
-      if (open != null && bytesRead >= mostBytes) {
+      if (open != null && bytesRead >= maxBytes) {
         break;
       }
       Optional<ByteString> before = hashAt(position - 1);
@@ -91,7 +91,7 @@ final class ChainWalk implements AutoCloseable {
 
   private void jump(long position, ByteString hash) {
     at = position;
-    chain = new ChainHash(hash);
+    chain = new ChainHasher(hash);
     adjacent = false;
   }
 

@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.Reaction;
+import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.CheckedFile;
 import io.varve.statemachine.EventCursor;
-import io.varve.statemachine.Gone;
-import io.varve.statemachine.LatestPage;
+import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.Lookup;
-import io.varve.statemachine.Outcome;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.SourcePage;
 import io.varve.statemachine.SourcePage.ListedSource;
 import io.varve.statemachine.StoreStatistics;
@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 public final class CommittedLog implements LogReader {
   private final LogColumns log;
   private final LongBinaryOperator firstPositions;
-  private final Supplier<Published> published;
+  private final Supplier<PublishedState> published;
 
   /**
    * Creates a reader.
@@ -46,7 +46,7 @@ public final class CommittedLog implements LogReader {
    * @param firstPositions maps the two halves of an append id to its first position, or 0
    */
   public CommittedLog(
-      LogColumns log, LongBinaryOperator firstPositions, Supplier<Published> published) {
+      LogColumns log, LongBinaryOperator firstPositions, Supplier<PublishedState> published) {
     this.log = log;
     this.firstPositions = firstPositions;
     this.published = published;
@@ -55,13 +55,13 @@ public final class CommittedLog implements LogReader {
   /**
    * Creates a reader that looks up append ids in the store, where only non-default logs have them.
    */
-  public CommittedLog(LogColumns log, Supplier<Published> published) {
+  public CommittedLog(LogColumns log, Supplier<PublishedState> published) {
     this(log, (high, low) -> log.store().reading(() -> log.appendIds().find(high, low)), published);
   }
 
   /** Creates a reader of all that is written, for a store to which no entries are being applied. */
   public CommittedLog(LogColumns log) {
-    this(log, () -> new Published(log.state(), log.settings(), log.store().formatLevel()));
+    this(log, () -> new PublishedState(log.state(), log.settings(), log.store().formatLevel()));
   }
 
   @Override
@@ -128,7 +128,7 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public Optional<Outcome.Appended> append(UUID id) {
+  public Optional<AppendOutcome.Appended> append(UUID id) {
     long first =
         firstPositions.applyAsLong(id.getMostSignificantBits(), id.getLeastSignificantBits());
     // Read after the index, which may hold more than is published but never less.
@@ -144,18 +144,18 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public LatestPage latest(
-      String source, String keyPrefix, String afterKey, int mostEvents, long mostBytes) {
-    requirePositive("mostEvents", mostEvents);
+  public KeyedEventPage latest(
+      String source, String keyPrefix, String afterKey, int maxEvents, long maxBytes) {
+    requirePositive("maxEvents", maxEvents);
     return readingUnbounded(
-        () -> PageReads.latest(log, source, keyPrefix, afterKey, mostEvents, mostBytes));
+        () -> PagedScans.latest(log, source, keyPrefix, afterKey, maxEvents, maxBytes));
   }
 
   @Override
-  public SourcePage sources(String prefix, String afterSource, int most) {
-    requirePositive("most", most);
+  public SourcePage sources(String prefix, String afterSource, int max) {
+    requirePositive("max", max);
     long head = head();
-    return reading(() -> PageReads.sources(log, prefix, afterSource, most, head));
+    return reading(() -> PagedScans.sources(log, prefix, afterSource, max, head));
   }
 
   @Override
@@ -164,12 +164,12 @@ public final class CommittedLog implements LogReader {
     requirePositive("limit", limit);
     long head = head();
     return reading(
-        () -> PageReads.expiredSources(log, prefix, afterSource, fromPosition, limit, head));
+        () -> PagedScans.expiredSources(log, prefix, afterSource, fromPosition, limit, head));
   }
 
   @Override
   public long positionAt(long recordedMicros) {
-    Published now = published.get();
+    PublishedState now = published.get();
     return recordedMicros >= now.recordedMicros()
         ? now.head()
         : positionAt(recordedMicros, now.head());
@@ -221,7 +221,7 @@ public final class CommittedLog implements LogReader {
 
   @Override
   public Optional<ByteString> chainHash(long position) {
-    Published now = published.get();
+    PublishedState now = published.get();
     if (position < 0 || position > now.head()) {
       return Optional.empty();
     }
@@ -237,7 +237,7 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public Gone gone() {
+  public RemovalTotals gone() {
     return reading(log::totals);
   }
 
@@ -263,9 +263,9 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public List<ListedSource> kept(String source, long fromVersion, int most) {
+  public List<ListedSource> kept(String source, long fromVersion, int max) {
     long head = head();
-    return readingVersions(versions -> versions.kept(source, fromVersion, most, head));
+    return readingVersions(versions -> versions.kept(source, fromVersion, max, head));
   }
 
   @Override
@@ -274,11 +274,11 @@ public final class CommittedLog implements LogReader {
   }
 
   @Override
-  public List<Stretch> stretches(List<Long> positions, long mostBytes) {
+  public List<Stretch> stretches(List<Long> positions, long maxBytes) {
     return reading(
         () -> {
           try (ChainWalk chain = new ChainWalk(log)) {
-            return chain.stretches(positions, mostBytes);
+            return chain.stretches(positions, maxBytes);
           }
         });
   }

@@ -18,7 +18,7 @@ import org.rocksdb.RocksIterator;
  * <p>Many callers need only one event, so the batch size starts at one and doubles.
  */
 final class EventFetch {
-  private static final int MOST_EVENTS = 128;
+  private static final int MAX_EVENTS = 128;
 
   private final LogColumns log;
   private final ReadOptions options;
@@ -53,7 +53,7 @@ final class EventFetch {
       for (long position; positions.size() < batchSize && (position = next.getAsLong()) != 0; ) {
         positions.add(position);
       }
-      batchSize = Math.min(MOST_EVENTS, 2 * batchSize);
+      batchSize = Math.min(MAX_EVENTS, 2 * batchSize);
       records = positions.size() > 1 ? log.events().findAll(positions, options) : List.of();
     }
     if (!hasNext()) {

@@ -2,13 +2,13 @@ package io.varve.statemachine.store.read;
 
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.FilterItems;
 import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.LogColumns;
-import io.varve.statemachine.store.column.GoneColumn;
+import io.varve.statemachine.store.column.RemovalsColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,20 +49,20 @@ final class FilterCursor extends StoreCursor {
     if (newest == 0) {
       return Optional.empty();
     }
-    try (GoneColumn.Holes holes = log.gone().holes(view().reads())) {
+    try (RemovalsColumn.Holes holes = log.gone().holes(view().reads())) {
       if (direction == Direction.FORWARD) {
         return holes
             .atOrAfter(position)
             .filter(hole -> Math.max(position, hole.first()) <= newest)
             .map(
                 hole ->
-                    StandIns.perhaps(
+                    GapMarkers.perhaps(
                         Math.min(head(), hole.last()), Math.max(position, hole.first()), newest));
       }
       long last = Math.min(position, newest);
       return holes
           .atOrBefore(last)
-          .map(hole -> StandIns.perhaps(hole.first(), 1, Math.min(last, hole.last())));
+          .map(hole -> GapMarkers.perhaps(hole.first(), 1, Math.min(last, hole.last())));
     }
   }
 

@@ -1,13 +1,13 @@
 package io.varve.statemachine.store.read;
 
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.column.EventsColumn;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
+import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.rocksdb.Column;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class LogCursor extends StoreCursor {
   private boolean adjacent;
 
   // Opened only if the log has holes, to seek past them instead of scanning their tombstones.
-  private GoneColumn.@Nullable Holes holes;
+  private RemovalsColumn.@Nullable Holes holes;
   private Optional<Hole> nextHole = Optional.empty();
 
   LogCursor(LogColumns log, long head, long fromPosition, Direction direction) {
@@ -87,10 +87,10 @@ final class LogCursor extends StoreCursor {
     adjacent = false;
     if (direction == Direction.FORWARD) {
       findHole(hole.last() + 1);
-      return StandIns.ofPositions(position, Math.min(head(), hole.last()), direction);
+      return GapMarkers.ofPositions(position, Math.min(head(), hole.last()), direction);
     }
     findHole(hole.first() - 1);
-    return StandIns.ofPositions(hole.first(), position, direction);
+    return GapMarkers.ofPositions(hole.first(), position, direction);
   }
 
   private void findHole(long from) {

@@ -1,7 +1,7 @@
 package io.varve.statemachine.store.read;
 
+import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader.Direction;
-import io.varve.statemachine.StandIns;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
@@ -43,9 +43,9 @@ final class SourceCursor extends StoreCursor {
     Gap gap = versions.requireGap(source, version);
     StoredEvent missing =
         direction == Direction.FORWARD
-            ? StandIns.ofVersions(
+            ? GapMarkers.ofVersions(
                 name, Math.min(head(), gap.lastPosition()), version, gap.lastVersion(), direction)
-            : StandIns.ofVersions(
+            : GapMarkers.ofVersions(
                 name, gap.firstPosition(), gap.firstVersion(), version, direction);
     version = missing.version() + (direction == Direction.FORWARD ? 1 : -1);
     return Optional.of(missing);

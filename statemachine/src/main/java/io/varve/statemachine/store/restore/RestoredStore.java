@@ -3,7 +3,7 @@ package io.varve.statemachine.store.restore;
 import com.google.protobuf.ByteString;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
-import io.varve.statemachine.LogEntry;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.store.ListTails;
@@ -42,7 +42,7 @@ public final class RestoredStore {
    *     ones
    * @param lackingKeys sources in which a key's value at the restore point may have expired
    */
-  public record TakenOver(
+  public record RestoreResult(
       ByteString logIdentity,
       long head,
       long position,
@@ -65,7 +65,7 @@ public final class RestoredStore {
    * @throws RestoreException if the copy does not contain the restore point
    * @throws StoreException if it cannot be read or written, or has an unknown format
    */
-  public static Map<String, TakenOver> begin(
+  public static Map<String, RestoreResult> begin(
       Path directory, StoreOptions options, RestorePoint until, ByteString logIdentity) {
     try (LogStore store = LogStore.open(directory, options)) {
       LogColumns first = store.defaultLog();
@@ -73,8 +73,8 @@ public final class RestoredStore {
           first
               .settings()
               .orElseThrow(() -> new RestoreException("there is no log in this backup"));
-      List<LogEntry> others =
-          store.otherLogs().stream().filter(log -> !LogNames.isOwn(log.name())).toList();
+      List<CatalogEntry> others =
+          store.otherLogs().stream().filter(log -> !LogNames.isSystem(log.name())).toList();
       if (!others.isEmpty() && until.position() != Long.MAX_VALUE) {
         throw new RestoreException(
             "this backup has "
@@ -86,7 +86,7 @@ public final class RestoredStore {
               .toList(),
           until);
       new ListTails(store, options).writeNow();
-      Map<String, TakenOver> taken = new LinkedHashMap<>();
+      Map<String, RestoreResult> taken = new LinkedHashMap<>();
       taken.put(
           LogNames.DEFAULT,
           begin(
@@ -94,7 +94,7 @@ public final class RestoredStore {
               until,
               new LogSettings(
                   logIdentity, settings.log(), settings.dedupWindow(), settings.scopeStepLimit())));
-      for (LogEntry other : others) {
+      for (CatalogEntry other : others) {
         taken.put(
             other.name(),
             begin(store.log(other.number()), until, settings.of(other.name(), logIdentity)));
@@ -115,7 +115,7 @@ public final class RestoredStore {
     }
   }
 
-  private static TakenOver begin(LogColumns log, RestorePoint until, LogSettings settings) {
+  private static RestoreResult begin(LogColumns log, RestorePoint until, LogSettings settings) {
     ByteString formerIdentity = log.settings().orElseThrow().logIdentity();
     long head = log.state().head();
     long retained = head - log.totals().expired();
@@ -129,7 +129,7 @@ public final class RestoredStore {
     log.meta().putState(batch, state.at(0, StoreState.empty().appliedIndex()));
     log.meta().putSettings(batch, settings);
     log.store().write(batch);
-    return new TakenOver(
+    return new RestoreResult(
         formerIdentity,
         head,
         position,

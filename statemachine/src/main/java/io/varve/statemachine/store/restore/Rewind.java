@@ -1,20 +1,20 @@
 package io.varve.statemachine.store.restore;
 
 import com.google.protobuf.ByteString;
-import io.varve.sources.OwnType;
-import io.varve.statemachine.Gone;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.Notice;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.LabelReads;
 import io.varve.statemachine.store.LogColumns;
 import io.varve.statemachine.store.VersionReads;
 import io.varve.statemachine.store.column.ByOriginColumn;
-import io.varve.statemachine.store.column.GoneColumn;
 import io.varve.statemachine.store.column.Hole;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.LatestColumn;
 import io.varve.statemachine.store.column.OriginName;
 import io.varve.statemachine.store.column.OriginsColumn;
+import io.varve.statemachine.store.column.RemovalsColumn;
 import io.varve.statemachine.store.column.StoreState;
 import io.varve.statemachine.store.index.Gap;
 import io.varve.statemachine.store.index.ListColumn;
@@ -23,7 +23,7 @@ import io.varve.statemachine.store.rocksdb.Batch;
 import io.varve.statemachine.store.rocksdb.Column;
 import io.varve.statemachine.store.rocksdb.KeyRange;
 import io.varve.statemachine.store.rocksdb.Keys;
-import io.varve.statemachine.store.rocksdb.Rows;
+import io.varve.statemachine.store.rocksdb.RowIterator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +58,7 @@ final class Rewind {
   private final boolean expiredStay;
 
   private Rewind(LogColumns log, VersionReads versions, long position) {
-    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+    try (RemovalsColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
       this.expiredStay = holes.atOrBefore(position).isPresent();
     }
     this.versions = versions;
@@ -197,12 +197,12 @@ final class Rewind {
   // ---- Erased and expired events
 
   private void gone() {
-    Gone gone = log.totals();
-    if (gone.equals(Gone.NOTHING)) {
+    RemovalTotals gone = log.totals();
+    if (gone.equals(RemovalTotals.NOTHING)) {
       return;
     }
     long expired = gone.expired();
-    try (GoneColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
+    try (RemovalsColumn.Holes holes = log.gone().holes(log.store().scanReads())) {
       for (Optional<Hole> hole = holes.after(position);
           hole.isPresent();
           hole = holes.after(hole.get().last())) {
@@ -214,7 +214,7 @@ final class Rewind {
       log.gone()
           .put(
               batch,
-              new Gone(
+              new RemovalTotals(
                   expired,
                   newestExpired,
                   gone.erased() - cutNotices(),
@@ -228,7 +228,7 @@ final class Rewind {
   /** Finds the first stub that loses its notice. Returns how many stubs are cut with theirs. */
   private long cutNotices() {
     long cutStubs = 0;
-    long notices = log.names().number(new Label(LabelKind.EVENT_TYPE, OwnType.NOTICE.type()));
+    long notices = log.names().number(new Label(LabelKind.EVENT_TYPE, SystemType.NOTICE.type()));
     try (LabelReads list = new LabelReads(log)) {
       for (long at = list.ceiling(notices, position + 1);
           at != 0;
@@ -301,7 +301,7 @@ final class Rewind {
   private long lastThatStays(long origin, long newest) {
     long last = newest;
     long above = newest + 1;
-    try (Rows numbers = log.byOrigin().rows(log.store().listReads())) {
+    try (RowIterator numbers = log.byOrigin().rows(log.store().listReads())) {
       for (numbers.seekForPrev(log.byOrigin().key(origin, newest));
           numbers.isValid() && ByOriginColumn.origin(numbers.key()) == origin;
           numbers.previous()) {
@@ -328,7 +328,7 @@ final class Rewind {
     Set<String> overwritten = new HashSet<>();
     long source = 0;
     String name = "";
-    try (Rows rows = log.latest().rows(log.store().wholeReads())) {
+    try (RowIterator rows = log.latest().rows(log.store().wholeReads())) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         byte[] key = rows.key();
         if (LatestColumn.source(key) != source) {

@@ -132,8 +132,8 @@ public abstract class Column {
     return db.newIterator(handle, options);
   }
 
-  public final Rows rows(ReadOptions options) {
-    return new Rows(iterator(options), range);
+  public final RowIterator rows(ReadOptions options) {
+    return new RowIterator(iterator(options), range);
   }
 
   /** Visits every row, in key order. */
@@ -143,7 +143,7 @@ public abstract class Column {
 
   /** Visits every row in a range of this column family, in key order. */
   public final void forEach(KeyRange part, ReadOptions options, BiConsumer<byte[], byte[]> row) {
-    try (Rows rows = new Rows(iterator(options), part)) {
+    try (RowIterator rows = new RowIterator(iterator(options), part)) {
       for (rows.seekToFirst(); rows.isValid(); rows.next()) {
         row.accept(rows.key(), rows.value());
       }

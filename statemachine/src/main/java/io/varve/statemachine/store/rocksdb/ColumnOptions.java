@@ -31,7 +31,7 @@ public final class ColumnOptions {
    */
   private static final int ARENA_BLOCKS = 64;
 
-  private static final long LEAST_ARENA_BLOCK_BYTES = 16 << 10;
+  private static final long MIN_ARENA_BLOCK_BYTES = 16 << 10;
 
   /**
    * The number of sorted runs that triggers a compaction of lists. Every flush adds a few keys to
@@ -41,7 +41,7 @@ public final class ColumnOptions {
    */
   private static final int LIST_RUNS = 8;
 
-  private static final long LEAST_CACHE_SHARD_BYTES = 64 << 20;
+  private static final long MIN_CACHE_SHARD_BYTES = 64 << 20;
 
   private final NativeResources natives;
   private final Cache blockCache;
@@ -59,7 +59,7 @@ public final class ColumnOptions {
    * be as small as 0.5 MiB.
    */
   public static Cache blockCache(long bytes) {
-    long shards = Math.max(1, bytes / LEAST_CACHE_SHARD_BYTES);
+    long shards = Math.max(1, bytes / MIN_CACHE_SHARD_BYTES);
     return new LRUCache(bytes, Long.numberOfTrailingZeros(Long.highestOneBit(shards)));
   }
 
@@ -121,7 +121,7 @@ public final class ColumnOptions {
         .keep(options)
         .setTableFormatConfig(table)
         .setWriteBufferSize(writeBufferBytes)
-        .setArenaBlockSize(Math.max(LEAST_ARENA_BLOCK_BYTES, writeBufferBytes / ARENA_BLOCKS))
+        .setArenaBlockSize(Math.max(MIN_ARENA_BLOCK_BYTES, writeBufferBytes / ARENA_BLOCKS))
         .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
         .setCompressionType(CompressionType.LZ4_COMPRESSION);
   }

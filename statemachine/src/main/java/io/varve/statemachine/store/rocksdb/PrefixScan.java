@@ -17,12 +17,12 @@ public final class PrefixScan {
   }
 
   /** Seeks to the first selected key. */
-  public void start(Rows rows) {
+  public void start(RowIterator rows) {
     rows.seek(from);
   }
 
   /** Whether the iterator is still on a selected key. */
-  public boolean contains(Rows rows) {
+  public boolean contains(RowIterator rows) {
     if (!rows.isValid()) {
       return false;
     }

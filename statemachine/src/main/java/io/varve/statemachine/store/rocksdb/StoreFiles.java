@@ -1,7 +1,7 @@
 package io.varve.statemachine.store.rocksdb;
 
 import io.varve.statemachine.CheckedFile;
-import io.varve.statemachine.scrub.WholeFile;
+import io.varve.statemachine.scrub.FileChecksum;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ public final class StoreFiles {
       byte[] checksum = table.fileChecksum();
       files.add(
           checksum.length == Integer.BYTES
-              ? new WholeFile(
+              ? new FileChecksum(
                   path, table.size(), Integer.toUnsignedLong(ByteBuffer.wrap(checksum).getInt()))
               : new TableBlocks(path));
     }

@@ -3,12 +3,12 @@ package io.varve.statemachine.store.write;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Reaction;
-import io.varve.sources.OwnType;
+import io.varve.sources.SystemType;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.AppendOutcome.ConflictingEvent;
+import io.varve.statemachine.AppendOutcome.SourceVersion;
 import io.varve.statemachine.ByteWriter;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.Outcome;
-import io.varve.statemachine.Outcome.ConflictingEvent;
-import io.varve.statemachine.Outcome.SourceVersion;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.condition.LabelKind;
@@ -16,10 +16,10 @@ import io.varve.statemachine.condition.LogIndex;
 import io.varve.statemachine.condition.LogView;
 import io.varve.statemachine.condition.Walk;
 import io.varve.statemachine.store.LogColumns;
-import io.varve.statemachine.store.codec.ChainHash;
+import io.varve.statemachine.store.codec.ChainHasher;
 import io.varve.statemachine.store.codec.EncodedEvents;
-import io.varve.statemachine.store.codec.EventCodec;
 import io.varve.statemachine.store.codec.EventNames;
+import io.varve.statemachine.store.codec.RecordCodec;
 import io.varve.statemachine.store.codec.Salts;
 import io.varve.statemachine.store.column.AppendRow;
 import io.varve.statemachine.store.column.Landing;
@@ -52,7 +52,7 @@ public final class StagedLog implements LogView {
   private final LabelTable labels;
   private final OriginTable origins;
   private final StagedStore staged;
-  private final ChainHash chain;
+  private final ChainHasher chain;
   private final Salts salts;
   private final Batch batch;
   private final StagedEvents stagedEvents = new StagedEvents();
@@ -78,7 +78,7 @@ public final class StagedLog implements LogView {
     this.sources = new SourceTable(log, options.cachedSources(), committed.nextSource());
     this.labels = new LabelTable(log, options.cachedLabels(), committed.nextLabel());
     this.origins = new OriginTable(log);
-    this.chain = new ChainHash(committed.chainHash());
+    this.chain = new ChainHasher(committed.chainHash());
     this.stagedEvents.clear(head);
   }
 
@@ -109,7 +109,7 @@ public final class StagedLog implements LogView {
    * @param encoded the events, at least one
    * @param recorded their recorded time, not before {@link #recordedMicros()}
    */
-  public Outcome.Appended append(EncodedEvents encoded, long recorded) {
+  public AppendOutcome.Appended append(EncodedEvents encoded, long recorded) {
     long first = head + 1;
     recordedMicros = recorded;
     List<SourceEntry> touched = new ArrayList<>(1);
@@ -128,10 +128,10 @@ public final class StagedLog implements LogView {
    * @param recorded their recorded time, not before {@link #recordedMicros()}
    * @param sequences the sequence number of each new event
    */
-  public Outcome.Appended append(
+  public AppendOutcome.Appended append(
       EncodedEvents encoded, int from, long recorded, StagedOrigin origin, long[] sequences) {
     if (from == encoded.count()) {
-      return new Outcome.Appended(0, 0, List.of(), recorded, false);
+      return new AppendOutcome.Appended(0, 0, List.of(), recorded, false);
     }
     long first = head + 1;
     recordedMicros = recorded;
@@ -142,12 +142,12 @@ public final class StagedLog implements LogView {
     return appended(first, touched);
   }
 
-  private Outcome.Appended appended(long first, List<SourceEntry> touched) {
+  private AppendOutcome.Appended appended(long first, List<SourceEntry> touched) {
     List<SourceVersion> versions = new ArrayList<>(touched.size());
     for (SourceEntry source : touched) {
       versions.add(new SourceVersion(source.name(), source.version()));
     }
-    return new Outcome.Appended(first, head, versions, recordedMicros, false);
+    return new AppendOutcome.Appended(first, head, versions, recordedMicros, false);
   }
 
   private void append(
@@ -188,13 +188,13 @@ public final class StagedLog implements LogView {
       long clientSequence,
       byte[] origin) {
     int headerLength =
-        EventCodec.headerLength(
+        RecordCodec.headerLength(
             encoded, index, position, version, recordedMicros, clientSequence, origin);
     int recordLength = headerLength + Salts.BYTES + encoded.payloadLength(index);
     ByteWriter out = log.events().put(batch, position, recordLength);
     int offset = out.size();
     boolean erasable = FormatLevel.LOGS.isIn(formatLevel());
-    EventCodec.writeHeader(
+    RecordCodec.writeHeader(
         erasable ? StoredEvent.ERASABLE_FORMAT : StoredEvent.FORMAT,
         encoded,
         index,
@@ -211,7 +211,7 @@ public final class StagedLog implements LogView {
       chain.appendErasable(
           out.array(),
           offset,
-          EventCodec.lengthBeforeFlags(position, version, recordedMicros),
+          RecordCodec.lengthBeforeFlags(position, version, recordedMicros),
           recordLength,
           encoded,
           index);
@@ -407,7 +407,7 @@ public final class StagedLog implements LogView {
   public ConflictingEvent describeNewest(String name) {
     SourceEntry source = sources.find(name);
     return source.hasNewestExpired()
-        ? new ConflictingEvent(source.newestPosition(), name, OwnType.MISSING.type())
+        ? new ConflictingEvent(source.newestPosition(), name, SystemType.MISSING.type())
         : describe(source.newestPosition());
   }
 

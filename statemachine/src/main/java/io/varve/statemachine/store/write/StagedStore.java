@@ -2,8 +2,8 @@ package io.varve.statemachine.store.write;
 
 import com.google.protobuf.ByteString;
 import io.varve.sources.LogNames;
+import io.varve.statemachine.CatalogEntry;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.LogEntry;
 import io.varve.statemachine.StoreOptions;
 import io.varve.statemachine.store.ListTails;
 import io.varve.statemachine.store.LogColumns;
@@ -51,7 +51,7 @@ public final class StagedStore implements AutoCloseable {
   }
 
   /** Loads a non-default log. Keep at most one instance per log, and report each {@link #use}. */
-  public StagedLog wake(LogEntry entry) {
+  public StagedLog wake(CatalogEntry entry) {
     return new StagedLog(this, store.log(entry.number()), options);
   }
 
@@ -73,9 +73,9 @@ public final class StagedStore implements AutoCloseable {
       int number = counts.made() + made.size() + 1;
       if (LogNames.isName(name)
           && !LogNames.isDefault(name)
-          && number <= LogEntry.MOST
+          && number <= CatalogEntry.MAX_LOGS
           && store.catalog().find(name).isEmpty()) {
-        store.catalog().put(batch, new LogEntry(name, number, createdMicros, false));
+        store.catalog().put(batch, new CatalogEntry(name, number, createdMicros, false));
         MetaColumn meta = store.log(number).meta();
         meta.putState(batch, StoreState.empty());
         meta.putSettings(batch, like.of(name, identitySeed));
@@ -90,14 +90,14 @@ public final class StagedStore implements AutoCloseable {
 
   /** Deletes a log, and returns whether it existed. Must come first in an entry. */
   public boolean drop(String name) {
-    Optional<LogEntry> found = store.catalog().find(name).filter(entry -> !entry.dropped());
+    Optional<CatalogEntry> found = store.catalog().find(name).filter(entry -> !entry.dropped());
     found.ifPresent(
         entry -> {
           tails.writeNow();
           store.log(entry.number()).deleteAll(batch);
           store
               .catalog()
-              .put(batch, new LogEntry(name, entry.number(), entry.createdMicros(), true));
+              .put(batch, new CatalogEntry(name, entry.number(), entry.createdMicros(), true));
           CatalogColumn.Counts counts = store.catalog().counts();
           store.catalog().put(batch, new CatalogColumn.Counts(counts.made(), counts.dropped() + 1));
         });

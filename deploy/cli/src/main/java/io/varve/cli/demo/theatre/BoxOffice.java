@@ -22,7 +22,7 @@ final class BoxOffice {
   /** Tag prefix, followed by the client id, on events that contain a visitor's name. */
   static final String VISITOR_TAG = "visitor:";
 
-  static final int MOST_SEATS = 4;
+  static final int MAX_SEATS = 4;
 
   static final EventTypes TYPES =
       EventTypes.of(
@@ -65,8 +65,8 @@ final class BoxOffice {
       if (holders.containsKey(wish.seat())) {
         return new AlreadyTaken(wish.seat());
       }
-      if (Collections.frequency(holders.values(), client) >= MOST_SEATS) {
-        return new TooManySeats(MOST_SEATS);
+      if (Collections.frequency(holders.values(), client) >= MAX_SEATS) {
+        return new TooManySeats(MAX_SEATS);
       }
       return EventWith.of(new SeatTaken(client, wish.name()))
           .key(wish.seat())

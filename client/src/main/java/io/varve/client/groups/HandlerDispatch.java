@@ -1,0 +1,37 @@
+package io.varve.client.groups;
+
+import io.varve.client.ErasureNotice;
+import io.varve.client.Event;
+import io.varve.client.projections.TypedHandlers;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dispatches an event to its handler. Immutable. */
+record HandlerDispatch(
+    TypedHandlers<Delivered> typed,
+    Optional<GroupConsumer.RawHandler> onMissing,
+    Optional<GroupConsumer.Handler<ErasureNotice>> onErased)
+    implements GroupConsumer.RawHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
+
+  @Override
+  public void handle(Delivered delivered) throws Exception {
+    Event event = delivered.event();
+    Optional<ErasureNotice> notice = onErased.flatMap(any -> ErasureNotice.of(event));
+    if (notice.isPresent()) {
+      onErased.orElseThrow().handle(notice.get(), delivered);
+    } else if (event.isMissing() && onMissing.isPresent()) {
+      onMissing.get().handle(delivered);
+    } else {
+      if (event.isMissing()) {
+        LOG.warn(
+            "events in log {} expired before the group acknowledged them: {} {}",
+            delivered.delivery().log(),
+            event.source(),
+            event.data().toUtf8());
+      }
+      typed.handle(event, delivered);
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.varve.client.localfirst;
+
+import io.varve.client.localfirst.BufferStore.Landed;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.h2.mvstore.Cursor;
+
+/**
+ * Moves local events to a new buffer id when the log was replaced or disagrees with this buffer's
+ * sequence numbers. Store thread only.
+ */
+final class BufferMover {
+
+  private final BufferStore store;
+  private final BufferIdentity identity;
+  private final OpenSources sources;
+  private final Outbox outbox;
+
+  BufferMover(BufferStore store, BufferIdentity identity, OpenSources sources, Outbox outbox) {
+    this.store = store;
+    this.identity = identity;
+    this.sources = sources;
+    this.outbox = outbox;
+  }
+
+  /** The buffer ids of all local events that are still stored. */
+  Set<String> heldBuffers() {
+    Set<String> ids = new LinkedHashSet<>();
+    store.landed().values().forEach(landed -> ids.add(landed.bufferId()));
+    ids.add(identity.bufferId());
+    return ids;
+  }
+
+  /**
+   * Switches to a new log identity: discards the pulled state, and requeues the local events that
+   * the new log lacks under a new buffer id.
+   *
+   * @param through the new log's highest sequence number per buffer id; a restored log may have
+   *     some
+   * @param lostInRestore how many of those events the restore lost
+   */
+  BufferMove changeLog(UUID log, Map<String, Long> through, long lostInRestore) {
+    List<String> held = new ArrayList<>();
+    long firstHeld = identity.lastNumber() + 1;
+    for (Landed landed : store.landed().values()) {
+      if (landed.number() > through.getOrDefault(landed.bufferId(), 0L)) {
+        held.add(landed.json());
+        firstHeld =
+            landed.bufferId().equals(identity.bufferId())
+                ? Math.min(firstHeld, landed.number())
+                : firstHeld;
+      }
+    }
+    long known = through.getOrDefault(identity.bufferId(), 0L);
+    firstHeld = Math.min(firstHeld, collectQueued(known, true, held));
+    store.landed().keySet().forEach(store::clearLanded);
+    store.logIdentity(log);
+    sources.rereadFromStart();
+    return move("LOG_IDENTITY_MISMATCH", held, lostInRestore + Math.max(0, firstHeld - 1 - known));
+  }
+
+  /**
+   * Requeues the events that have not landed under a new buffer id, after a divergence or gap.
+   *
+   * @param run the rejected run; nothing happens if its buffer id is no longer current
+   * @param through the sequence number up to which the log has this buffer's events
+   */
+  Optional<BufferMove> changeBuffer(PushRun run, String reason, long through) {
+    if (!run.bufferId().equals(identity.bufferId())) {
+      return Optional.empty();
+    }
+    List<String> held = new ArrayList<>();
+    long firstHeld = identity.lastNumber() + 1;
+    for (Map.Entry<Long, Landed> entry : store.landed().entrySet()) {
+      Landed landed = entry.getValue();
+      if (landed.bufferId().equals(identity.bufferId()) && landed.number() > through) {
+        held.add(landed.json());
+        firstHeld = Math.min(firstHeld, landed.number());
+        store.clearLanded(entry.getKey());
+      }
+    }
+    firstHeld = Math.min(firstHeld, collectQueued(through, false, held));
+    return Optional.of(move(reason, held, Math.max(0, firstHeld - 1 - through)));
+  }
+
+  /** Adds the events queued after {@code above} to {@code held}; returns their first number. */
+  private long collectQueued(long above, boolean seenToo, List<String> held) {
+    long firstHeld = identity.lastNumber() + 1;
+    Cursor<Long, String> queue = store.queuedFrom(above + 1);
+    while (queue.hasNext()) {
+      long number = queue.next();
+      firstHeld = Math.min(firstHeld, number);
+      // Drop voids: they only fill gaps, and the new sequence has none.
+      if (!queue.getValue().isEmpty() && (seenToo || !store.seen(number))) {
+        held.add(queue.getValue());
+      }
+    }
+    return firstHeld;
+  }
+
+  private BufferMove move(String reason, List<String> held, long lost) {
+    String before = identity.bufferId();
+    outbox.restart(held);
+    sources.rebuildOverlays();
+    return new BufferMove(reason, before, identity.bufferId(), held.size(), lost);
+  }
+}

@@ -1,0 +1,76 @@
+package io.varve.client.projections;
+
+import io.varve.client.ClientClosedException;
+import io.varve.client.EventsGoneException;
+import io.varve.client.InvalidArgumentException;
+import io.varve.client.LogIdentityMismatchException;
+import io.varve.client.LogNotFoundException;
+import io.varve.client.OutOfRangeException;
+import io.varve.client.PermissionDeniedException;
+import io.varve.client.UnauthenticatedException;
+import io.varve.client.UnimplementedException;
+
+/** What a partition does after a failure. */
+enum FailureAction {
+  /** Retry after a backoff. */
+  RETRY,
+
+  /** The limit on parked sources is reached: keep retrying until the source can be parked. */
+  WAIT,
+
+  /** Park the event's source and continue with the others. */
+  PARK,
+
+  /** The failure is permanent: stop the projection. */
+  STOP;
+
+  /** Counts the failures of one event, and decides after each. Not thread-safe. */
+  static final class Attempts {
+    private static final int MAX = 1_000;
+
+    private final Projection<?> projection;
+    private long ofEvent;
+    private long ofConnection;
+
+    Attempts(Projection<?> projection) {
+      this.projection = projection;
+    }
+
+    /**
+     * Counts a failed attempt and returns the next step.
+     *
+     * @param capacity whether another source may be parked
+     */
+    FailureAction after(HandlerFailure failure, boolean capacity) {
+      if (failure.newerEvent().isPresent()) {
+        return STOP;
+      }
+      boolean again =
+          failure.isTransient()
+              ? ++ofConnection < projection.storeAttempts()
+              : ++ofEvent < Math.min(projection.retry().maxAttempts(), MAX);
+      if (again) {
+        return RETRY;
+      }
+      if (capacity) {
+        return PARK;
+      }
+      return projection.blocksAtParkingLimit() ? WAIT : STOP;
+    }
+  }
+
+  /** Classifies a log or store failure: {@link #RETRY} from the checkpoint, or {@link #STOP}. */
+  static FailureAction ofLogOrStore(RuntimeException failure) {
+    boolean lasts =
+        failure instanceof LogIdentityMismatchException
+            || failure instanceof OutOfRangeException
+            || failure instanceof EventsGoneException
+            || failure instanceof InvalidArgumentException
+            || failure instanceof LogNotFoundException
+            || failure instanceof PermissionDeniedException
+            || failure instanceof UnauthenticatedException
+            || failure instanceof UnimplementedException
+            || failure instanceof ClientClosedException;
+    return lasts ? STOP : RETRY;
+  }
+}

@@ -1,0 +1,80 @@
+package io.varve.client.serialization;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+
+/**
+ * Rejects an unknown property if ignoring it would lose data: it is a different spelling of a known
+ * one, or none of the record's components was found.
+ */
+final class UnknownPropertyCheck extends DeserializationProblemHandler {
+
+  @Override
+  public boolean handleUnknownProperty(
+      DeserializationContext context,
+      JsonParser json,
+      JsonDeserializer<?> deserializer,
+      Object value,
+      String property)
+      throws IOException {
+    Class<?> type = deserializer.handledType();
+    Collection<Object> known =
+        Objects.requireNonNullElse(deserializer.getKnownPropertyNames(), List.of());
+    String letters = letters(property);
+    for (Object name : known) {
+      if (letters(name.toString()).equals(letters)) {
+        throw MismatchedInputException.from(
+            json,
+            type,
+            "the property '"
+                + property
+                + "' is spelled '"
+                + name
+                + "' in "
+                + type.getName()
+                + ": annotate it with @JsonAlias(\""
+                + property
+                + "\"), or use a mapper with the writer's naming strategy");
+      }
+    }
+    if (value instanceof Record && isAllNull(value)) {
+      throw MismatchedInputException.from(
+          json,
+          type,
+          "none of "
+              + known
+              + " of "
+              + type.getName()
+              + " has a value, but the unknown property '"
+              + property
+              + "' has: is the payload of another shape?");
+    }
+    return false;
+  }
+
+  private static String letters(String name) {
+    return name.replace("_", "").replace("-", "").replace(" ", "").toLowerCase(Locale.ROOT);
+  }
+
+  /** A record of nothing but Optionals may well be empty. */
+  private static boolean isAllNull(Object record) {
+    boolean any = false;
+    for (Field field : InstanceFields.of(record.getClass())) {
+      Object value = InstanceFields.value(field, record);
+      if (!InstanceFields.isAbsent(value)) {
+        return false;
+      }
+      any |= value == null;
+    }
+    return any;
+  }
+}

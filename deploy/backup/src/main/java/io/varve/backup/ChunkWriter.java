@@ -1,0 +1,97 @@
+package io.varve.backup;
+
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Uploads the chunks that a target lacks, several in parallel. For use by one thread. Closing waits
+ * for uploads in flight.
+ */
+final class ChunkWriter implements AutoCloseable {
+
+  /** Background upload threads. When all are busy, the caller's thread uploads. */
+  private static final int THREADS = 3;
+
+  private static final long CLEAN_UP_SECONDS = 10;
+
+  private final BackupTarget target;
+  private final HeldChunks held;
+  private final AtomicLong written = new AtomicLong();
+  private final ThreadPoolExecutor threads =
+      new ThreadPoolExecutor(
+          0,
+          THREADS,
+          10,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> {
+            Thread thread = new Thread(task, "varve-backup-pieces");
+            thread.setDaemon(true);
+            return thread;
+          },
+          new ThreadPoolExecutor.CallerRunsPolicy());
+
+  ChunkWriter(BackupTarget target) throws IOException {
+    this.target = target;
+    this.held = new HeldChunks(target);
+  }
+
+  /** Whether the target has every chunk of the file. */
+  boolean holds(BackupFile file) {
+    return held.hasAllOf(file);
+  }
+
+  /** Returns the number of bytes uploaded. */
+  long written() {
+    return written.get();
+  }
+
+  /**
+   * Uploads a chunk unless the target has it.
+   *
+   * @return the chunk's name, once it is durable
+   */
+  Future<String> write(byte[] chunk) {
+    Callable<String> work =
+        () -> {
+          String sha256 = Chunks.sha256(chunk);
+          if (held.add(sha256, chunk.length)) {
+            target.write(Backups.CHUNKS + "/" + sha256, chunk);
+            written.addAndGet(chunk.length);
+          }
+          return sha256;
+        };
+    FutureTask<String> task = new FutureTask<>(work);
+    threads.execute(task);
+    return task;
+  }
+
+  static String await(Future<String> chunk) throws IOException, InterruptedException {
+    try {
+      return chunk.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw new IOException(e.getCause());
+    }
+  }
+
+  /** Interrupts uploads still running after a failure, and waits briefly for them to clean up. */
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    try {
+      threads.awaitTermination(CLEAN_UP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

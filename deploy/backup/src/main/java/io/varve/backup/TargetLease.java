@@ -1,0 +1,130 @@
+package io.varve.backup;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A lease, stored as a file in the target, that stops deletions from removing chunks that a running
+ * backup needs. Each process writes its own lease before listing the others, so at least one of two
+ * concurrent processes sees the other. On conflict a deletion aborts and a backup waits.
+ *
+ * <p>A lease is renewed while its process lives, and expires ten minutes after the last renewal.
+ */
+final class TargetLease implements AutoCloseable {
+
+  static final String MARKS = "marks";
+
+  private static final String WRITES = MARKS + "/writes-";
+  private static final String DELETES = MARKS + "/deletes-";
+
+  private static final Duration LIFE = Duration.ofMinutes(10);
+  private static final long RENEWAL_SECONDS = 60;
+  private static final long POLL_MILLIS = 500;
+
+  private final BackupTarget target;
+  private final String name;
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "varve-backup-mark");
+            thread.setDaemon(true);
+            return thread;
+          });
+  private final InstantSource clock;
+  private volatile Instant renewed;
+
+  TargetLease(BackupTarget target, String kind, InstantSource clock) throws IOException {
+    this.clock = clock;
+    this.target = target;
+    this.name = kind + UUID.randomUUID();
+    this.renewed = clock.instant();
+    target.write(name, new byte[0]);
+    var unused =
+        timer.scheduleWithFixedDelay(
+            this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Acquires a write lease, waiting for running deletions to end. */
+  static TargetLease writing(BackupTarget target) throws IOException, InterruptedException {
+    TargetLease mark = new TargetLease(target, WRITES, InstantSource.system());
+    try {
+      while (!mark.others(DELETES).isEmpty()) {
+        Thread.sleep(POLL_MILLIS);
+      }
+      return mark;
+    } catch (IOException | InterruptedException | RuntimeException e) {
+      mark.close();
+      throw e;
+    }
+  }
+
+  /** Acquires a deletion lease, or returns empty if a backup is in progress. */
+  static Optional<TargetLease> deleting(BackupTarget target) throws IOException {
+    TargetLease mark = new TargetLease(target, DELETES, InstantSource.system());
+    boolean free = false;
+    try {
+      free = mark.others(WRITES).isEmpty();
+      return free ? Optional.of(mark) : Optional.empty();
+    } finally {
+      if (!free) {
+        mark.close();
+      }
+    }
+  }
+
+  /** Returns the other leases of this kind that are unexpired by the target's clock. */
+  private List<BackupTarget.Item> others(String kind) throws IOException {
+    List<BackupTarget.Item> marks = target.list(MARKS);
+    Instant now =
+        marks.stream()
+            .filter(mark -> mark.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new IOException(target + " does not keep what is written to it"))
+            .modified();
+    return marks.stream()
+        .filter(mark -> mark.name().startsWith(kind) && !mark.name().equals(name))
+        .filter(mark -> mark.modified().isAfter(now.minus(LIFE)))
+        .toList();
+  }
+
+  void renew() {
+    try {
+      Instant now = clock.instant();
+      target.write(name, new byte[0]);
+      // A renewal after a lapse must not hide it.
+      requireKept();
+      renewed = now;
+    } catch (IOException e) {
+      // The next renewal retries, and requireKept() detects a stale lease.
+    }
+  }
+
+  /** Throws if the lease may have lapsed at any time since it was taken. */
+  void requireKept() throws IOException {
+    if (Duration.between(renewed, clock.instant()).compareTo(LIFE.dividedBy(2)) > 0) {
+      throw new IOException("this process was held up for too long; run it again");
+    }
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    try {
+      // A renewal in flight would recreate the file.
+      timer.awaitTermination(RENEWAL_SECONDS, TimeUnit.SECONDS);
+      target.delete(List.of(name));
+    } catch (IOException e) {
+      // The lease will expire.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

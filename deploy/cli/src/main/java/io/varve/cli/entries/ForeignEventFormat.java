@@ -1,0 +1,34 @@
+package io.varve.cli.entries;
+
+import io.varve.client.Bytes;
+import io.varve.client.NewEvent;
+import io.varve.client.json.Json;
+import java.util.Map;
+import java.util.Optional;
+
+/** Reads another system's events, which are recognized by their fields. */
+interface ForeignEventFormat {
+
+  /** The name for these events in messages. */
+  String name();
+
+  boolean recognises(Map<String, Cell> fields);
+
+  /**
+   * Converts an event; empty if it is internal to the other system.
+   *
+   * @param fields may be modified
+   * @param said mappings from flags, which override the defaults
+   * @throws EntryException if the event is invalid
+   */
+  Optional<NewEvent> read(Map<String, Cell> fields, JsonRows rows, Columns said);
+
+  /** The bytes that a JSON string stands for. */
+  static Bytes bytes(Cell text, String field) {
+    if (Json.halfSurrogate(text.text(), 0) >= 0) {
+      throw new EntryException(
+          "field '" + field + "' holds half of a surrogate pair: it is not Unicode text");
+    }
+    return Bytes.utf8(text.text());
+  }
+}

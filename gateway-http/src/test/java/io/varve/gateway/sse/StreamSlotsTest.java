@@ -1,0 +1,47 @@
+package io.varve.gateway.sse;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.varve.gateway.identity.Grants;
+import io.varve.gateway.web.Caller;
+import io.varve.gateway.web.ProblemCode;
+import io.varve.gateway.web.ProblemException;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class StreamSlotsTest {
+  private final StreamSlots places = new StreamSlots(3, 2);
+
+  private static Caller client(String id) {
+    return new Caller(Optional.of(id), Grants.everything(), Optional.empty());
+  }
+
+  private void assertFull(Caller caller, String detail) {
+    assertThatThrownBy(() -> places.take(caller))
+        .isInstanceOf(ProblemException.class)
+        .hasMessageStartingWith(ProblemCode.OVERLOADED.name())
+        .hasMessageContaining(detail);
+  }
+
+  @Test
+  void oneClientTakesNoMoreThanItsOwn() {
+    Runnable first = places.take(client("a"));
+    places.take(client("a"));
+    assertFull(client("a"), "this client has its 2 streams open");
+
+    // The refusal has taken nothing.
+    places.take(client("b"));
+    assertFull(client("b"), "this gateway has its 3 streams open");
+    first.run();
+    places.take(client("a"));
+  }
+
+  @Test
+  void whoeverIsNotKnownTakesFromAllPlaces() {
+    Caller anybody = new Caller(Optional.empty(), Grants.everything(), Optional.empty());
+    for (int i = 0; i < 3; i++) {
+      places.take(anybody);
+    }
+    assertFull(anybody, "this gateway has its 3 streams open");
+  }
+}

@@ -1,0 +1,155 @@
+package io.varve.node.api;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.varve.node.operations.RpcTable;
+import io.varve.node.routing.AppendRouter;
+import io.varve.node.routing.Forwarding;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
+import io.varve.node.security.AccessTokens;
+import io.varve.node.security.BearerHeader;
+import io.varve.node.security.Grant;
+import io.varve.node.security.NodeTls;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Authenticates calls to a TLS node by certificate and token, and closes streams whose token is no
+ * longer valid. Thread-safe.
+ */
+public final class AuthInterceptor extends ServerTransportFilter
+    implements ServerInterceptor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
+  private static final Duration REVIEW_INTERVAL = Duration.ofMillis(250);
+  private static final Attributes.Key<NodeTls.Verdict> VERDICT =
+      Attributes.Key.create("varve-certificate");
+
+  private final NodeTls tls;
+  private final Optional<AccessTokens> tokens;
+  private final AuditLog acts;
+  private final Set<AuthenticatedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
+
+  private final Job job;
+
+  /**
+   * Starts the job that rechecks tokens.
+   *
+   * @param tokens empty = only certificates are checked
+   */
+  public AuthInterceptor(
+      NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router, Scheduler scheduler) {
+    this.tls = tls;
+    this.tokens = tokens;
+    this.acts = new AuditLog(router);
+    this.job = scheduler.job("admission");
+    job.every(REVIEW_INTERVAL, this::review);
+  }
+
+  /** Enables TLS on a server and installs this interceptor. */
+  void guard(NettyServerBuilder server) {
+    try {
+      server
+          .sslContext(GrpcSslContexts.configure(tls.server()).build())
+          .addTransportFilter(this)
+          .intercept(this);
+    } catch (SSLException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Checks the certificate once per connection, so open connections survive its renewal. */
+  @Override
+  public Attributes transportReady(Attributes connection) {
+    return connection.toBuilder()
+        .set(VERDICT, tls.verdict(connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION)))
+        .build();
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    Optional<Supplier<Grant>> grant;
+    Optional<Grant> now;
+    try {
+      grant = admit(call, headers);
+      now = grant.map(Supplier::get);
+    } catch (StatusRuntimeException e) {
+      LOG.warn(
+          "Refused a call from {}: {}", CallContext.address(call), e.getStatus().getDescription());
+      call.close(e.getStatus(), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    if (grant.isEmpty()) {
+      return next.startCall(call, headers);
+    }
+    // For a forwarded call, only the forwarding node knows the caller.
+    Optional<String> name =
+        now.filter(
+                caller -> !(caller.equals(Grant.NODE) && headers.containsKey(Forwarding.FORWARDED)))
+            .map(Grant::name);
+    return new AuthenticatedCall<>(call, grant.get(), name, acts).start(headers, next, streams);
+  }
+
+  /** Returns a supplier of the caller's current permissions; empty = the call needs no token. */
+  private Optional<Supplier<Grant>> admit(ServerCall<?, ?> call, Metadata headers) {
+
+    Optional<String> notANode = requireCertificate(call.getAttributes()).notANode();
+    if (HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return Optional.empty();
+    }
+    boolean forNodes = RpcTable.of(call.getMethodDescriptor()).isForNodes();
+    if (forNodes && notANode.isPresent()) {
+      throw Status.PERMISSION_DENIED
+          .withDescription("only nodes may call the peer service, and " + notANode.get())
+          .asRuntimeException();
+    }
+    return tokens
+        .filter(any -> !forNodes)
+        .map(known -> notANode.isEmpty() ? () -> Grant.NODE : known.grantOf(secret(headers)));
+  }
+
+  private static NodeTls.Verdict requireCertificate(Attributes connection) {
+    NodeTls.Verdict verdict = connection.get(VERDICT);
+    if (verdict.refusal().isPresent()) {
+      throw Status.UNAUTHENTICATED.withDescription(verdict.refusal().get()).asRuntimeException();
+    }
+    return verdict;
+  }
+
+  private static String secret(Metadata headers) {
+    return BearerHeader.token(headers)
+        .orElseThrow(
+            () ->
+                Status.UNAUTHENTICATED
+                    .withDescription("this cluster asks for an access token, and the call has none")
+                    .asRuntimeException());
+  }
+
+  private void review() {
+    tokens.ifPresent(AccessTokens::refresh);
+    streams.forEach(AuthenticatedCall::review);
+  }
+
+  @Override
+  public void close() {
+    job.stop();
+  }
+}

@@ -1,0 +1,120 @@
+package io.varve.node.groups;
+
+import io.varve.node.read.MessageSink;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.Delivery;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.Join;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/** The state of one consumer call. Confined to the {@link Coordinator}'s thread. */
+final class ConsumerSession {
+  /** Message size limit; the last parcel may exceed it. */
+  private static final int MESSAGE_BYTES = 1 << 20;
+
+  private static final long SIGN_OF_LIFE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+  final GroupTarget reach;
+  final String name;
+  final int batchEvents;
+
+  /** The deadline of a fetch. A fetch ends earlier with its first deliveries, which stay open. */
+  final OptionalLong fetchesUntil;
+
+  int credit;
+
+  /** The number of unanswered deliveries. */
+  int open;
+
+  /** The log of a delivery that timed out since the consumer's last message. */
+  Optional<String> silentIn = Optional.empty();
+
+  /**
+   * Set while this consumer is unresponsive and another can take over, to avoid wasting attempts.
+   */
+  boolean shunned;
+
+  /** Whether the consumer was notified of the current idle period. */
+  boolean toldIdle;
+
+  /** Whether the call ends after the next message. */
+  boolean leaves;
+
+  private final MessageSink<ConsumeResponse> sink;
+  private ConsumeResponse.Builder next = ConsumeResponse.newBuilder();
+  private boolean hasNews;
+  private int bytes;
+  private long spokeNanos;
+  private boolean over;
+
+  ConsumerSession(
+      Join join,
+      Predicate<String> mayUse,
+      OptionalLong fetchesUntil,
+      MessageSink<ConsumeResponse> sink) {
+    this.reach = GroupTarget.of(join.getGroup(), mayUse);
+    this.name = join.getConsumer();
+    this.batchEvents = Math.max(1, join.getBatchEvents());
+    this.fetchesUntil = fetchesUntil;
+    this.sink = sink;
+  }
+
+  boolean hasCapacity() {
+    return credit > 0 && !shunned && !leaves && bytes < MESSAGE_BYTES && sink.isReady();
+  }
+
+  /** Returns the pending message, sent once the round is durable. */
+  ConsumeResponse.Builder tell() {
+    hasNews = true;
+    return next;
+  }
+
+  void deliver(Delivery delivery, int eventBytes) {
+    tell().addDeliveries(delivery);
+    bytes += eventBytes;
+    credit--;
+    open++;
+  }
+
+  boolean hasDeliveries() {
+    return next.getDeliveriesCount() > 0;
+  }
+
+  boolean hasNews() {
+    return hasNews;
+  }
+
+  /**
+   * Sends the pending message or a due heartbeat, then ends the call if the consumer is leaving.
+   */
+  void send(long nowNanos) {
+    if (hasNews
+        || (nowNanos - spokeNanos > SIGN_OF_LIFE_NANOS
+            && fetchesUntil.isEmpty()
+            && sink.isReady())) {
+      sink.next(next.build());
+      next = ConsumeResponse.newBuilder();
+      hasNews = false;
+      bytes = 0;
+      spokeNanos = nowNanos;
+    }
+    if (leaves) {
+      over = true;
+      sink.completed();
+    }
+  }
+
+  void fail(Error error) {
+    if (!over) {
+      over = true;
+      sink.failed(error);
+    }
+  }
+
+  boolean isOver() {
+    return over;
+  }
+}

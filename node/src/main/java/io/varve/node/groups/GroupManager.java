@@ -1,0 +1,280 @@
+package io.varve.node.groups;
+
+import io.grpc.Status;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.read.MessageSink;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.scheduling.Scheduler;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.ConsumeRequest;
+import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.CreateGroupRequest;
+import io.varve.proto.v1.CreateGroupResponse;
+import io.varve.proto.v1.DeleteGroupRequest;
+import io.varve.proto.v1.DeleteGroupResponse;
+import io.varve.proto.v1.DescribeGroupRequest;
+import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.FetchRequest;
+import io.varve.proto.v1.Group;
+import io.varve.proto.v1.GroupConsumer;
+import io.varve.proto.v1.Join;
+import io.varve.proto.v1.ListGroupsRequest;
+import io.varve.proto.v1.ListGroupsResponse;
+import io.varve.proto.v1.ResumeSourcesRequest;
+import io.varve.proto.v1.ResumeSourcesResponse;
+import io.varve.proto.v1.RewindGroupRequest;
+import io.varve.proto.v1.RewindGroupResponse;
+import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.sources.LogNames;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The API's entry point to consumer groups. Requests must already be {@linkplain GroupRequests
+ * validated}. On a non-leader, all calls except {@link #list} fail as unavailable.
+ *
+ * <p>Thread-safe. Methods that return a response block. A {@code mayUse} parameter restricts a call
+ * to the logs it accepts.
+ */
+public final class GroupManager implements AutoCloseable {
+  private static final Duration COUNTING = Duration.ofSeconds(2);
+  private static final int MAX_LISTED = 1_000;
+
+  /** The leader's end of a consumer's call. Its methods do not block. */
+  public interface Call {
+    /**
+     * Handles the call's next message; the first must be a join.
+     *
+     * @param taken run when the leader is ready for another
+     */
+    void hear(ConsumeRequest request, Runnable taken);
+
+    /** Signals that the consumer has finished sending. */
+    void leave();
+  }
+
+  private final LeaderContext leader;
+  private final Coordinator coordinator;
+  private final GroupChanges changes;
+  private final GroupThread thread;
+  private final BacklogMetrics survey;
+
+  private GroupManager(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
+    this.leader = leader;
+    this.coordinator = new Coordinator(leader, System::nanoTime, GroupCounters.in(metrics));
+    this.changes = new GroupChanges(leader, coordinator);
+    this.thread = new GroupThread(leader, coordinator);
+    this.survey = new BacklogMetrics(leader, scheduler, metrics);
+  }
+
+  /** Starts the coordinator thread and the metrics job. */
+  public static GroupManager start(LeaderContext leader, Scheduler scheduler, Metrics metrics) {
+    GroupManager groups = new GroupManager(leader, scheduler, metrics);
+    groups.thread.start();
+    groups.survey.start();
+    return groups;
+  }
+
+  /** Signals that an entry was applied. Never blocks. */
+  public void headMoved() {
+    thread.wake();
+  }
+
+  // ---- consumers ----
+
+  /** Opens a consumer stream. */
+  public Call consume(Join join, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
+    return open(new ConsumerSession(join, mayUse, OptionalLong.empty(), sink), sink);
+  }
+
+  /** Sends one message, with deliveries or none, and completes. Does not block. */
+  public void fetch(
+      FetchRequest request, Predicate<String> mayUse, MessageSink<ConsumeResponse> sink) {
+    long until = System.nanoTime() + GroupRequests.nanos(request.getWait());
+    open(new ConsumerSession(request.getJoin(), mayUse, OptionalLong.of(until), sink), sink)
+        .hear(
+            ConsumeRequest.newBuilder()
+                .setJoin(request.getJoin())
+                .setCredit(Math.max(1, request.getLimit()))
+                .build(),
+            () -> {});
+  }
+
+  /**
+   * Handles the answers, sends their results in one or more messages, and completes. Does not
+   * block.
+   */
+  public void answer(
+      AnswerDeliveriesRequest request,
+      Predicate<String> mayUse,
+      MessageSink<ConsumeResponse> sink) {
+    Join join = Join.newBuilder().setGroup(request.getGroup()).build();
+    Call call = consume(join, mayUse, sink);
+    call.hear(
+        ConsumeRequest.newBuilder().setJoin(join).addAllAnswers(request.getAnswersList()).build(),
+        () -> {});
+    call.leave();
+  }
+
+  private Call open(ConsumerSession worker, MessageSink<ConsumeResponse> sink) {
+    sink.onReady(thread::wake);
+    sink.onCancel(
+        () ->
+            thread.submit(
+                () -> {
+                  worker.fail(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the call has ended"));
+                  coordinator.lose(worker);
+                },
+                error -> {}));
+    return new Call() {
+      @Override
+      public void hear(ConsumeRequest request, Runnable taken) {
+        thread.submit(
+            () -> {
+              coordinator.hear(worker, request);
+              taken.run();
+            },
+            worker::fail);
+      }
+
+      @Override
+      public void leave() {
+        thread.submit(() -> coordinator.leave(worker), worker::fail);
+      }
+    };
+  }
+
+  // ---- operators ----
+
+  public CreateGroupResponse create(CreateGroupRequest request) {
+    return await(() -> changes.create(request));
+  }
+
+  public RewindGroupResponse rewind(RewindGroupRequest request, Predicate<String> mayUse) {
+    return await(
+        () -> changes.rewind(GroupTarget.of(request.getGroup(), mayUse), request.getStart()));
+  }
+
+  public ResumeSourcesResponse resume(ResumeSourcesRequest request, Predicate<String> mayUse) {
+    Optional<String> source = Optional.of(request.getSource()).filter(any -> request.hasSource());
+    return await(() -> changes.resume(GroupTarget.of(request.getGroup(), mayUse), source));
+  }
+
+  public SkipEventsResponse skip(SkipEventsRequest request, Predicate<String> mayUse) {
+    return await(
+        () ->
+            changes.skip(
+                GroupTarget.of(request.getGroup(), mayUse),
+                request.getSource(),
+                request.getUpToVersion()));
+  }
+
+  public DeleteGroupResponse delete(DeleteGroupRequest request) {
+    return await(() -> changes.delete(GroupKey.of(request.getGroup())));
+  }
+
+  /** Removes all group state of a dropped log. */
+  public void forget(String log) {
+    var unused =
+        await(
+            () -> {
+              changes.forget(log);
+              return log;
+            });
+  }
+
+  public DescribeGroupResponse describe(DescribeGroupRequest request, Predicate<String> mayUse) {
+    GroupTarget reach = GroupTarget.of(request.getGroup(), mayUse);
+    leader.requireLead();
+
+    GroupRecords records =
+        GroupRecords.of(leader.defaultLog(), leader.logs()).orElseThrow(reach.key()::notFound);
+    Group group = records.find(reach.key()).orElseThrow(reach.key()::notFound);
+    if (reach.only().isPresent() && records.log(reach.only().get()).isEmpty()) {
+      throw new ErrorException(Errors.noLog(reach.only().get()));
+    }
+    return Backlog.of(records, group, reach, request.getParkedOffset(), COUNTING)
+        .addAllConsumers(await(() -> consumers(reach)))
+        .build();
+  }
+
+  private List<GroupConsumer> consumers(GroupTarget reach) {
+    return coordinator.ifRunning(reach.key()).stream()
+        .flatMap(group -> group.workers().stream())
+        .filter(worker -> !worker.leaves && worker.reach.only().map(reach::includes).orElse(true))
+        .map(worker -> GroupConsumer.newBuilder().setName(worker.name).setOpen(worker.open).build())
+        .sorted(Comparator.comparing(GroupConsumer::getName))
+        .limit(MAX_LISTED)
+        .toList();
+  }
+
+  /**
+   * Lists groups; works on any node.
+   *
+   * @param visible the log names and prefixes visible to the caller
+   */
+  public ListGroupsResponse list(ListGroupsRequest request, List<String> visible) {
+    leader.catchUp();
+    ListGroupsResponse.Builder response = ListGroupsResponse.newBuilder();
+    Optional<GroupRecords> records = GroupRecords.of(leader.defaultLog(), leader.logs());
+    // The page token must be a visible group's key: any other would leak another tenant's names.
+    for (Optional<String> after = Optional.of(request.getAfter());
+        records.isPresent() && after.isPresent(); ) {
+      SystemRecords.Page<Group> page = records.get().page(after.get());
+      for (Group group : page.records()) {
+        GroupKey key = GroupKey.of(group.getName());
+        if ((request.getOfLog().isEmpty() || key.covers(request.getOfLog()))
+            && isVisible(key, visible)) {
+          response.addGroups(group).setNext(key.stored());
+        }
+      }
+      after = page.lastKey();
+      if (after.isPresent() && response.getGroupsCount() > 0) {
+        return response.build();
+      }
+    }
+    return response.clearNext().build();
+  }
+
+  private static boolean isVisible(GroupKey key, List<String> visible) {
+    return key.isPrefix()
+        ? LogNames.overlap(visible, key.logs())
+        : LogNames.include(visible, key.logs());
+  }
+
+  private <T> T await(Supplier<T> work) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    thread.submit(
+        () -> done.complete(work.get()),
+        error ->
+            done.completeExceptionally(
+                error.getCode() == ErrorCode.ERROR_CODE_UNAVAILABLE
+                    ? Status.UNAVAILABLE.withDescription(error.getMessage()).asRuntimeException()
+                    : new ErrorException(error)));
+    try {
+      // No timeout needed: each step of the group thread has a deadline.
+      return done.join();
+    } catch (CompletionException e) {
+      throw (RuntimeException) e.getCause();
+    }
+  }
+
+  /** Ends all calls as unavailable. */
+  @Override
+  public void close() {
+    thread.close();
+    survey.close();
+  }
+}

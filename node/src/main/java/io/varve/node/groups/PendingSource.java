@@ -1,0 +1,58 @@
+package io.varve.node.groups;
+
+import io.varve.proto.replicated.v1.SourceBehind;
+
+/** A source with unacknowledged events: the mutable form of {@link SourceBehind}. */
+final class PendingSource {
+  /** Pseudo-source for expired events, whose source is gone. Uses positions as versions. */
+  static final String EXPIRED = "";
+
+  final String source;
+  long next;
+  long last;
+  int failures;
+  String error = "";
+  long parkedMicros;
+
+  PendingSource(String source, long next) {
+    this.source = source;
+    this.next = next;
+  }
+
+  PendingSource(SourceBehind stored) {
+    this(stored.getSource(), stored.getNext());
+    this.last = stored.getLast();
+    this.failures = stored.getFailures();
+    this.error = stored.getError();
+    this.parkedMicros = stored.getParkedMicros();
+  }
+
+  boolean isParked() {
+    return parkedMicros != 0;
+  }
+
+  /** Failures are counted per event, so advancing resets them. */
+  void advanceTo(long version) {
+    if (version > next) {
+      next = version;
+      forgetFailures();
+    }
+  }
+
+  void forgetFailures() {
+    failures = 0;
+    error = "";
+    parkedMicros = 0;
+  }
+
+  SourceBehind message() {
+    return SourceBehind.newBuilder()
+        .setSource(source)
+        .setNext(next)
+        .setLast(last)
+        .setFailures(failures)
+        .setError(error)
+        .setParkedMicros(parkedMicros)
+        .build();
+  }
+}

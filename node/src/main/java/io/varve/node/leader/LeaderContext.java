@@ -1,0 +1,169 @@
+package io.varve.node.leader;
+
+import io.grpc.Status;
+import io.varve.node.membership.Replicator;
+import io.varve.node.records.CommandFactory;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.Append;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.FormatLevel;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.LogReader;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Checks and replicates the leader's changes outside the append pipeline. Thread-safe; blocks its
+ * caller.
+ */
+public final class LeaderContext {
+  private static final long TIMEOUT_SECONDS = 5;
+
+  private final Replicator raft;
+  private final LogReader defaultLog;
+  private final LogCatalog logs;
+  private final InstantSource clock;
+
+  public LeaderContext(
+      Replicator raft, LogReader defaultLog, LogCatalog logs, InstantSource clock) {
+    this.raft = raft;
+    this.defaultLog = defaultLog;
+    this.logs = logs;
+    this.clock = clock;
+  }
+
+  public LogReader defaultLog() {
+    return defaultLog;
+  }
+
+  public LogCatalog logs() {
+    return logs;
+  }
+
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** Whether this node leads, and may change the log. */
+  public boolean leads() {
+    return raft.leads() && raft.holdsBack().isEmpty();
+  }
+
+  /**
+   * Throws UNAVAILABLE unless this node leads and may write, then {@linkplain #catchUp catches up}.
+   */
+  public void requireLead() {
+    Optional<String> why = raft.leads() ? raft.holdsBack() : Optional.of("this node does not lead");
+    if (why.isPresent()) {
+      throw Status.UNAVAILABLE.withDescription(why.get()).asRuntimeException();
+    }
+    catchUp();
+  }
+
+  /** Waits until local reads see all acknowledged writes. Works on any node. */
+  public void catchUp() {
+    await(raft.readBarrier());
+  }
+
+  /** Throws FAILED_PRECONDITION unless a format level is active in the cluster. */
+  public void requireLevel(FormatLevel level) {
+    if (!level.isIn(defaultLog.formatLevel())) {
+      catchUp();
+    }
+    if (!level.isIn(defaultLog.formatLevel())) {
+      throw new ErrorException(
+          ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
+          level.inactiveMessage(defaultLog.formatLevel()));
+    }
+  }
+
+  /** Throws STORAGE_FULL unless a majority has disk space. */
+  public void requireCapacity() {
+    raft.full()
+        .ifPresent(
+            why -> {
+              throw new ErrorException(ErrorCode.ERROR_CODE_STORAGE_FULL, why);
+            });
+  }
+
+  /** Looks up a log, or throws LOG_NOT_FOUND. */
+  public LogReader log(String name) {
+    return readable(name).orElseThrow(() -> new ErrorException(Errors.noLog(name)));
+  }
+
+  /** Looks up a log, excluding system logs. */
+  public Optional<LogReader> readable(String name) {
+    return find(name, defaultLog, logs).filter(any -> !LogNames.isSystem(name));
+  }
+
+  /** Looks up a log, including system logs. */
+  public static Optional<LogReader> find(String name, LogReader defaultLog, LogCatalog logs) {
+    return LogNames.isDefault(name)
+        ? Optional.of(defaultLog)
+        : logs.find(name).filter(log -> !log.dropped()).map(logs::reader);
+  }
+
+  /**
+   * Replicates a command of format level 4, and returns its appends' outcomes once it is applied
+   * here.
+   */
+  public List<AppendOutcome> replicate(Command.Builder command) {
+    return replicate(command, FormatLevel.LOGS);
+  }
+
+  /** Replicates a command of the given format level, which must be active. */
+  public List<AppendOutcome> replicate(Command.Builder command, FormatLevel level) {
+    // A command of an inactive level would halt every node.
+    requireLevel(level);
+    return await(raft.replicate(command.setFormat(level.number()).build()));
+  }
+
+  /** Sends the commit index to followers, so that their reads need not wait for a heartbeat. */
+  public void announceCommit() {
+    raft.announceCommit();
+  }
+
+  /** Appends a system record to the default log. */
+  public void append(NewEvent event) {
+    replicate(CommandFactory.append(Append.newBuilder().addEvents(event), now()));
+  }
+
+  /**
+   * Appends a system record if its source is still at {@code version}. This fences an earlier
+   * change that timed out but may still land.
+   */
+  public void append(SystemRecords<?> source, long version, NewEvent event) {
+    if (!(replicate(CommandFactory.append(source.fenced(version, List.of(event)), now())).get(0)
+        instanceof AppendOutcome.Appended)) {
+      throw Status.UNAVAILABLE
+          .withDescription("another change came first; repeat this one")
+          .asRuntimeException();
+    }
+    announceCommit();
+  }
+
+  private static <T> T await(CompletableFuture<T> step) {
+    try {
+      return step.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw Status.UNAVAILABLE
+          .withDescription("the change may or may not be made; repeat it: " + e)
+          .asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.UNAVAILABLE.withDescription("this node stops").asRuntimeException();
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.varve.node.operations;
+
+import io.varve.node.groups.GroupManager;
+import io.varve.node.groups.GroupRequests;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.removal.Erasure;
+import io.varve.node.removal.LogChanges;
+import io.varve.node.removal.RuleChanges;
+import io.varve.node.schemas.SchemaCatalog;
+import io.varve.node.schemas.SchemaChanges;
+import io.varve.node.schemas.StoredEventValidator;
+import io.varve.proto.v1.GetErasureStatusRequest;
+import io.varve.proto.v1.GetErasureStatusResponse;
+import io.varve.statemachine.validation.AppendValidator;
+import java.util.function.Function;
+
+/** The objects that carry out a node's administrative RPCs. */
+public record RpcHandlers(
+    LeaderContext leader,
+    ClusterAdministration cluster,
+    LogChanges logs,
+    Erasure erasure,
+    Function<GetErasureStatusRequest, GetErasureStatusResponse> erasureStatus,
+    RuleChanges rules,
+    GroupManager groups,
+    GroupRequests groupRequests,
+    SchemaChanges schemas,
+    StoredEventValidator schemaTrials) {
+
+  /** Creates the handlers from the node's components. */
+  public static RpcHandlers of(
+      LeaderContext leader,
+      ClusterAdministration cluster,
+      Function<GetErasureStatusRequest, GetErasureStatusResponse> erasureStatus,
+      GroupManager groups,
+      SchemaCatalog schemas,
+      AppendValidator validator) {
+    return new RpcHandlers(
+        leader,
+        cluster,
+        new LogChanges(leader, groups::forget),
+        new Erasure(leader),
+        erasureStatus,
+        new RuleChanges(leader),
+        groups,
+        new GroupRequests(validator),
+        new SchemaChanges(leader),
+        new StoredEventValidator(leader, schemas));
+  }
+}

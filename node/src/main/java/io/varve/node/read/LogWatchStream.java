@@ -1,0 +1,147 @@
+package io.varve.node.read;
+
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.proto.v1.ListLogsRequest;
+import io.varve.proto.v1.ListLogsResponse;
+import io.varve.proto.v1.LogInfo;
+import io.varve.proto.v1.WatchLogsResponse;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Lists the logs with a prefix, then reports each one that changes. Keeps only the unreported
+ * names; if they are too many or unknown, lists all logs again.
+ */
+final class LogWatchStream extends ServerStream<WatchLogsResponse> {
+  private static final int MAX_UNTOLD = 16_384;
+  private static final int MAX_PER_MESSAGE = 1_000;
+
+  private final LogReader defaultLog;
+  private final LogLists lists;
+  private final ListLogsRequest firstPage;
+  private final List<String> visible;
+  private final Set<String> untold = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean lostTrack = new AtomicBoolean();
+  private final AtomicBoolean owesHeartbeat = new AtomicBoolean();
+
+  // Confined to the current worker.
+  private Optional<ListLogsRequest> nextPage;
+  private long toldDefaultHead;
+
+  LogWatchStream(
+      Executor workers,
+      LogReader defaultLog,
+      MessageSink<WatchLogsResponse> sink,
+      Runnable whenOver,
+      LogLists lists,
+      ListLogsRequest firstPage,
+      List<String> visible) {
+    super(workers, defaultLog, sink, whenOver);
+    this.defaultLog = defaultLog;
+    this.lists = lists;
+    this.firstPage = firstPage;
+    this.visible = visible;
+    this.nextPage = Optional.of(firstPage);
+  }
+
+  /** Records which logs an applied entry changed; empty if unknown. */
+  void changed(Optional<Set<String>> names) {
+    if (names.isEmpty() || untold.size() > MAX_UNTOLD) {
+      lostTrack.set(true);
+    } else {
+      names.get().stream().filter(this::isWatched).forEach(untold::add);
+    }
+    if (lostTrack.get() || !untold.isEmpty() || isWatched(LogNames.DEFAULT)) {
+      schedule();
+    }
+  }
+
+  /**
+   * Sends a heartbeat if {@code inTouch} confirms contact with the cluster; otherwise fails the
+   * stream.
+   */
+  void reassure(CompletableFuture<Void> inTouch) {
+    var unused =
+        inTouch.whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                owesHeartbeat.set(true);
+                schedule();
+              } else {
+                fail(
+                    Errors.of(
+                        ErrorCode.ERROR_CODE_UNAVAILABLE,
+                        "this node has lost touch with its cluster"));
+              }
+            });
+  }
+
+  private boolean isWatched(String name) {
+    return name.startsWith(firstPage.getPrefix())
+        && visible.stream()
+            .anyMatch(one -> LogNames.isPrefix(one) ? name.startsWith(one) : name.equals(one));
+  }
+
+  @Override
+  boolean step() {
+    if (nextPage.isEmpty() && lostTrack.get()) {
+      nextPage = Optional.of(firstPage);
+    }
+    WatchLogsResponse.Builder message = nextPage.map(this::list).orElseGet(this::changes);
+    boolean saysSomething =
+        message.getLogsCount() + message.getDroppedCount() > 0 || message.getListed();
+    if (owesHeartbeat.getAndSet(false) || saysSomething) {
+      sink().next(message.build());
+    }
+    return nextPage.isPresent() || !untold.isEmpty() || lostTrack.get();
+  }
+
+  private WatchLogsResponse.Builder list(ListLogsRequest request) {
+    if (request.getAfterLog().isEmpty()) {
+      lostTrack.set(false);
+      untold.clear();
+      toldDefaultHead = defaultLog.head();
+    }
+    ListLogsResponse page = lists.page(request, visible);
+    nextPage =
+        !page.getMore()
+            ? Optional.empty()
+            : Optional.of(
+                page.getLogsCount() == 0
+                    ? request
+                    : request.toBuilder()
+                        .setAfterLog(page.getLogs(page.getLogsCount() - 1).getName())
+                        .build());
+    return WatchLogsResponse.newBuilder()
+        .setBegins(request.getAfterLog().isEmpty())
+        .addAllLogs(page.getLogsList())
+        .setListed(!page.getMore());
+  }
+
+  private WatchLogsResponse.Builder changes() {
+    long head = defaultLog.head();
+    if (head > toldDefaultHead && isWatched(LogNames.DEFAULT)) {
+      toldDefaultHead = head;
+      untold.add(LogNames.DEFAULT);
+    }
+    WatchLogsResponse.Builder message = WatchLogsResponse.newBuilder();
+    for (String name : untold.stream().limit(MAX_PER_MESSAGE).toList()) {
+      untold.remove(name);
+      Optional<LogInfo> log = lists.info(name);
+      if (log.isPresent()) {
+        message.addLogs(log.get());
+      } else if (lists.isDropped(name)) {
+        message.addDropped(name);
+      }
+    }
+    return message;
+  }
+}

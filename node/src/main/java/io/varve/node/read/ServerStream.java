@@ -1,0 +1,258 @@
+package io.varve.node.read;
+
+import io.varve.node.wire.ErrorException;
+import io.varve.node.wire.Errors;
+import io.varve.proto.v1.Error;
+import io.varve.proto.v1.ErrorCode;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.StoredEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Streams events to one caller. Runs in bounded turns, and only while the caller is ready, so that
+ * a few threads serve many streams.
+ *
+ * @param <T> the message type
+ */
+abstract class ServerStream<T> extends SerialTask {
+
+  /** How many messages are sent before it is another stream's turn. */
+  private static final int MESSAGES_PER_TURN = 8;
+
+  /** Limited because a cursor pins obsolete files, including data erased from other logs. */
+  private static final long CURSOR_LIFE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final LogReader reader;
+  private final MessageSink<T> sink;
+  private final Runnable whenOver;
+
+  // Set by any thread.
+  private volatile boolean started;
+  private volatile boolean cancelled;
+  private volatile @Nullable Error failure;
+  private volatile boolean shallRest;
+
+  // Written by the current worker, read by any thread.
+  private volatile boolean holdsCursor;
+  private volatile long lastSentNanos = System.nanoTime();
+
+  // Confined to the current worker.
+  private @Nullable EventCursor cursor;
+  private long cursorOpenedNanos;
+  private long erased;
+  private boolean over;
+
+  /**
+   * Creates a stream that waits for {@link #start()}.
+   *
+   * @param whenOver runs once, when the stream ends for any reason
+   */
+  ServerStream(Executor workers, LogReader reader, MessageSink<T> sink, Runnable whenOver) {
+    super(workers);
+    this.reader = reader;
+    this.sink = sink;
+    this.whenOver = whenOver;
+  }
+
+  final void start() {
+    started = true;
+    schedule();
+  }
+
+  /** Ends the stream because the caller is gone. */
+  final void cancel() {
+    cancelled = true;
+    schedule();
+  }
+
+  /** Ends the stream with an error. */
+  final void fail(Error error) {
+    failure = error;
+    schedule();
+  }
+
+  /** Whether the stream has started and is under backpressure. */
+  final boolean isHeldBack() {
+    return started && !sink.isReady();
+  }
+
+  final boolean holdsCursor() {
+    return holdsCursor;
+  }
+
+  /**
+   * Closes the cursor, which pins files and memory, if nothing was sent for {@code idleNanos}. It
+   * reopens at the same position when the caller is ready.
+   */
+  final void restIfIdle(long idleNanos) {
+    if (holdsCursor && System.nanoTime() - lastSentNanos > idleNanos) {
+      shallRest = true;
+      schedule();
+    }
+  }
+
+  /**
+   * Sends at most one message. The cursor may have been closed since the last step.
+   *
+   * @return false if there is nothing to do until the stream is scheduled again
+   */
+  abstract boolean step();
+
+  final MessageSink<T> sink() {
+    return sink;
+  }
+
+  final @Nullable EventCursor cursor() {
+    return cursor;
+  }
+
+  /** Takes ownership of a cursor. */
+  final EventCursor hold(EventCursor opened) {
+    cursor = opened;
+    cursorOpenedNanos = System.nanoTime();
+    holdsCursor = true;
+    return opened;
+  }
+
+  final void closeCursor() {
+    EventCursor open = cursor;
+    if (open != null) {
+      cursor = null;
+      holdsCursor = false;
+      open.close();
+    }
+  }
+
+  /** Ends the stream successfully. */
+  final void complete() {
+    if (finish()) {
+      sink.completed();
+    }
+  }
+
+  @Override
+  final void work() {
+    try {
+      for (int i = 0; i < MESSAGES_PER_TURN; i++) {
+        Error failed = failure;
+        if (over) {
+          return;
+        }
+        if (cancelled) {
+          finish();
+          return;
+        }
+        if (failed != null) {
+          throw new ErrorException(failed);
+        }
+        if (!started || !sink.isReady()) {
+          rest();
+          return;
+        }
+        requireLog();
+        closeStaleCursor();
+        if (!step()) {
+          return;
+        }
+        lastSentNanos = System.nanoTime();
+      }
+      schedule();
+    } catch (RuntimeException e) {
+      if (finish()) {
+        sink.failed(Errors.of(e instanceof StoreException ? cause(e) : e));
+      }
+    }
+  }
+
+  /** Throws if the log was dropped, which a cursor would not notice. */
+  private void requireLog() {
+    long unused = reader.head();
+  }
+
+  /** An open cursor would still return events erased since it was opened. */
+  private void closeStaleCursor() {
+    long erasedNow = reader.gone().erased();
+    if (erasedNow != erased || System.nanoTime() - cursorOpenedNanos > CURSOR_LIFE_NANOS) {
+      closeCursor();
+    }
+    erased = erasedNow;
+  }
+
+  /** Missing rows are not corruption if the log was dropped. */
+  private RuntimeException cause(RuntimeException failure) {
+    try {
+      requireLog();
+      return failure;
+    } catch (RuntimeException why) {
+      return why instanceof LogDroppedException ? why : failure;
+    }
+  }
+
+  private void rest() {
+    if (shallRest) {
+      shallRest = false;
+      closeCursor();
+    }
+  }
+
+  private boolean finish() {
+    if (over) {
+      return false;
+    }
+    over = true;
+    closeCursor();
+    whenOver.run();
+    return true;
+  }
+
+  /** The events of one message, limited by count and size. */
+  static final class Batch {
+    private final int maxEvents;
+    private final int maxBytes;
+    private final boolean takesMissing;
+    private final List<StoredEvent> events = new ArrayList<>();
+    private int bytes;
+
+    Batch(int maxEvents, int maxBytes, boolean takesMissing) {
+      this.takesMissing = takesMissing;
+      this.maxEvents = maxEvents;
+      this.maxBytes = maxBytes;
+    }
+
+    /** Adds an event. Throws for a gap marker unless the caller accepts them. */
+    void add(StoredEvent event) {
+      if (event.isMissing() && !takesMissing) {
+        throw new ErrorException(
+            ErrorCode.ERROR_CODE_EVENTS_MISSING,
+            "OUT_OF_RANGE: events that this asks for have expired, "
+                + event.data().toStringUtf8()
+                + ". Start behind them, or ask to be told of what is missing");
+      }
+      events.add(event);
+      bytes += event.size();
+    }
+
+    boolean isFull() {
+      return events.size() >= maxEvents || bytes >= maxBytes;
+    }
+
+    int bytes() {
+      return bytes;
+    }
+
+    boolean isEmpty() {
+      return events.isEmpty();
+    }
+
+    List<StoredEvent> events() {
+      return events;
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.varve.node.read;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.wire.Events;
+import io.varve.proto.v1.CaughtUp;
+import io.varve.proto.v1.Checkpoint;
+import io.varve.proto.v1.SubscribeResponse;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.LogReader.Direction;
+import io.varve.statemachine.StoredEvent;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Streams the events after a position, then follows the tail.
+ *
+ * <p>Every selected event up to {@code upTo} has been sent, and none after it. Switching between a
+ * store cursor and the window of recent events therefore causes no gaps or duplicates.
+ */
+final class SubscriptionSender extends ServerStream<SubscribeResponse> {
+
+  private final Selection selection;
+  private final boolean tellsMissing;
+  private final LogReader reader;
+  private final RecentEvents window;
+  private final Supplier<ByteString> logIdentity;
+  private final ReadLimits options;
+
+  /** Receives each message's event count. */
+  private final IntConsumer sent;
+
+  private long upTo;
+
+  /** A copy of {@code upTo} for other threads. */
+  private volatile long sentUpTo;
+
+  /** The last position sent in an event, checkpoint or caught-up message. */
+  private long told;
+
+  private long toldAtNanos = System.nanoTime();
+  private boolean toldCaughtUp;
+
+  /** Whether the filter has skipped positions not yet reported to the caller. */
+  private volatile boolean owesCheckpoint;
+
+  SubscriptionSender(
+      Executor workers,
+      MessageSink<SubscribeResponse> sink,
+      Runnable whenOver,
+      Selection selection,
+      boolean tellsMissing,
+      LogReader reader,
+      RecentEvents window,
+      Supplier<ByteString> logIdentity,
+      ReadLimits options,
+      IntConsumer sent) {
+    super(workers, reader, sink, whenOver);
+    this.selection = selection;
+    this.tellsMissing = tellsMissing;
+    this.reader = reader;
+    this.window = window;
+    this.logIdentity = logIdentity;
+    this.options = options;
+    this.sent = sent;
+  }
+
+  /** Begins to send the events after a position. */
+  void startAfter(long position) {
+    upTo = position;
+    told = position;
+    sentUpTo = position;
+    start();
+  }
+
+  /** The number of positions the caller is behind the head. Thread-safe. */
+  long lag() {
+    try {
+      return Math.max(0, reader.head() - sentUpTo);
+    } catch (LogDroppedException e) {
+      return 0;
+    }
+  }
+
+  /** Schedules a pending checkpoint, since no new event may come to trigger it. */
+  void remind() {
+    if (owesCheckpoint) {
+      schedule();
+    }
+  }
+
+  @Override
+  boolean step() {
+    boolean more = advance();
+    sentUpTo = upTo;
+    return more;
+  }
+
+  private boolean advance() {
+    EventCursor cursor = cursor();
+    if (cursor != null) {
+      catchUp(cursor);
+      return true;
+    }
+    Optional<List<StoredEvent>> recent = window.after(upTo, options.batchEvents());
+    if (recent.isEmpty()) {
+      toldCaughtUp = false;
+      hold(selection.open(reader, upTo + 1, Direction.FORWARD));
+      return true;
+    }
+    if (recent.get().isEmpty()) {
+      return atTheHead();
+    }
+    follow(recent.get());
+    return true;
+  }
+
+  private void catchUp(EventCursor cursor) {
+    Batch batch = batch();
+    boolean exhausted = false;
+    int leftOut = 0;
+    while (!batch.isFull() && !exhausted && leftOut < options.checkpointPositions()) {
+      if (!cursor.look()) {
+        upTo = Math.max(upTo, cursor.lookedAt());
+        break;
+      }
+      Optional<StoredEvent> next = cursor.next();
+      exhausted = next.isEmpty();
+      if (next.isPresent()) {
+        if (selection.leavesOut(next.get())) {
+          leftOut++;
+        } else {
+          batch.add(next.get());
+        }
+        upTo = next.get().position();
+      }
+    }
+    if (exhausted) {
+      // The cursor's filter matched nothing between its last event and its head.
+      upTo = Math.max(upTo, cursor.head());
+      closeCursor();
+    }
+    send(batch);
+  }
+
+  private void follow(List<StoredEvent> recent) {
+    Batch batch = batch();
+    for (StoredEvent candidate : recent) {
+      if (batch.isFull()) {
+        break;
+      }
+      if (selection.includes(candidate)) {
+        batch.add(candidate);
+      }
+      upTo = candidate.position();
+    }
+    send(batch);
+  }
+
+  private boolean atTheHead() {
+    if (!toldCaughtUp) {
+      toldCaughtUp = true;
+      tell(notice().setCaughtUp(CaughtUp.newBuilder().setPosition(upTo)).build());
+      return true;
+    }
+    if (upTo > told && System.nanoTime() - toldAtNanos > options.checkpointInterval().toNanos()) {
+      checkpoint();
+    }
+    owesCheckpoint = upTo > told;
+    return false;
+  }
+
+  private void send(Batch batch) {
+    if (!batch.isEmpty()) {
+      sent.accept(batch.events().size());
+      tell(
+          notice()
+              .setUnknownFields(
+                  Events.asBatch(SubscribeResponse.BATCH_FIELD_NUMBER, batch.events()))
+              .build());
+      told = batch.events().get(batch.events().size() - 1).position();
+    } else if (upTo - told >= options.checkpointPositions()) {
+      checkpoint();
+    }
+  }
+
+  private void checkpoint() {
+    tell(notice().setCheckpoint(Checkpoint.newBuilder().setPosition(upTo)).build());
+  }
+
+  private void tell(SubscribeResponse message) {
+    told = upTo;
+    toldAtNanos = System.nanoTime();
+    sink().next(message);
+  }
+
+  private SubscribeResponse.Builder notice() {
+    return SubscribeResponse.newBuilder().setLogIdentity(logIdentity.get());
+  }
+
+  private Batch batch() {
+    return new Batch(options.subscriptionEvents(), options.subscriptionBytes(), tellsMissing);
+  }
+}

@@ -1,0 +1,215 @@
+package io.varve.node.removal;
+
+import com.codahale.metrics.Counter;
+import io.grpc.StatusRuntimeException;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.Job;
+import io.varve.node.scheduling.Scheduler;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.replicated.v1.Expire;
+import io.varve.proto.replicated.v1.Stretch;
+import io.varve.proto.v1.Rule;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
+import io.varve.statemachine.expiry.ExpiryPass;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The background job that enforces the retention rules of all logs while this node leads. */
+public final class RetentionJob implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RetentionJob.class);
+
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(10);
+
+  /** The pause after a round is this multiple of the time spent scanning retained events. */
+  private static final int SCAN_SHARE = 20;
+
+  /** The estimated time to find one expired event. */
+  private static final Duration FINDING = Duration.ofNanos(20_000);
+
+  /** During concurrent appends, the job sleeps for this multiple of its working time. */
+  private static final int REST_BESIDE_APPENDS = 4;
+
+  private static final long STINT_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Aborts a round, for example because the rules or the leader have changed. */
+  private static final class Outdated extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private final LeaderContext leader;
+  private final List<Rule> groupRules;
+  private final Supplier<Optional<Instant>> agreedTime;
+  private final Counter expired;
+
+  private final Job job;
+
+  /** The nanoTime since which no round has completed; empty = no round is pending. */
+  private volatile OptionalLong behindSince = OptionalLong.empty();
+
+  // Confined to the job's thread.
+  private long rulesVersion;
+  private long dueNanos;
+  private long stintBegan;
+  private long seenIndex;
+  private long workedNanos;
+
+  private RetentionJob(
+      LeaderContext leader,
+      List<Rule> groupRules,
+      Supplier<Optional<Instant>> agreedTime,
+      Scheduler scheduler,
+      Metrics metrics) {
+    this.groupRules = groupRules;
+    this.leader = leader;
+    this.job = scheduler.job("expiry");
+    this.agreedTime = agreedTime;
+    this.dueNanos = job.nanoTime();
+    this.expired =
+        metrics.counter(
+            "varve_expiry_events_total",
+            "Events that this node, as the leader, has let expire by rules.");
+    metrics.gauge(
+        "varve_expiry_behind_seconds",
+        "For how long the leader has not come to the end of what the rules let expire.",
+        () -> behindSince.stream().mapToDouble(since -> (job.nanoTime() - since) / 1e9).sum());
+  }
+
+  /**
+   * Starts the job.
+   *
+   * @param groupRules the rules of the system log that stores groups
+   * @param agreedTime a time that a majority's clocks have reached; empty = too few have reported
+   */
+  public static RetentionJob start(
+      LeaderContext leader,
+      List<Rule> groupRules,
+      Supplier<Optional<Instant>> agreedTime,
+      Scheduler scheduler,
+      Metrics metrics) {
+    RetentionJob expiry = new RetentionJob(leader, groupRules, agreedTime, scheduler, metrics);
+    expiry.job.every(MIN_PAUSE, expiry::run);
+    return expiry;
+  }
+
+  private void run() {
+    if (job.nanoTime() - dueNanos >= 0 || haveRulesChanged()) {
+      Duration pause = tryRound();
+      dueNanos = job.nanoTime() + pause.toNanos();
+    }
+  }
+
+  private boolean haveRulesChanged() {
+    try {
+      return RuleRecords.RULES.version(leader.defaultLog()) != rulesVersion;
+    } catch (LogClosedException | StoreException e) {
+      return false;
+    }
+  }
+
+  /** Runs a round and returns the delay until the next. */
+  private Duration tryRound() {
+    try {
+      rulesVersion = RuleRecords.RULES.version(leader.defaultLog());
+      Duration looking = Duration.ZERO;
+      if (leader.leads() && (rulesVersion > 0 || leader.logs().find(LogNames.GROUPS).isPresent())) {
+        behindSince = OptionalLong.of(behindSince.orElse(job.nanoTime()));
+        looking = round(agreedTime.get().orElseThrow(Outdated::new));
+      }
+      behindSince = OptionalLong.empty();
+      return Collections.min(List.of(LONGEST_PAUSE, looking.multipliedBy(SCAN_SHARE)));
+    } catch (Outdated | CancellationException | StatusRuntimeException | LogClosedException e) {
+      LOG.debug("retention round aborted; will retry", e);
+    } catch (RuntimeException e) {
+      LOG.error("events cannot expire; will retry", e);
+      return Duration.ofMinutes(1);
+    }
+    return MIN_PAUSE;
+  }
+
+  /** Returns the time spent scanning retained events. */
+  private Duration round(Instant now) {
+    stintBegan = job.nanoTime();
+    seenIndex = leader.defaultLog().appliedIndex();
+    workedNanos = 0;
+    long before = expired.getCount();
+    long applyingNanos = 0;
+    Map<String, List<Rule>> all = new LinkedHashMap<>(RuleRecords.all(leader.defaultLog()));
+    all.put(LogNames.GROUPS, groupRules);
+    for (Map.Entry<String, List<Rule>> rules : all.entrySet()) {
+      Optional<LogReader> log =
+          LeaderContext.find(rules.getKey(), leader.defaultLog(), leader.logs());
+      try {
+        if (log.isPresent()) {
+          applyingNanos +=
+              follow(rules.getKey(), new ExpiryPass(log.get(), rules.getValue(), now, this::rest));
+        }
+      } catch (LogDroppedException e) {
+        // A dropped log has nothing to expire.
+      }
+    }
+    return Duration.ofNanos(workedNanos - applyingNanos)
+        .minus(FINDING.multipliedBy(expired.getCount() - before));
+  }
+
+  /** Returns how long the commands took. */
+  private long follow(String log, ExpiryPass pass) {
+    long nanos = 0;
+    for (List<Stretch> next = pass.next(); !next.isEmpty(); next = pass.next()) {
+      long began = job.nanoTime();
+      leader.replicate(
+          Command.newBuilder()
+              .setExpire(
+                  Expire.newBuilder()
+                      .setLog(log)
+                      .addAllStretches(next)
+                      .setRulesVersion(rulesVersion)));
+      nanos += job.nanoTime() - began;
+      seenIndex++;
+      requireCurrent();
+      expired.inc(ExpiryPass.size(next));
+      rest();
+    }
+    return nanos;
+  }
+
+  private void rest() {
+    long worked = job.nanoTime() - stintBegan;
+    if (worked < STINT_NANOS) {
+      return;
+    }
+    workedNanos += worked;
+    requireCurrent();
+    boolean othersAppend = leader.defaultLog().appliedIndex() > seenIndex;
+    seenIndex = leader.defaultLog().appliedIndex();
+    job.sleep(Duration.ofNanos(othersAppend ? worked * REST_BESIDE_APPENDS : 0));
+    stintBegan = job.nanoTime();
+  }
+
+  private void requireCurrent() {
+    if (!leader.leads() || haveRulesChanged() || job.isStopped()) {
+      throw new Outdated();
+    }
+  }
+
+  @Override
+  public void close() {
+    job.close();
+  }
+}

@@ -1,0 +1,97 @@
+package io.varve.node.restore;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.varve.node.records.CommandFactory;
+import io.varve.node.records.RawRecord;
+import io.varve.node.records.RecordJson;
+import io.varve.node.records.SystemRecords;
+import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.proto.replicated.v1.Command;
+import io.varve.proto.v1.NewEvent;
+import io.varve.sources.SystemSource;
+import io.varve.statemachine.LogReader;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * A log's restore history in {@link SystemSource#RESTORES}: one event for each restore, and one
+ * when a majority of the new members has the restored log.
+ */
+public final class RestoreRecords {
+
+  private static final String RESTORED = "LogRestored";
+  private static final String COMPLETED = "RestoreCompleted";
+
+  private static final SystemRecords<Restored> RESTORES =
+      new SystemRecords<>(SystemSource.RESTORES.source(), OnMalformed.SKIP, RestoreRecords::decode);
+
+  private RestoreRecords() {}
+
+  /**
+   * A restore, at which the log's identity changed.
+   *
+   * @param logIdentity the previous identity
+   * @param lastPosition the last restored position; the old log may have had more
+   * @param appendIdsAfter append ids at or below this position are no longer known
+   */
+  public record Restored(UUID logIdentity, long lastPosition, long appendIdsAfter) {}
+
+  /** Returns all restores in order, skipping other events in the source. */
+  public static List<Restored> read(LogReader reader) {
+    List<Restored> restores = new ArrayList<>();
+    RESTORES.forEachAfter(reader, 0, restores::add);
+    return List.copyOf(restores);
+  }
+
+  /** Decodes an event of this source that was read elsewhere; empty if it records no restore. */
+  public static Optional<Restored> restored(String type, ByteString payload) {
+    return RESTORES.decode(type, "", payload);
+  }
+
+  private static Optional<Restored> decode(RawRecord event) throws IOException {
+    if (!event.type().equals(RESTORED)) {
+      return Optional.empty();
+    }
+    JsonNode data = RecordJson.read(event.data());
+    return Optional.of(
+        new Restored(
+            UUID.fromString(data.required("logIdentity").asText()),
+            data.required("lastPosition").asLong(),
+            data.required("appendIdsAfter").asLong()));
+  }
+
+  /** Whether the log was restored but has not yet reached a majority of the members. */
+  static boolean isIncomplete(LogReader reader) {
+    return RESTORES.last(reader).isPresent();
+  }
+
+  /** The event that records a restore. */
+  static NewEvent event(Restored restored) {
+    return event(
+        RESTORED,
+        RecordJson.object()
+            .put("logIdentity", restored.logIdentity().toString())
+            .put("lastPosition", restored.lastPosition())
+            .put("appendIdsAfter", restored.appendIdsAfter()));
+  }
+
+  /** The command that records that a majority has the log. */
+  static Command completed(LogReader reader, Instant now) {
+    NewEvent event = event(COMPLETED, RecordJson.object());
+    return CommandFactory.append(RESTORES.fenced(RESTORES.version(reader), List.of(event)), now)
+        .build();
+  }
+
+  private static NewEvent event(String type, JsonNode data) {
+    return RESTORES
+        .event(type)
+        .setContentType(RecordJson.CONTENT_TYPE)
+        .setData(RecordJson.bytes(data))
+        .build();
+  }
+}

@@ -1,0 +1,28 @@
+package io.varve.node.routing;
+
+/** Carries a session's appends to the leader, in order. Used by one thread at a time. */
+interface AppendRoute {
+
+  /**
+   * Dispatches an append; its result arrives in the slot. Never blocks.
+   *
+   * @param followed whether another append is certain to follow immediately
+   */
+  void send(Slot slot, boolean followed);
+
+  /** Whether the target is still the leader, as far as this node knows. */
+  boolean leadsToLeader();
+
+  /**
+   * Called on each tick while the target no longer leads and responses are outstanding.
+   *
+   * @param nowNanos on the {@link System#nanoTime()} scale
+   */
+  void overtaken(long nowNanos);
+
+  /** Closes the route; outstanding appends are still answered. */
+  void finish();
+
+  /** Closes the route without awaiting outstanding responses. */
+  void abandon();
+}

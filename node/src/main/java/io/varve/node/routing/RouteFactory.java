@@ -1,0 +1,71 @@
+package io.varve.node.routing;
+
+import com.google.protobuf.ByteString;
+import io.varve.node.pipeline.PendingAppend;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Opens routes to the leader: the local pipeline or a forwarding stream. Thread-safe. */
+final class RouteFactory {
+
+  /** Receives the results of dispatched appends. */
+  interface Results {
+    /** Reports an attempt's result. Called on any thread. */
+    void resultCame(Slot slot, RouteResult result);
+
+    /** Signals that decided outcomes were stored in their slots. */
+    void decisionsCame();
+  }
+
+  private final String nodeId;
+  private final Leadership leadership;
+  private final Consumer<PendingAppend> pipeline;
+  private final ForwardChannels channels;
+  private final Supplier<ByteString> logIdentity;
+  private final AppendResponses answers;
+  private final RoutingClock clock;
+
+  RouteFactory(
+      String nodeId,
+      Leadership leadership,
+      Consumer<PendingAppend> pipeline,
+      ForwardChannels channels,
+      Supplier<ByteString> logIdentity,
+      AppendResponses answers,
+      RoutingClock clock) {
+    this.nodeId = nodeId;
+    this.leadership = leadership;
+    this.pipeline = pipeline;
+    this.channels = channels;
+    this.logIdentity = logIdentity;
+    this.answers = answers;
+    this.clock = clock;
+  }
+
+  /**
+   * Opens a route if the leader is known.
+   *
+   * @param forwarded whether the appends were already forwarded, and so cannot be again
+   * @param window the maximum number of unanswered appends
+   */
+  Optional<AppendRoute> open(Results results, boolean forwarded, int window) {
+    if (leadership.isHere()) {
+      return Optional.of(new LocalRoute(leadership, pipeline, answers, results));
+    }
+    if (forwarded) {
+      return Optional.empty();
+    }
+    return leadership
+        .leader()
+        .filter(leader -> !leader.id().equals(nodeId))
+        .map(
+            leader ->
+                ForwardStream.open(
+                    leader,
+                    channels.to(leader.address()),
+                    new ForwardStream.Context(
+                        nodeId, leadership, logIdentity, answers, clock, results),
+                    window));
+  }
+}

@@ -1,0 +1,46 @@
+package io.varve.node.schemas;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+
+/** Reads an event's generation from its metadata, as the Java client does. */
+final class SchemaGenerations {
+
+  /** Returned when the field is present but is not a valid generation. */
+  static final int MALFORMED = 0;
+
+  static final String FIELD = "eventGeneration";
+
+  private static final JsonFactory JSON = new JsonFactory();
+
+  private SchemaGenerations() {}
+
+  /** Returns 1 if the metadata is not a JSON object or lacks the field. */
+  static int of(ByteString metadata) {
+    if (metadata.isEmpty()) {
+      return 1;
+    }
+    try (JsonParser json = JSON.createParser(metadata.toByteArray())) {
+      return json.nextToken() == JsonToken.START_OBJECT ? inObject(json) : 1;
+    } catch (IOException notJson) {
+      return 1;
+    }
+  }
+
+  private static int inObject(JsonParser json) throws IOException {
+    for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+      JsonToken value = json.nextToken();
+      if (name.equals(FIELD)) {
+        boolean fits =
+            value == JsonToken.VALUE_NUMBER_INT
+                && json.getNumberType() == JsonParser.NumberType.INT;
+        return fits ? Math.max(MALFORMED, json.getIntValue()) : MALFORMED;
+      }
+      json.skipChildren();
+    }
+    return 1;
+  }
+}

@@ -1,0 +1,91 @@
+package io.varve.node.removal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.node.LocalReplicator;
+import io.varve.node.Requests;
+import io.varve.node.leader.LeaderContext;
+import io.varve.node.metrics.Metrics;
+import io.varve.node.scheduling.ManualClock;
+import io.varve.node.scheduling.Scheduler;
+import io.varve.proto.v1.Rule;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Retention in virtual time. */
+class RetentionJobTest {
+
+  private final ManualClock clock = new ManualClock();
+  private final LocalReplicator raft;
+  private final LeaderContext leader;
+  private final RetentionJob retention;
+  private volatile boolean clocksAgree = true;
+
+  RetentionJobTest(@TempDir Path directory) {
+    raft = new LocalReplicator(directory, 1_000);
+    leader = new LeaderContext(raft, raft.reader(), raft.logs(), clock);
+    raft.activate();
+    Rule.Builder rule = Rule.newBuilder().setPrefix("beat");
+    rule.getMaxAgeBuilder().setSeconds(600);
+    leader.append(RuleRecords.set("", rule.build()));
+    leader.append(Requests.event("beat", "Seen"));
+    retention =
+        RetentionJob.start(
+            leader,
+            List.of(),
+            () -> Optional.of(clock.instant()).filter(time -> clocksAgree),
+            new Scheduler(clock),
+            new Metrics());
+  }
+
+  @AfterEach
+  void close() {
+    retention.close();
+    raft.close();
+  }
+
+  private long expiredAfter(int seconds) {
+    clock.advance(Duration.ofSeconds(seconds));
+    return raft.reader().gone().expired();
+  }
+
+  @Test
+  void eachEventExpiresAtItsAge() {
+    assertThat(expiredAfter(300)).isZero();
+    leader.append(Requests.event("beat", "Seen"));
+
+    assertThat(expiredAfter(299)).isZero();
+    assertThat(expiredAfter(3)).isOne();
+    assertThat(expiredAfter(297)).isOne();
+    assertThat(expiredAfter(3)).isEqualTo(2);
+  }
+
+  @Test
+  void onlyALeaderWithAnAgreedTimeExpiresEvents() {
+    raft.setLeader(Optional.of("n2"));
+    assertThat(expiredAfter(700)).isZero();
+
+    clocksAgree = false;
+    raft.setLeader(Optional.of("n1"));
+    assertThat(expiredAfter(700)).isZero();
+
+    clocksAgree = true;
+    assertThat(expiredAfter(2)).isOne();
+  }
+
+  @Test
+  void lostCommandIsRepeatedAndARemovedRuleStopsAtOnce() {
+    raft.nextFates(LocalReplicator.Fate.LOST);
+    assertThat(expiredAfter(604)).isOne();
+
+    leader.append(Requests.event("beat", "Seen"));
+    assertThat(expiredAfter(599)).isOne();
+    leader.append(RuleRecords.remove("", "beat"));
+    assertThat(expiredAfter(600)).isOne();
+  }
+}

@@ -1,0 +1,122 @@
+package io.varve.sources;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The system sources and their policies. */
+public enum SystemSource {
+  /** Cluster membership. */
+  MEMBERS("members", Writer.CLUSTER, false, false),
+  /** The history of restores from backups. */
+  RESTORES("restores", Writer.CLUSTER, false, false),
+  /** Erasures and dropped logs. */
+  ERASURES("erasures", Writer.CLUSTER, false, false),
+  /** Requests to purge erased data from the nodes' files. */
+  PURGES("purges", Writer.CLUSTER, false, false),
+  /** The retention rules of all logs. */
+  RULES("rules", Writer.CLUSTER, false, false),
+  /** The schemas and schema modes of all logs. */
+  SCHEMAS("schemas", Writer.CLUSTER, false, false),
+  /** The audit log. */
+  ADMINISTRATION("administration", Writer.NODE, false, false),
+  /** Services' access tokens. */
+  ACCESS("access", Writer.ADMINISTRATOR, false, false),
+  /** Per-log quotas. */
+  LIMITS("limits", Writer.ADMINISTRATOR, false, false),
+  /** When the cluster was last backed up. */
+  BACKUPS("backups", Writer.ADMINISTRATOR, true, false),
+  /** Gateways' clients and revocations. */
+  IDENTITY("identity", Writer.GATEWAY, true, false),
+  /** One event for each token that a gateway has issued. */
+  TOKENS("tokens", Writer.GATEWAY, true, true),
+  /** Intents: one source per client, in any log. Only those with a verdict expire. */
+  INTENTS("intents/", Writer.GATEWAY, false, true),
+  /** The verdicts on intents. */
+  VERDICTS("verdicts/", Writer.HANDLER, false, true);
+
+  /** The prefix of all system sources. Other names with it are reserved for administrators. */
+  public static final String PREFIX = "_varve/";
+
+  /** Who may append to a system source. */
+  public enum Writer {
+    /** No caller, because the cluster acts on these records. */
+    CLUSTER,
+    /** A caller with a node's certificate. */
+    NODE,
+    ADMINISTRATOR,
+    /** A gateway, or an administrator. */
+    GATEWAY,
+    /** A service that may consume and append. */
+    HANDLER
+  }
+
+  private final String source;
+  private final Writer writer;
+  private final boolean moves;
+  private final boolean mayExpire;
+
+  SystemSource(String name, Writer writer, boolean moves, boolean mayExpire) {
+    this.source = PREFIX + name;
+    this.writer = writer;
+    this.moves = moves;
+    this.mayExpire = mayExpire;
+  }
+
+  /** The source name, or the prefix of per-client sources. */
+  public String source() {
+    return source;
+  }
+
+  /** Whether its events can expire without affecting anyone's permissions. */
+  public boolean mayExpire() {
+    return mayExpire;
+  }
+
+  /** Whether retention rules may apply to a source. */
+  public static boolean mayExpire(String source) {
+    return !isReserved(source) || named(source).map(own -> own.mayExpire).orElse(false);
+  }
+
+  /** Whether a source has the system prefix. */
+  public static boolean isReserved(String source) {
+    return source.startsWith(PREFIX);
+  }
+
+  /**
+   * Whether a source holds system records, which exist only in the default log and are never
+   * erased. Intents and verdicts are application data instead.
+   */
+  public static boolean hasRecords(String source) {
+    return isReserved(source) && !Intents.areIn(source) && !Intents.verdictsAreIn(source);
+  }
+
+  /** Whether a reserved source can begin with a prefix. */
+  public static boolean mayBeginWith(String prefix) {
+    return prefix.startsWith(PREFIX) || PREFIX.startsWith(prefix);
+  }
+
+  /** Who may append to a source; empty if it is not reserved. */
+  public static Optional<Writer> writerOf(String source) {
+    return isReserved(source)
+        ? Optional.of(named(source).map(own -> own.writer).orElse(Writer.ADMINISTRATOR))
+        : Optional.empty();
+  }
+
+  /**
+   * Whether an import should include a source's events; false if they describe the exporting
+   * cluster.
+   */
+  public static boolean movesWithItsLog(String source) {
+    return !isReserved(source) || named(source).map(own -> own.moves).orElse(true);
+  }
+
+  private static Optional<SystemSource> named(String source) {
+    return Stream.of(values())
+        .filter(
+            own ->
+                own.source.endsWith("/")
+                    ? source.startsWith(own.source)
+                    : own.source.equals(source))
+        .findFirst();
+  }
+}

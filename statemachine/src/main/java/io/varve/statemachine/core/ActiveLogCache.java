@@ -1,0 +1,109 @@
+package io.varve.statemachine.core;
+
+import io.varve.sources.LogNames;
+import io.varve.statemachine.AppendOutcome;
+import io.varve.statemachine.LogCatalog;
+import io.varve.statemachine.StoreOptions;
+import io.varve.statemachine.command.AppendBytes;
+import io.varve.statemachine.command.PlainAppend;
+import io.varve.statemachine.dedup.IdsInStore;
+import io.varve.statemachine.store.write.StagedStore;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An LRU cache of the writer's state for non-default logs, with one memory limit for all of them.
+ * Writer thread only.
+ */
+final class ActiveLogCache {
+
+  /** The fixed memory cost of a log, in units of one cached source. */
+  private static final int BASE_WEIGHT = 32;
+
+  private static final class ActiveLog {
+    private final LogCore core;
+    private int weight;
+
+    ActiveLog(LogCore core) {
+      this.core = core;
+    }
+  }
+
+  private final StagedStore staged;
+  private final LogCatalog catalog;
+  private final PlainAppend plain;
+  private final long maxWeight;
+  private final Map<String, ActiveLog> active = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The logs that the current entry has used. */
+  private Map<String, ActiveLog> used = new HashMap<>();
+
+  private long weight;
+
+  ActiveLogCache(StagedStore staged, LogCatalog catalog, PlainAppend plain, StoreOptions options) {
+    this.staged = staged;
+    this.catalog = catalog;
+    this.plain = plain;
+    this.maxWeight = (long) options.cachedSources() + options.cachedLabels();
+  }
+
+  /** Decides an append to a log. */
+  AppendOutcome decide(String name, AppendBytes append, long recordedMicros) {
+    LogCore log = use(name);
+    return log == null
+        ? new AppendOutcome.Refused(
+            AppendOutcome.Refusal.LOG_NOT_FOUND, "log", LogNames.notFound(name))
+        : log.decide(append, recordedMicros);
+  }
+
+  /** Loads a log for the current entry; null if there is no such log. */
+  @Nullable LogCore use(String name) {
+    ActiveLog log = active.computeIfAbsent(name, this::wake);
+    if (log == null) {
+      return null;
+    }
+    if (used.put(name, log) == null) {
+      staged.use(log.core.staged());
+    }
+    return log.core;
+  }
+
+  private @Nullable ActiveLog wake(String name) {
+    return catalog
+        .find(name)
+        .filter(entry -> !entry.dropped())
+        .map(staged::wake)
+        .map(log -> new ActiveLog(new LogCore(log, new IdsInStore(log), plain)))
+        .orElse(null);
+  }
+
+  void dropped(String name) {
+    ActiveLog gone = active.remove(name);
+    weight -= gone == null ? 0 : gone.weight;
+  }
+
+  /** Called after the entry is written. Evicts logs, and returns the names of those it used. */
+  Set<String> published() {
+    if (used.isEmpty()) {
+      return Set.of();
+    }
+    for (ActiveLog log : used.values()) {
+      log.core.published();
+      weight -= log.weight;
+      log.weight = BASE_WEIGHT + log.core.staged().cached();
+      weight += log.weight;
+    }
+    for (Iterator<ActiveLog> eldest = active.values().iterator();
+        weight > maxWeight;
+        eldest.remove()) {
+      weight -= eldest.next().weight;
+    }
+    Set<String> names = Set.copyOf(used.keySet());
+    used = new HashMap<>();
+    return names;
+  }
+}

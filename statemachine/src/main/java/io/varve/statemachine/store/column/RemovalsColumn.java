@@ -1,0 +1,209 @@
+package io.varve.statemachine.store.column;
+
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
+import io.varve.statemachine.ByteReader;
+import io.varve.statemachine.ByteWriter;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.RemovalTotals;
+import io.varve.statemachine.condition.LabelKind;
+import io.varve.statemachine.store.codec.ChainHasher;
+import io.varve.statemachine.store.rocksdb.Batch;
+import io.varve.statemachine.store.rocksdb.Column;
+import io.varve.statemachine.store.rocksdb.Family;
+import io.varve.statemachine.store.rocksdb.KeyRange;
+import io.varve.statemachine.store.rocksdb.Keys;
+import io.varve.statemachine.store.rocksdb.PrefixScan;
+import io.varve.statemachine.store.rocksdb.RowIterator;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.rocksdb.ReadOptions;
+
+/**
+ * In {@code meta}: a log's holes, its totals of erased and expired events, and its expiry marks
+ * (the newest expired position per source, source type and event type).
+ */
+public final class RemovalsColumn extends Column {
+  private static final byte HOLE = 8;
+  private static final byte MARK = 9;
+  private static final byte TOTALS = 10;
+
+  /** The kind of a source's expiry mark. The other kinds are {@link LabelKind} codes. */
+  public static final int SOURCE = 6;
+
+  /** A prefix with more sources falls back to the whole log's newest expired position. */
+  private static final int MAX_SOURCES = 1_000;
+
+  public RemovalsColumn(Family meta, int log) {
+    super(meta, KeyRange.prefixed(log));
+  }
+
+  /** Whether a log's {@code meta} key belongs to this column. */
+  static boolean has(byte[] key) {
+    return key.length > 0 && key[0] >= HOLE && key[0] <= TOTALS;
+  }
+
+  public RemovalTotals totals(ReadOptions options) {
+    byte[] value = get(options, new byte[] {TOTALS});
+    if (value == null) {
+      return RemovalTotals.NOTHING;
+    }
+    ByteReader in = new ByteReader(value);
+    return new RemovalTotals(
+        in.readLong(), in.readLong(), in.readLong(), in.readLong(), in.readLong());
+  }
+
+  public void put(Batch batch, RemovalTotals totals) {
+    put(batch, 1).writeByte(TOTALS);
+    ByteWriter value = batch.value(5 * Long.BYTES);
+    value.writeLong(totals.expired());
+    value.writeLong(totals.newestExpired());
+    value.writeLong(totals.erased());
+    value.writeLong(totals.newestErased());
+    value.writeLong(totals.newestUnprovable());
+  }
+
+  public void put(Batch batch, Hole hole) {
+    put(batch, 1 + Long.BYTES).write(Keys.tagged(HOLE, hole.first()));
+    ByteWriter value = batch.value(2 * Long.BYTES + 2 * ChainHasher.BYTES);
+    value.writeLong(hole.last());
+    value.writeLong(hole.recordedMicros());
+    value.write(hole.hashBefore());
+    value.write(hole.hashAfter());
+  }
+
+  public void delete(Batch batch, Hole hole) {
+    delete(batch, Keys.tagged(HOLE, hole.first()));
+  }
+
+  public Holes holes(ReadOptions options) {
+    return new Holes(rows(options));
+  }
+
+  /** Finds holes. Not thread-safe; holds native resources until closed. */
+  public static final class Holes implements AutoCloseable {
+    private final RowIterator rows;
+
+    private Holes(RowIterator rows) {
+      this.rows = rows;
+    }
+
+    /** The last hole that starts at or before a position. */
+    public Optional<Hole> atOrBefore(long position) {
+      rows.seekForPrev(Keys.tagged(HOLE, position));
+      return current();
+    }
+
+    public Optional<Hole> holding(long position) {
+      return atOrBefore(position).filter(hole -> hole.last() >= position);
+    }
+
+    /** The first hole that ends at or after a position. */
+    public Optional<Hole> atOrAfter(long position) {
+      return holding(position).or(() -> after(position));
+    }
+
+    /** The first hole that starts after a position. */
+    public Optional<Hole> after(long position) {
+      rows.seek(Keys.tagged(HOLE, position + 1));
+      return current();
+    }
+
+    private Optional<Hole> current() {
+      if (!rows.isValid() || rows.key().length != 1 + Long.BYTES || rows.key()[0] != HOLE) {
+        return Optional.empty();
+      }
+      ByteReader in = new ByteReader(rows.value());
+      return Optional.of(
+          new Hole(
+              ByteReader.longAt(rows.key(), 1),
+              in.readLong(),
+              in.readLong(),
+              in.readBytes(ChainHasher.BYTES),
+              in.readBytes(ChainHasher.BYTES)));
+    }
+
+    @Override
+    public void close() {
+      rows.close();
+    }
+  }
+
+  /** The newest expired position of a source, a source type or an event type; 0 = none. */
+  long mark(int kind, String name, ReadOptions options) {
+    byte[] value = get(options, markKey(kind, name));
+    return value == null ? 0 : Keys.first(value);
+  }
+
+  public void raiseMark(Batch batch, int kind, String name, long position, ReadOptions options) {
+    if (position > mark(kind, name, options)) {
+      putLong(batch, markKey(kind, name), position);
+    }
+  }
+
+  /** Caps all marks at a position. A mark above the head would report new events as missing. */
+  public void lowerMarks(
+      Batch batch, long position, ReadOptions options, Consumer<Batch> afterPut) {
+    try (RowIterator rows = rows(options)) {
+      for (rows.seek(new byte[] {MARK}); rows.isValid() && rows.key()[0] == MARK; rows.next()) {
+        if (Keys.first(rows.value()) > position) {
+          putLong(batch, rows.key(), position);
+          afterPut.accept(batch);
+        }
+      }
+    }
+  }
+
+  /** The newest expired position that a filter may have matched; 0 = none. */
+  public long mark(Filter filter, ReadOptions options) {
+    long ofLog = totals(options).newestExpired();
+    long newest = 0;
+    for (FilterItem item : ofLog == 0 ? List.<FilterItem>of() : filter.getAnyOfList()) {
+      long ofItem =
+          item.getTypesList().stream()
+              .mapToLong(type -> mark(LabelKind.EVENT_TYPE.code(), type, options))
+              .max()
+              .orElse(ofLog);
+      if (!item.getSource().isEmpty()) {
+        ofItem = Math.min(ofItem, mark(SOURCE, item.getSource(), options));
+      }
+      if (!item.getSourceType().isEmpty()) {
+        ofItem =
+            Math.min(ofItem, mark(LabelKind.SOURCE_TYPE.code(), item.getSourceType(), options));
+      }
+      newest = Math.max(newest, ofItem);
+    }
+    return newest;
+  }
+
+  /** See {@link LogReader#newestExpired}. */
+  public long markUnder(String sourcePrefix, ReadOptions options) {
+    PrefixScan scan = sourceMarks(sourcePrefix, "");
+    long newest = 0;
+    int sources = 0;
+    try (RowIterator rows = rows(options)) {
+      for (scan.start(rows); scan.contains(rows); rows.next()) {
+        if (++sources > MAX_SOURCES) {
+          return totals(options).newestExpired();
+        }
+        newest = Math.max(newest, Keys.first(rows.value()));
+      }
+    }
+    return newest;
+  }
+
+  /** Selects the marks of the sources of a prefix, after a name. */
+  public static PrefixScan sourceMarks(String prefix, String afterSource) {
+    return new PrefixScan(markKey(SOURCE, prefix), markKey(SOURCE, afterSource));
+  }
+
+  public static String markName(byte[] key) {
+    return new String(key, 2, key.length - 2, StandardCharsets.UTF_8);
+  }
+
+  private static byte[] markKey(int kind, String name) {
+    return ("" + (char) MARK + (char) kind + name).getBytes(StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,53 @@
+package io.varve.statemachine.store.write;
+
+import io.varve.statemachine.StoredEvent;
+import io.varve.statemachine.store.LogColumns;
+import io.varve.statemachine.store.column.Label;
+import io.varve.statemachine.store.index.LongList;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Removes the labels, keys and digests of the events that one entry erases or expires. */
+final class DerivedRows {
+  private final StagedLog staged;
+  private final LogColumns log;
+  private final LongList positions = new LongList();
+  private final Map<Label, LongList> labels = new HashMap<>();
+
+  DerivedRows(StagedLog staged) {
+    this.staged = staged;
+    this.log = staged.columns();
+  }
+
+  /** Registers an event that is being removed. Must be called in log order. */
+  void add(StoredEvent event) {
+    positions.add(event.position());
+    Label.allOf(event)
+        .forEach(
+            label -> labels.computeIfAbsent(label, any -> new LongList()).add(event.position()));
+    if (!event.key().isEmpty()) {
+      long source = staged.sources().find(event.source()).number();
+      if (log.latest().find(source, event.key()) == event.position()) {
+        log.latest().delete(staged.batch(), log.latest().key(source, event.key()));
+      }
+    }
+  }
+
+  /** The number of the origin that sent an event; 0 if none did. */
+  long origin(StoredEvent event) {
+    return event.clientSequence() == StoredEvent.NO_ORIGIN
+        ? 0
+        : staged.origin(event.clientId(), event.bufferId()).number();
+  }
+
+  /** The removed positions, by label. */
+  Map<Label, LongList> labels() {
+    return labels;
+  }
+
+  /** Must run last in the entry, or a later append could use a label that is being deleted. */
+  void remove() {
+    labels.forEach((label, gone) -> staged.labels().remove(label, gone, staged.batch()));
+    log.appends().forgetDigests(staged.batch(), positions, log.store().listReads());
+  }
+}
