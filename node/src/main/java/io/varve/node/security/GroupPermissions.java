@@ -36,7 +36,7 @@ public final class GroupPermissions {
     return elsewhere.or(() -> TokenPermissions.right(grant, right, ""));
   }
 
-  /** Needs the right {@code groups} in all of the group's logs. */
+  /** Needs the right {@link Right#GROUPS} in all of the group's logs. */
   public static Optional<Error> all(Grant grant, GroupName group) {
     return some(grant, Right.GROUPS, group)
         .or(
