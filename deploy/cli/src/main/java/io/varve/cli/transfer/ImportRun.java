@@ -136,7 +136,11 @@ final class ImportRun {
                 + (importing.stoppedAt().isEmpty() ? "that" : importing.stoppedAt())
                 + " has landed";
     if (isCopy) {
-      return landed + "; the new log is incomplete until the same command succeeds";
+      return landed
+          + "; the new log is incomplete until the same command succeeds"
+          + (refused.code().equals(ErrorCode.INVALID_ARGUMENT.name())
+              ? ". If a schema refuses old events, relax that log's 'varve schema mode' meanwhile"
+              : "");
     }
     if (refused.code().equals(ErrorCode.ORIGIN_DIVERGED.name())) {
       return "another file, or this one read otherwise, has landed as "

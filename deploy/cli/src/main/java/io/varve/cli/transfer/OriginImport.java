@@ -345,7 +345,9 @@ final class OriginImport {
       return new CommandException(
           ExitCode.of(error),
           error.code().name(),
-          culprit.get().place() + ": " + message.replace(field.group(1), ""),
+          culprit.get().place()
+              + ": "
+              + message.replace(field.group(1) + " (", "the event (").replace(field.group(1), ""),
           field.group(3));
     }
     String first = run.lines.get(0).place();
