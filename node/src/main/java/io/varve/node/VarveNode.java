@@ -3,6 +3,7 @@ package io.varve.node;
 import io.grpc.ManagedChannel;
 import io.varve.node.api.ApiOptions;
 import io.varve.node.api.ApiServer;
+import io.varve.node.api.AuditLog;
 import io.varve.node.api.AuthInterceptor;
 import io.varve.node.api.BackupService;
 import io.varve.node.api.ClientAddresses;
@@ -73,6 +74,7 @@ public final class VarveNode implements AutoCloseable {
   private final LeaderContext leader;
   private final AppendPipeline pipeline;
   private final AppendRouter router;
+  private final AuditLog audit;
   private final LogReads reads;
   private final GroupManager groups;
   private final HealthMonitor health;
@@ -105,6 +107,7 @@ public final class VarveNode implements AutoCloseable {
 
     pipeline = open(startPipeline());
     router = open(newRouter());
+    audit = new AuditLog(router, cluster.reader()::head);
     reads = open(newReads());
     groups = open(GroupManager.start(leader, scheduler, metrics));
     cluster.onApplied(head -> reads.headMoved());
@@ -248,7 +251,7 @@ public final class VarveNode implements AutoCloseable {
                     scheduler.clock(),
                     config.pipeline().clock()))
             : Optional.empty();
-    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, router, scheduler));
+    return security.tls().map(tls -> new AuthInterceptor(tls, tokens, audit, scheduler));
   }
 
   public NodeConfig config() {
@@ -298,7 +301,9 @@ public final class VarveNode implements AutoCloseable {
     health.close();
     api.beginStop();
     reads.close();
+    api.drainAdministrativeCalls();
     groups.close();
+    audit.awaitWritten(config.api().drain());
     pipeline.close(config.api().drain());
     router.stop();
     api.close();

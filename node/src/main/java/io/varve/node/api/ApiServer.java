@@ -133,6 +133,11 @@ public final class ApiServer implements AutoCloseable {
     consumers.close();
   }
 
+  /** Refuses the queued administrative calls, and gives running ones the drain period to finish. */
+  public void drainAdministrativeCalls() {
+    dispatcher.drain(options.drain());
+  }
+
   /** Stops the server, giving open calls the drain period to finish. */
   @Override
   public void close() {

@@ -1,11 +1,13 @@
 package io.varve.node.api;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.Context;
 import io.grpc.Status;
+import io.varve.node.records.CommandFactory;
 import io.varve.node.records.RecordJson;
 import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
@@ -14,18 +16,35 @@ import io.varve.proto.v1.Append;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the audit log. Audit events name the caller in the metadata {@code {"by":NAME}}. */
-final class AuditLog implements AppendSession.Sink {
+public final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
 
-  private final AppendRouter router;
+  private static final int MAX_ATTEMPTS = 3;
 
-  AuditLog(AppendRouter router) {
+  /** A call that ends with one of these may have been carried out all the same. */
+  private static final Set<Status.Code> UNCERTAIN =
+      Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.INTERNAL);
+
+  private final AppendRouter router;
+  private final LongSupplier head;
+  private final Set<Write> pending = ConcurrentHashMap.newKeySet();
+
+  /** Creates the writer; {@code head} is the default log's on this node. */
+  public AuditLog(AppendRouter router, LongSupplier head) {
     this.router = router;
+    this.head = head;
   }
 
   /** Adds the caller's name to the events that create or revoke tokens. */
@@ -44,7 +63,7 @@ final class AuditLog implements AppendSession.Sink {
 
   /** Records a completed call. Also logs it locally, because the append fails without a leader. */
   void note(String method, Message request, Status outcome, String name) {
-    String data =
+    ObjectNode data =
         RecordJson.object()
             .put(
                 "request",
@@ -52,44 +71,86 @@ final class AuditLog implements AppendSession.Sink {
                     TextFormat.printer().emittingSingleLine(true).printToString(request).strip(),
                     MAX_REQUEST_CHARACTERS,
                     "…"))
-            .put("outcome", outcome.getCode().name())
-            .toString();
+            .put("outcome", outcome.getCode().name());
+    if (UNCERTAIN.contains(outcome.getCode())) {
+      data.put("mayHaveTakenEffect", true);
+    }
     LOG.info("{} called {}: {}", name, method, data);
     NewEvent.Builder event =
         NewEvent.newBuilder()
             .setSource(SystemSource.ADMINISTRATION.source())
             .setType(method)
             .setContentType(RecordJson.CONTENT_TYPE)
-            .setData(ByteString.copyFromUtf8(data))
+            .setData(RecordJson.bytes(data))
             .setMetadata(by(name));
-    // Outside the call's context, whose end would cancel the forwarding.
-    Context.ROOT.run(
-        () -> {
-          AppendSession session = router.open(this, false, 1);
-          session.append(
-              Destination.DEFAULT,
-              Append.newBuilder().addEvents(event).build(),
-              CallDeadline.ofCurrentCall());
-          session.finish();
-        });
+    Append.Builder append = Append.newBuilder().addEvents(event);
+    append.getAppendIdBuilder().setId(CommandFactory.seed()).setKnownPosition(head.getAsLong());
+    Write write = new Write(append.build());
+    pending.add(write);
+    write.send();
+  }
+
+  /** Waits until the records of the calls that have ended are written, or the time is up. */
+  public void awaitWritten(Duration timeout) {
+    CompletableFuture.allOf(
+            pending.stream().map(write -> write.done).toArray(CompletableFuture<?>[]::new))
+        .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+        .join();
   }
 
   private static ByteString by(String name) {
     return RecordJson.bytes(RecordJson.object().put("by", name));
   }
 
-  @Override
-  public void answer(AppendStreamResponse response, int appendBytes) {
-    if (response.hasError()) {
-      LOG.warn("An audit record may not have been written: {}", response.getError().getMessage());
+  /** One record. Its append id makes it safe to retry across a leader change. */
+  private final class Write implements AppendSession.Sink {
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final AtomicInteger attempts = new AtomicInteger();
+    private final Append append;
+
+    Write(Append append) {
+      this.append = append;
     }
-  }
 
-  @Override
-  public void ended() {}
+    void send() {
+      // Outside the call's context, whose end would cancel the forwarding.
+      Context.ROOT.run(
+          () -> {
+            AppendSession session = router.open(this, false, 1);
+            session.append(Destination.DEFAULT, append, CallDeadline.ofCurrentCall());
+            session.finish();
+          });
+    }
 
-  @Override
-  public void failed() {
-    LOG.warn("An audit record may not have been written");
+    @Override
+    public void answer(AppendStreamResponse response, int appendBytes) {
+      if (response.hasError()) {
+        retry(response.getError().getMessage());
+      } else {
+        finish();
+      }
+    }
+
+    @Override
+    public void ended() {}
+
+    @Override
+    public void failed() {
+      retry("internal error");
+    }
+
+    private void retry(String why) {
+      if (attempts.incrementAndGet() < MAX_ATTEMPTS) {
+        send();
+      } else {
+        LOG.warn("An audit record may not have been written: {}", why);
+        finish();
+      }
+    }
+
+    private void finish() {
+      pending.remove(this);
+      done.complete(null);
+    }
   }
 }

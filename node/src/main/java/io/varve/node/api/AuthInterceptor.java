@@ -13,7 +13,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.varve.node.operations.RpcTable;
-import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.Forwarding;
 import io.varve.node.scheduling.Job;
 import io.varve.node.scheduling.Scheduler;
@@ -44,7 +43,7 @@ public final class AuthInterceptor extends ServerTransportFilter
 
   private final NodeTls tls;
   private final Optional<AccessTokens> tokens;
-  private final AuditLog acts;
+  private final AuditLog audit;
   private final Set<AuthenticatedCall<?, ?>> streams = ConcurrentHashMap.newKeySet();
 
   private final Job job;
@@ -55,10 +54,10 @@ public final class AuthInterceptor extends ServerTransportFilter
    * @param tokens empty = only certificates are checked
    */
   public AuthInterceptor(
-      NodeTls tls, Optional<AccessTokens> tokens, AppendRouter router, Scheduler scheduler) {
+      NodeTls tls, Optional<AccessTokens> tokens, AuditLog audit, Scheduler scheduler) {
     this.tls = tls;
     this.tokens = tokens;
-    this.acts = new AuditLog(router);
+    this.audit = audit;
     this.job = scheduler.job("admission");
     job.every(REVIEW_INTERVAL, this::review);
   }
@@ -105,7 +104,7 @@ public final class AuthInterceptor extends ServerTransportFilter
         now.filter(
                 caller -> !(caller.equals(Grant.NODE) && headers.containsKey(Forwarding.FORWARDED)))
             .map(Grant::name);
-    return new AuthenticatedCall<>(call, grant.get(), name, acts).start(headers, next, streams);
+    return new AuthenticatedCall<>(call, grant.get(), name, audit).start(headers, next, streams);
   }
 
   /** Returns a supplier of the caller's current permissions; empty = the call needs no token. */

@@ -28,8 +28,8 @@ final class AuthenticatedCall<Q, A> extends RefusableCall<Q, A> {
 
   private final Supplier<Grant> grant;
   private final Optional<String> tokenName;
-  private final AuditLog acts;
-  private volatile @Nullable Message act;
+  private final AuditLog audit;
+  private volatile @Nullable Message auditedRequest;
 
   /**
    * Wraps a call.
@@ -38,11 +38,11 @@ final class AuthenticatedCall<Q, A> extends RefusableCall<Q, A> {
    * @param tokenName the caller's name; empty for a call forwarded by another node
    */
   AuthenticatedCall(
-      ServerCall<Q, A> call, Supplier<Grant> grant, Optional<String> tokenName, AuditLog acts) {
+      ServerCall<Q, A> call, Supplier<Grant> grant, Optional<String> tokenName, AuditLog audit) {
     super(call);
     this.grant = grant;
     this.tokenName = tokenName;
-    this.acts = acts;
+    this.audit = audit;
   }
 
   /** Returns the call that this thread is handling; empty if tokens are not checked. */
@@ -86,7 +86,7 @@ final class AuthenticatedCall<Q, A> extends RefusableCall<Q, A> {
     if (denied.isPresent()) {
       throw Statuses.of(denied.get());
     }
-    rpc.auditRecord(request).ifPresent(redacted -> act = (Message) redacted);
+    rpc.auditRecord(request).ifPresent(redacted -> auditedRequest = (Message) redacted);
     return request;
   }
 
@@ -120,9 +120,9 @@ final class AuthenticatedCall<Q, A> extends RefusableCall<Q, A> {
 
   @Override
   public synchronized void close(Status status, Metadata trailers) {
-    Message done = act;
+    Message done = auditedRequest;
     if (done != null && tokenName.isPresent()) {
-      acts.note(getMethodDescriptor().getBareMethodName(), done, status, tokenName.get());
+      audit.note(getMethodDescriptor().getBareMethodName(), done, status, tokenName.get());
     }
     super.close(status, trailers);
   }

@@ -1,5 +1,6 @@
 package io.varve.node.api;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.MethodDescriptor;
@@ -16,6 +17,7 @@ import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.ErrorCode;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -70,12 +72,15 @@ final class Dispatcher implements AutoCloseable {
   }
 
   private Executor pool(Rpc<?, ?> rpc) {
-    return rpc.route() == Rpc.Route.PRIORITY
+    return rpc.route() == Rpc.Route.PRIORITY || direct.isShutdown()
         ? priority
         : CallContext.isForwarded() ? forwarded : direct;
   }
 
   private <Q, A> A handle(Rpc<Q, A> rpc, MethodDescriptor<Q, A> method, Q sent) {
+    if (direct.isShutdown()) {
+      throw new ErrorException(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
+    }
     if (Context.current().isCancelled()) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_DEADLINE_EXCEEDED, "the caller gave up while the call was queued");
@@ -115,6 +120,12 @@ final class Dispatcher implements AutoCloseable {
         }
       }
     };
+  }
+
+  /** Ends the calls of clients, so that their audit records can be written before appends stop. */
+  void drain(Duration timeout) {
+    direct.shutdown();
+    boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(direct, timeout);
   }
 
   @Override

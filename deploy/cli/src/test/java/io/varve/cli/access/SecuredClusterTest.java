@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.varve.cli.Cli;
@@ -13,6 +15,7 @@ import io.varve.cli.CliNodes;
 import io.varve.cli.certs.Authority;
 import io.varve.cli.command.GatewayHttp;
 import io.varve.client.Event;
+import io.varve.client.LogDescription;
 import io.varve.client.NewEvent;
 import io.varve.client.PermissionDeniedException;
 import io.varve.client.ReadOptions;
@@ -27,6 +30,9 @@ import io.varve.node.config.HostAndPort;
 import io.varve.node.security.AccessToken;
 import io.varve.proto.peer.v1.PeerServiceGrpc;
 import io.varve.proto.peer.v1.ProbeRequest;
+import io.varve.proto.v1.ClusterServiceGrpc;
+import io.varve.proto.v1.CreateLogsRequest;
+import io.varve.proto.v1.CreateLogsResponse;
 import io.varve.proto.v1.GetHeadRequest;
 import io.varve.proto.v1.LogServiceGrpc;
 import io.varve.testing.Checkout;
@@ -44,6 +50,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.cert.Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -348,6 +355,27 @@ class SecuredClusterTest {
     try (VarveClient client = at(2, token)) {
       assertThat(client.head().position()).isPositive();
     }
+  }
+
+  @Test
+  void everyCallThatAStoppingNodeCarriedOutIsAudited() throws Exception {
+    List<ListenableFuture<CreateLogsResponse>> calls = new ArrayList<>();
+    try (VarveClient client = at(0, cluster.administrator)) {
+      var stub =
+          ClusterServiceGrpc.newFutureStub(NodeCalls.channel(client, cluster.nodes.address(0)));
+      for (int i = 0; i < 200; i++) {
+        calls.add(
+            stub.createLogs(CreateLogsRequest.newBuilder().addNames("burst-" + i + "-x").build()));
+      }
+      calls.get(10).get();
+      cluster.nodes.stop(0);
+      Futures.successfulAsList(calls).get();
+    } finally {
+      cluster.nodes.startAll();
+    }
+
+    assertThat(cluster.administer("read --source _varve/administration --json --limit 1000"))
+        .contains(administrator.logs().list("burst-").stream().map(LogDescription::name).toList());
   }
 
   @Test
