@@ -8,14 +8,10 @@ import io.varve.node.removal.ErasureRecord;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.peer.v1.ProbeResponse;
 import io.varve.proto.peer.v1.PurgeProgress;
-import io.varve.proto.v1.Filter;
-import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.GetErasureStatusRequest;
 import io.varve.proto.v1.GetErasureStatusResponse;
-import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.FormatLevel;
-import io.varve.statemachine.LogReader;
 import java.util.Map;
 import java.util.Optional;
 
@@ -77,14 +73,8 @@ public final class PurgeStatus {
   }
 
   private boolean mayMatchExpired() {
-    FilterItem.Builder tagged =
-        FilterItem.newBuilder()
-            .setSource(SystemSource.ERASURES.source())
-            .addTags(ErasureRecord.MAY_MATCH_EXPIRED);
     try (EventCursor records =
-        cluster
-            .reader()
-            .filter(Filter.newBuilder().addAnyOf(tagged).build(), 1, LogReader.Direction.FORWARD)) {
+        ErasureRecord.tagged(cluster.reader(), ErasureRecord.MAY_MATCH_EXPIRED)) {
       return records.next().isPresent();
     }
   }

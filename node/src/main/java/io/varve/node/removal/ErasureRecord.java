@@ -8,9 +8,13 @@ import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.records.SystemRecords.OnMalformed;
+import io.varve.proto.v1.Filter;
+import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Origin;
 import io.varve.sources.SystemSource;
+import io.varve.statemachine.EventCursor;
+import io.varve.statemachine.LogReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -49,6 +53,11 @@ public record ErasureRecord(
 
   /** The tag of the records that have a {@link #repeatReason}. */
   public static final String MAY_MATCH_EXPIRED = "may-match-expired";
+
+  /**
+   * The tag of those among them that a restore has replayed, without finding the expired events.
+   */
+  static final String TO_REPEAT = "to-repeat";
 
   private static final String ERASED = "EventsErased";
   private static final String DROPPED = "LogDropped";
@@ -136,5 +145,13 @@ public record ErasureRecord(
       event.addTags(MAY_MATCH_EXPIRED);
     }
     return event.setData(RecordJson.bytes(json)).build();
+  }
+
+  /** Opens a cursor over the default log's erasure records that have a tag. */
+  public static EventCursor tagged(LogReader defaultLog, String tag) {
+    FilterItem.Builder item =
+        FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()).addTags(tag);
+    return defaultLog.filter(
+        Filter.newBuilder().addAnyOf(item).build(), 1, LogReader.Direction.FORWARD);
   }
 }

@@ -45,8 +45,8 @@ public final class ErasureReplay {
   public record ToRepeat(String log, String reason) {}
 
   private final StoreCore core;
-  private final List<String> dropped = new ArrayList<>();
   private final Set<ToRepeat> toRepeat = new LinkedHashSet<>();
+  private final List<String> dropped = new ArrayList<>();
 
   /** By log and source digest, up to which position a source is still to be erased. */
   private final Table<String, String, Long> wholeSources = HashBasedTable.create();
@@ -71,8 +71,11 @@ public final class ErasureReplay {
     return List.copyOf(dropped);
   }
 
+  /**
+   * Includes those of earlier restores, since nothing records whether the operator repeated them.
+   */
   public List<ToRepeat> toRepeat() {
-    return toRepeat.stream().filter(erasure -> !dropped.contains(erasure.log())).toList();
+    return List.copyOf(toRepeat);
   }
 
   /**
@@ -113,7 +116,11 @@ public final class ErasureReplay {
     Optional<LogReader> log = find(record.log());
     if (!record.dropped()) {
       log.ifPresent(reader -> erase(record, reader));
-      append(event);
+      boolean needsTag =
+          log.isPresent()
+              && !record.repeatReason().isEmpty()
+              && !event.getTagsList().contains(ErasureRecord.TO_REPEAT);
+      append(needsTag ? event.toBuilder().addTags(ErasureRecord.TO_REPEAT).build() : event);
     } else if (spared.test(record.log())) {
       // Record the drop, so that restoring a later backup does not replay it.
       append(event.toBuilder().addTags(ErasureRecord.SPARED).build());
@@ -136,9 +143,6 @@ public final class ErasureReplay {
                         && Long.valueOf(event.recordedMicros())
                             .equals(record.events().get(position)))
             .toList());
-    if (!record.repeatReason().isEmpty()) {
-      toRepeat.add(new ToRepeat(record.log(), record.repeatReason()));
-    }
     long byTime = log.positionAt(record.recordedUpTo());
     record
         .sources()
@@ -158,6 +162,15 @@ public final class ErasureReplay {
     erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
     // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
     ErasureRecord.ALL.forEachAfter(core.reader(), 0, this::voidErasedNumbers);
+    try (EventCursor records = ErasureRecord.tagged(core.reader(), ErasureRecord.TO_REPEAT)) {
+      records.forEachRemaining(
+          event ->
+              ErasureRecord.ALL
+                  .decode(event)
+                  .filter(record -> find(record.log()).isPresent())
+                  .ifPresent(
+                      record -> toRepeat.add(new ToRepeat(record.log(), record.repeatReason()))));
+    }
   }
 
   private void repairKeys(String name, LogReader log, long noticesAfter) {

@@ -181,6 +181,7 @@ public final class LogRestoreCommand extends ClientCommand {
     }
     replay.finish();
     return replay.toRepeat().stream()
+        .filter(one -> one.log().equals(from))
         .map(one -> new ErasureReplay.ToRepeat(as, one.reason()))
         .toList();
   }

@@ -197,7 +197,7 @@ final class RestoreReport {
   static String toRepeat(List<ErasureReplay.ToRepeat> erasures) {
     return erasures.isEmpty()
         ? ""
-        : "\nRepeat these erasures. They may have matched expired events that this backup still has:"
+        : "\nRepeat these erasures, unless this backup was made after you did. They may have matched expired events that this backup still has:"
             + erasures.stream()
                 .map(one -> "\n  " + one.log() + ": " + Printable.line(one.reason()))
                 .collect(Collectors.joining());

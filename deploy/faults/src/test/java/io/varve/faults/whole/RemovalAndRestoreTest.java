@@ -147,6 +147,9 @@ class RemovalAndRestoreTest {
     backUp();
     assertThat(world.restore(List.of(target, before)).get("erasuresToRepeat"))
         .hasToString("[{\"log\":\"tenant\",\"reason\":\"asked\"}]");
+    assertThat(world.restore(List.of(target, backUp())).get("erasuresToRepeat"))
+        .as("from a backup of the restored cluster")
+        .hasSize(1);
   }
 
   @Test
