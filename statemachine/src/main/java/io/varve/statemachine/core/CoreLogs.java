@@ -10,6 +10,7 @@ import io.varve.statemachine.store.LogStore;
 import io.varve.statemachine.store.column.CatalogColumn;
 import io.varve.statemachine.store.column.LogSettings;
 import io.varve.statemachine.store.read.CommittedLog;
+import io.varve.statemachine.store.read.LogSizes;
 import io.varve.statemachine.store.read.PublishedState;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -27,6 +28,7 @@ final class CoreLogs implements LogCatalog {
 
   private record Change(long index, Set<String> names) {}
 
+  private final LogSizes sizes = new LogSizes();
   private final LogStore store;
   private final Supplier<PublishedState> published;
 
@@ -87,7 +89,7 @@ final class CoreLogs implements LogCatalog {
 
   @Override
   public long bytes(CatalogEntry log) {
-    return store.reading(store.log(log.number()).events()::approximateBytes);
+    return store.reading(() -> sizes.bytes(store.log(log.number())));
   }
 
   @Override

@@ -66,15 +66,21 @@ public abstract class Column {
     return range;
   }
 
-  /** The approximate size of the rows, in SST files and memtables. */
-  public final long approximateBytes() {
+  /** The approximate size of its rows in table files. */
+  public final long tableBytes() {
     try (Slice first = new Slice(range.first());
         Slice end = new Slice(range.end())) {
       return db.getApproximateSizes(
-              handle,
-              List.of(new Range(first, end)),
-              SizeApproximationFlag.INCLUDE_FILES,
-              SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
+              handle, List.of(new Range(first, end)), SizeApproximationFlag.INCLUDE_FILES)[0];
+    }
+  }
+
+  /** A number that changes whenever the column family's memtables or tables are replaced. */
+  public final long layoutVersion() {
+    try {
+      return db.getLongProperty(handle, "rocksdb.current-super-version-number");
+    } catch (RocksDBException e) {
+      throw failed(e);
     }
   }
 
