@@ -18,6 +18,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.StoredEvent;
 import io.varve.statemachine.expiry.ErasurePlanner;
 import io.varve.statemachine.store.write.EraseOperation;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -113,7 +114,8 @@ public final class Erasure {
             expired,
             log.recordedMicros(),
             plan.origins(),
-            coversExpired && request.getMayMatchExpired() ? request.getReason() : "");
+            coversExpired && request.getMayMatchExpired() ? request.getReason() : "",
+            log.gone().expired() == 0 ? List.of() : newestOfKeys(log, erase.getPositionsList()));
     if (!record.events().isEmpty() || record.coversExpired()) {
       leader.replicate(
           Command.newBuilder()
@@ -121,6 +123,16 @@ public final class Erasure {
                   erase.setStamped(CommandFactory.at(leader.now()).setRecord(record.event()))),
           coversExpired ? FormatLevel.EXPIRED_ERASURES : FormatLevel.LOGS);
     }
+  }
+
+  private static List<Long> newestOfKeys(LogReader log, List<Long> positions) {
+    return positions.stream()
+        .filter(
+            position ->
+                log.event(position) instanceof StoredEvent event
+                    && !event.key().isEmpty()
+                    && log.newestOfKey(event.source(), event.key()) == position)
+        .toList();
   }
 
   private static void requireErasable(LogReader log, long position, String field) {

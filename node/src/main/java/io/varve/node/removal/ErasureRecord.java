@@ -38,6 +38,8 @@ import java.util.TreeMap;
  *     number, and the voids are all erased numbers
  * @param repeatReason the erasure's reason if it may have matched expired events that it could not
  *     identify; otherwise empty
+ * @param newestOfKeys the erased positions that were the newest of their keys, in a log with
+ *     expired events
  */
 public record ErasureRecord(
     String log,
@@ -46,7 +48,8 @@ public record ErasureRecord(
     Map<String, Long> sources,
     long recordedUpTo,
     List<Origin> origins,
-    String repeatReason) {
+    String repeatReason,
+    List<Long> newestOfKeys) {
 
   /** The tag of a drop that a restore did not repeat. */
   public static final String SPARED = "spared";
@@ -67,7 +70,8 @@ public record ErasureRecord(
 
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
-    return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "").event();
+    return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of())
+        .event();
   }
 
   /** Decodes a record; empty for an event that a client wrote before the source was reserved. */
@@ -99,7 +103,8 @@ public record ErasureRecord(
             sources,
             json.path("recordedUpTo").asLong(),
             origins,
-            json.path("repeatReason").asText()));
+            json.path("repeatReason").asText(),
+            json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList()));
   }
 
   /** Records written by version 0.3 have only the highest sequence number. */
@@ -127,6 +132,9 @@ public record ErasureRecord(
     ObjectNode json = RecordJson.object().put("log", log);
     if (!events.isEmpty()) {
       json.putPOJO("events", events);
+    }
+    if (!newestOfKeys.isEmpty()) {
+      json.putPOJO("newestOfKeys", newestOfKeys);
     }
     if (!sources.isEmpty()) {
       json.putPOJO("sources", sources).put("recordedUpTo", recordedUpTo);

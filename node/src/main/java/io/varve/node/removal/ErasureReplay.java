@@ -25,6 +25,7 @@ import io.varve.statemachine.store.restore.RestoredLog;
 import io.varve.statemachine.store.write.EraseOperation;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,10 +33,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Replays erasures and drops in a restored store before it is served. Not thread-safe. */
 public final class ErasureReplay {
   private static final String REASON = "repeated after a restore";
+  private static final int KEYS_PER_SCAN = 50_000;
   private static final int PAGE = 1_000;
 
   /** Resolving digests requires a scan of all source names, so they are batched up to this size. */
@@ -53,6 +56,11 @@ public final class ErasureReplay {
 
   /** The logs in which events were erased, each with its head before the first notice. */
   private final Map<String, Long> erasedLogs = new HashMap<>();
+
+  private record LogSource(String log, String source) {}
+
+  /** By source and key, the position before which the key's events are still to be erased. */
+  private final Table<LogSource, String, Long> erasedKeys = HashBasedTable.create();
 
   private long erased;
 
@@ -133,22 +141,26 @@ public final class ErasureReplay {
   }
 
   private void erase(ErasureRecord record, LogReader log) {
+    stored(record, record.newestOfKeys(), log)
+        .filter(event -> !event.isErased())
+        .forEach(
+            event ->
+                erasedKeys
+                    .row(new LogSource(record.log(), event.source()))
+                    .merge(event.key(), event.position(), Math::max));
     erase(
         record.log(),
         log,
-        record.events().keySet().stream()
-            .filter(
-                position ->
-                    log.event(position) instanceof StoredEvent event
-                        && Long.valueOf(event.recordedMicros())
-                            .equals(record.events().get(position)))
-            .toList());
+        stored(record, record.events().keySet(), log).map(StoredEvent::position).toList());
     long byTime = log.positionAt(record.recordedUpTo());
     record
         .sources()
         .forEach(
             (digest, upTo) ->
                 wholeSources.row(record.log()).merge(digest, Math.min(upTo, byTime), Math::max));
+    if (erasedKeys.size() >= KEYS_PER_SCAN) {
+      eraseOlderOfKeys();
+    }
     if (wholeSources.size() >= SOURCES_PER_SCAN) {
       eraseWholeSources();
     }
@@ -158,6 +170,7 @@ public final class ErasureReplay {
    * Completes the erasures. Nothing may be appended to the erased logs until the store is reopened.
    */
   public void finish() {
+    eraseOlderOfKeys();
     eraseWholeSources();
     erasedLogs.forEach((name, head) -> find(name).ifPresent(log -> repairKeys(name, log, head)));
     // Scan all records: a point-in-time restore may have cut the voids of an earlier restore.
@@ -171,6 +184,47 @@ public final class ErasureReplay {
                   .ifPresent(
                       record -> toRepeat.add(new ToRepeat(record.log(), record.repeatReason()))));
     }
+  }
+
+  /** The erased events at these positions that the backup has. */
+  private static Stream<StoredEvent> stored(
+      ErasureRecord record, Collection<Long> positions, LogReader log) {
+    return positions.stream()
+        .flatMap(
+            position ->
+                log.event(position) instanceof StoredEvent event
+                        && Long.valueOf(event.recordedMicros())
+                            .equals(record.events().get(position))
+                    ? Stream.of(event)
+                    : Stream.empty());
+  }
+
+  /**
+   * Erases the events that had expired before the erasure, and would give a key an old value again.
+   */
+  private void eraseOlderOfKeys() {
+    erasedKeys
+        .rowMap()
+        .forEach(
+            (in, newest) -> find(in.log()).ifPresent(log -> eraseOlderOfKeys(in, log, newest)));
+    erasedKeys.clear();
+  }
+
+  private void eraseOlderOfKeys(LogSource in, LogReader log, Map<String, Long> newest) {
+    List<Long> older = new ArrayList<>();
+    try (EventCursor events = log.source(in.source(), 1, Direction.FORWARD)) {
+      events.forEachRemaining(
+          event -> {
+            if (event.position() < newest.getOrDefault(event.key(), 0L)) {
+              older.add(event.position());
+            }
+            if (older.size() == EraseOperation.MAX_POSITIONS) {
+              erase(in.log(), log, older);
+              older.clear();
+            }
+          });
+    }
+    erase(in.log(), log, older);
   }
 
   private void repairKeys(String name, LogReader log, long noticesAfter) {

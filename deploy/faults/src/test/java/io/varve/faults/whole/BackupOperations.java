@@ -113,8 +113,12 @@ final class BackupOperations {
     for (Written event : log.live()) {
       Instant sourceErased =
           removals.wholeSources.getOrDefault(log.name + "/" + event.event().source(), Instant.MIN);
-      if (removals.erased.contains(event)
-          || (event.recorded().isBefore(sourceErased) && !found.contains(event.marker()))) {
+      // An expired event is reached through its key if the backup has the key's erased newest
+      // event.
+      boolean mayBeErased =
+          event.recorded().isBefore(sourceErased)
+              || (removals.toRepeat.containsKey(event) && !event.event().key().isEmpty());
+      if (removals.erased.contains(event) || (mayBeErased && !found.contains(event.marker()))) {
         log.erased.add(event);
       }
     }

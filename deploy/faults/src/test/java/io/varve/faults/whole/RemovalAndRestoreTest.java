@@ -153,6 +153,20 @@ class RemovalAndRestoreTest {
   }
 
   @Test
+  void erasedKeyDoesNotGetItsExpiredValueBack() throws IOException {
+    append(event("a", "erased"), event("a", "kept"), event("a", "erased"), event("a", "kept"));
+    String before = backUp();
+    append(event("a", "kept"));
+    tenant().rules().trim("a", 2);
+    erase("--position=3,4");
+    backUp();
+
+    world.restore(List.of(target, before));
+
+    assertThat(live("tenant")).map(Event::position).containsExactly(2L);
+  }
+
+  @Test
   void deviceLosesOnlyWhatWasNotErasedThroughTwoRestores() throws IOException {
     String before = backUp();
     tenant()
