@@ -3,7 +3,6 @@ package io.varve.node.purge;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.SystemRecords;
-import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
 import io.varve.statemachine.LogReader;
@@ -15,11 +14,9 @@ final class PurgeRecords {
   private static final ByteString AUTOMATIC = ByteString.copyFromUtf8("{\"automatic\":true}");
 
   /** Not decoded: scheduling needs only their times. */
-  private static final SystemRecords<RawRecord> ERASURES =
-      new SystemRecords<>(SystemSource.ERASURES.source(), OnMalformed.SKIP, Optional::of);
+  private static final SystemRecords<RawRecord> ERASURES = SystemRecords.raw(SystemSource.ERASURES);
 
-  private static final SystemRecords<RawRecord> REQUESTS =
-      new SystemRecords<>(SystemSource.PURGES.source(), OnMalformed.SKIP, Optional::of);
+  private static final SystemRecords<RawRecord> REQUESTS = SystemRecords.raw(SystemSource.PURGES);
 
   record Request(long position, Instant recorded, boolean automatic) {}
 

@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.NewEvent;
+import io.varve.sources.SystemSource;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.KeyedEventPage;
 import io.varve.statemachine.LogReader;
@@ -66,6 +67,11 @@ public final class SystemRecords<T> {
     this.source = source;
     this.onMalformed = onMalformed;
     this.decoder = decoder;
+  }
+
+  /** The events of a source, for readers that need no payload decoded. */
+  public static SystemRecords<RawRecord> raw(SystemSource source) {
+    return new SystemRecords<>(source.source(), OnMalformed.FAIL, Optional::of);
   }
 
   /** The source's version, which rises with every write; 0 if there was none. */

@@ -40,6 +40,7 @@ import java.util.TreeMap;
  *     identify; otherwise empty
  * @param newestOfKeys the erased positions that were the newest of their keys, in a log with
  *     expired events
+ * @param restores by position, when the log's restores were recorded; only with {@code sources}
  */
 public record ErasureRecord(
     String log,
@@ -49,7 +50,8 @@ public record ErasureRecord(
     long recordedUpTo,
     List<Origin> origins,
     String repeatReason,
-    List<Long> newestOfKeys) {
+    List<Long> newestOfKeys,
+    Map<Long, Long> restores) {
 
   /** The tag of a drop that a restore did not repeat. */
   public static final String SPARED = "spared";
@@ -70,7 +72,8 @@ public record ErasureRecord(
 
   /** The event that records a drop. */
   public static NewEvent ofDrop(String log) {
-    return new ErasureRecord(log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of())
+    return new ErasureRecord(
+            log, true, new TreeMap<>(), Map.of(), 0, List.of(), "", List.of(), Map.of())
         .event();
   }
 
@@ -85,10 +88,6 @@ public record ErasureRecord(
       return Optional.empty();
     }
     JsonNode json = RecordJson.read(event.data());
-    SortedMap<Long, Long> events = new TreeMap<>();
-    json.path("events")
-        .properties()
-        .forEach(one -> events.put(Long.valueOf(one.getKey()), one.getValue().asLong()));
     Map<String, Long> sources = new TreeMap<>();
     json.path("sources")
         .properties()
@@ -99,12 +98,13 @@ public record ErasureRecord(
         new ErasureRecord(
             json.required("log").asText(),
             type.equals(DROPPED),
-            events,
+            times(json.path("events")),
             sources,
             json.path("recordedUpTo").asLong(),
             origins,
             json.path("repeatReason").asText(),
-            json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList()));
+            json.path("newestOfKeys").valueStream().map(JsonNode::asLong).toList(),
+            times(json.path("restores"))));
   }
 
   /** Records written by version 0.3 have only the highest sequence number. */
@@ -132,6 +132,9 @@ public record ErasureRecord(
     ObjectNode json = RecordJson.object().put("log", log);
     if (!events.isEmpty()) {
       json.putPOJO("events", events);
+    }
+    if (!restores.isEmpty()) {
+      json.putPOJO("restores", restores);
     }
     if (!newestOfKeys.isEmpty()) {
       json.putPOJO("newestOfKeys", newestOfKeys);
@@ -161,5 +164,24 @@ public record ErasureRecord(
         FilterItem.newBuilder().setSource(SystemSource.ERASURES.source()).addTags(tag);
     return defaultLog.filter(
         Filter.newBuilder().addAnyOf(item).build(), 1, LogReader.Direction.FORWARD);
+  }
+
+  /**
+   * Up to which position {@link #sources} can mean the events of a restored log. If that has an
+   * older event where the erasing log has a restore, the rest is a history that was abandoned.
+   */
+  long sharedUpTo(LogReader restored) {
+    return restores.entrySet().stream()
+        .filter(restore -> restored.positionAt(restore.getValue() - 1) >= restore.getKey())
+        .mapToLong(restore -> restore.getKey() - 1)
+        .reduce(restored.positionAt(recordedUpTo), Math::min);
+  }
+
+  private static SortedMap<Long, Long> times(JsonNode byPosition) {
+    SortedMap<Long, Long> times = new TreeMap<>();
+    byPosition
+        .properties()
+        .forEach(one -> times.put(Long.valueOf(one.getKey()), one.getValue().asLong()));
+    return times;
   }
 }

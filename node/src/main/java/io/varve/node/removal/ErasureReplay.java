@@ -152,12 +152,12 @@ public final class ErasureReplay {
         record.log(),
         log,
         stored(record, record.events().keySet(), log).map(StoredEvent::position).toList());
-    long byTime = log.positionAt(record.recordedUpTo());
+    long shared = record.sharedUpTo(log);
     record
         .sources()
         .forEach(
             (digest, upTo) ->
-                wholeSources.row(record.log()).merge(digest, Math.min(upTo, byTime), Math::max));
+                wholeSources.row(record.log()).merge(digest, Math.min(upTo, shared), Math::max));
     if (erasedKeys.size() >= KEYS_PER_SCAN) {
       eraseOlderOfKeys();
     }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.varve.node.records.RawRecord;
 import io.varve.node.records.RecordJson;
 import io.varve.node.records.SystemRecords;
-import io.varve.node.records.SystemRecords.OnMalformed;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.Error;
@@ -24,7 +23,7 @@ public final class RevokedUsers {
 
   /** A user has a record only while it is revoked. */
   private static final SystemRecords<RawRecord> IDENTITIES =
-      new SystemRecords<>(SOURCE, OnMalformed.SKIP, Optional::of);
+      SystemRecords.raw(SystemSource.IDENTITY);
 
   private RevokedUsers() {}
 

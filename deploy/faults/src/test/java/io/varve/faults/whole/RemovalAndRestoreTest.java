@@ -167,6 +167,23 @@ class RemovalAndRestoreTest {
   }
 
   @Test
+  void erasingASourceSparesItsEventsInAnAbandonedHistory() throws IOException {
+    append(event("a", ""));
+    String shared = backUp();
+    append(event("a", ""), event("a", ""), event("a", ""));
+    String abandoned = backUp();
+    world.restore(List.of(target, shared));
+    append(event("a", ""));
+    tenant().rules().trim("a", 2);
+    erase("--source=a");
+    backUp();
+
+    world.restore(List.of(target, abandoned));
+
+    assertThat(live("tenant")).map(Event::position).containsExactly(2L, 3L, 4L);
+  }
+
+  @Test
   void deviceLosesOnlyWhatWasNotErasedThroughTwoRestores() throws IOException {
     String before = backUp();
     tenant()
