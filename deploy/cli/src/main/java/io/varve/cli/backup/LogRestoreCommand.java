@@ -59,10 +59,13 @@ public final class LogRestoreCommand extends ClientCommand {
   @Mixin private final BackupTargetOptions at = new BackupTargetOptions();
   @Mixin private final ChosenBackup chosen = new ChosenBackup();
 
-  @Option(names = "--from", paramLabel = "NAME", description = "Name of the log in the backup.")
+  @Option(
+      names = "--from",
+      paramLabel = "NAME",
+      description = "Name of the log in the backup. Required.")
   private String from = "";
 
-  @Option(names = "--as", paramLabel = "NAME", description = "Name of the new log.")
+  @Option(names = "--as", paramLabel = "NAME", description = "Name of the new log. Required.")
   private String as = "";
 
   @Option(

@@ -19,6 +19,7 @@ abstract class ClusterChangeCommand extends ClientCommand {
   @Option(
       names = "--expect",
       paramLabel = "ID[,…]",
+      hideParamSyntax = true,
       split = ",",
       description = "Change nothing unless these are the current members. Default: no check.")
   private List<String> expected = new ArrayList<>();

@@ -44,6 +44,7 @@ public final class EraseCommand extends EventsCommand {
   @Option(
       names = "--position",
       paramLabel = "P[,…]",
+      hideParamSyntax = true,
       split = ",",
       description = "The events at these positions. May be repeated.")
   private List<Long> positions = new ArrayList<>();

@@ -61,6 +61,7 @@ public final class VerifyCommand extends EventsCommand {
   @Option(
       names = "--nodes",
       paramLabel = "HOST:PORT[,…]",
+      hideParamSyntax = true,
       split = ",",
       description =
           "Nodes to compare, one address each. Default: every member, at its advertised address.")
