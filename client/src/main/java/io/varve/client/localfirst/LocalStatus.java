@@ -25,7 +25,7 @@ public record LocalStatus(
     ONLINE,
     /** A gateway is reachable, and there are events to push or pull. */
     SYNCING,
-    /** No gateway has been reached, or none admits this client. Appends still work. */
+    /** No gateway is reachable (yet), or none admits this client. Appends still work. */
     OFFLINE,
     /**
      * An event was permanently rejected; see {@link LocalBuffer#rejected()}. Takes precedence over

@@ -42,7 +42,7 @@ final class PushBatcher {
     this.afterTheWait = afterTheWait;
   }
 
-  /** Makes a non-blocking call, either now or with the next batch. */
+  /** Runs {@code call}, which must not block, either now or with the next batch. */
   <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> call) {
     return turn()
         .thenCompose(now -> call.get())

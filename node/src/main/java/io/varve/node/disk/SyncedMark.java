@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A persistent watermark: the index up to which the Raft log was synced. A power cut may tear
- * entries above it, which were never acknowledged. A missing or corrupt entry at or below it means
- * a lost disk.
+ * A persistent watermark: the index up to which the Raft log was synced. A power cut may tear only
+ * unacknowledged entries, which lie above it. A missing or corrupt entry at or below it means a
+ * lost disk.
  *
  * <p>The mark is written after the log's sync and is not synced itself, since a stale mark is still
  * a valid lower bound. It is lowered and synced before the log is truncated.

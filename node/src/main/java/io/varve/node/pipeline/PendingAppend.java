@@ -39,7 +39,7 @@ public abstract class PendingAppend {
   /** Written before the append is queued. */
   private long submittedNanos;
 
-  // The check's revision. Written before queueing, and then only by the pipeline's thread.
+  // The check's revision and result: written before queueing, then only by the pipeline's thread.
   private long screenedAt;
   private @Nullable AppendRejection rejection;
 
@@ -65,8 +65,8 @@ public abstract class PendingAppend {
   protected abstract void answered(PipelineAnswer answer);
 
   /**
-   * Called after this append and its neighbours in the entry are answered, so that responses can be
-   * flushed together. Must return quickly and must not block or throw.
+   * Called only for a decided entry, after this append and its neighbours are answered, so that
+   * responses can be flushed together. Must return quickly and must not block or throw.
    */
   protected void afterDecisions() {}
 

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Validates appends against their log's schemas, according to the log's mode. Thread-safe. */
 public final class SchemaGuard implements AppendCheck {
 
-  /** Validation of an append stops after this many {@link Steps}. */
+  /** No further event of an append is validated after this many {@link Steps}. */
   private static final long MAX_STEPS = 20_000_000;
 
   private static final Error TOO_COSTLY =

@@ -299,7 +299,7 @@ public final class StagedLog implements LogView {
     return append(encoded, Math.max(stampMicros, recordedMicros)).lastPosition();
   }
 
-  /** Writes the in-memory index tails up to {@code position}. Must come first in an entry. */
+  /** Ensures that the index rows reach {@code position}. Must come first in an entry. */
   void listUpTo(long position) {
     staged.tails().writeUpTo(log, position);
   }
