@@ -67,9 +67,11 @@ final class DirectoryTarget implements BackupTarget {
   public void write(String name, byte[] content) throws IOException {
     Path target = root.resolve(name);
     Path folder = root.resolve(name.substring(0, name.indexOf('/')));
-    Path partial = root.resolve(PARTIAL).resolve(UUID.randomUUID().toString());
+    // A deletion empties PARTIAL, and only leases can be written while it runs.
+    Path staging = folder.endsWith(TargetLease.MARKS) ? folder : root.resolve(PARTIAL);
+    Path partial = staging.resolve(UUID.randomUUID().toString());
     Files.createDirectories(folder);
-    Files.createDirectories(root.resolve(PARTIAL));
+    Files.createDirectories(staging);
     try {
       DurableFiles.replace(target, partial, content);
     } finally {

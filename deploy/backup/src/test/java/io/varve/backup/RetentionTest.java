@@ -11,10 +11,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
@@ -114,7 +119,27 @@ class RetentionTest {
   }
 
   @Test
-  void noPieceGoesWhileABackupIsWritten() throws Exception {
+  void concurrentDeletionsDoNotRemoveEachOthersLeases() throws Exception {
+    Callable<Void> deletions =
+        () -> {
+          for (int i = 0; i < 100; i++) {
+            assertThat(Deletion.run(target, backups -> List.of())).isPresent();
+          }
+          return null;
+        };
+    ExecutorService pool = Executors.newCachedThreadPool();
+    try {
+      for (Future<Void> result : pool.invokeAll(Collections.nCopies(3, deletions))) {
+        result.get();
+      }
+    } finally {
+      pool.shutdownNow();
+    }
+    assertThat(target.list("marks")).isEmpty();
+  }
+
+  @Test
+  void noChunkIsDeletedWhileABackupIsWritten() throws Exception {
     Backup first = backUp(store, 0);
     store.append(1);
     try (CopiedStore copy = store.copy()) {
