@@ -77,7 +77,7 @@ public final class GroupConsumer implements AutoCloseable {
   private final String name;
   private final int batchEvents;
   private final boolean untilIdle;
-  private final Optional<Duration> patience;
+  private final Optional<Duration> giveUpAfter;
   private final Consumer<Answer.Receipt> onReceipt;
   private final DeliveryQueue inbox;
   private final List<HandlerThread> handlers;
@@ -104,7 +104,7 @@ public final class GroupConsumer implements AutoCloseable {
     this.name = builder.name;
     this.batchEvents = builder.batchEvents;
     this.untilIdle = builder.untilIdle;
-    this.patience = builder.patience;
+    this.giveUpAfter = builder.giveUpAfter;
     this.onReceipt = builder.onReceipt;
     this.toCreate = builder.toCreate;
     this.inbox = new DeliveryQueue(builder.concurrency);
@@ -179,7 +179,7 @@ public final class GroupConsumer implements AutoCloseable {
       }
     } catch (UnavailableException | OverloadedException | DeadlineExceededException e) {
       long now = System.nanoTime();
-      if (patience.isPresent() && now - inTouchNanos > patience.get().toNanos()) {
+      if (giveUpAfter.isPresent() && now - inTouchNanos > giveUpAfter.get().toNanos()) {
         throw e;
       }
       if (now - inTouchNanos > WARN_NANOS && now - warnedNanos > WARN_NANOS) {
@@ -253,7 +253,7 @@ public final class GroupConsumer implements AutoCloseable {
     private Optional<RawHandler> onMissing = Optional.empty();
     private Optional<Handler<ErasureNotice>> onErased = Optional.empty();
     private Optional<GroupSettings> toCreate = Optional.empty();
-    private Optional<Duration> patience = Optional.empty();
+    private Optional<Duration> giveUpAfter = Optional.empty();
     private Consumer<Answer.Receipt> onReceipt = receipt -> {};
     private String name =
         ManagementFactory.getRuntimeMXBean().getName().replaceFirst("(?<=^.{64}).*", "");
@@ -363,7 +363,7 @@ public final class GroupConsumer implements AutoCloseable {
 
     /** Fails after being disconnected for this long. By default the consumer keeps retrying. */
     public Builder giveUpAfter(Duration outOfTouch) {
-      this.patience = Optional.of(outOfTouch);
+      this.giveUpAfter = Optional.of(outOfTouch);
       return this;
     }
 

@@ -96,9 +96,9 @@ final class PullRound implements SyncLoop.Round {
   private boolean catchUp(String source, PullCursor followed, long newest)
       throws GatewayException, InterruptedException {
     try {
-      boolean anew =
+      boolean reload =
           followed.latestOnly() && (followed.position() == 0 || followed.isTooFarBehind(newest));
-      return anew ? pages.latest(source) : pull(source, followed);
+      return reload ? pages.latest(source) : pull(source, followed);
     } catch (GatewayException e) {
       if (!refusesSource(e)) {
         return changedLog(e);

@@ -133,8 +133,8 @@ class DurableCopiesTest {
             .mapToObj(i -> Caller.append(prefix + "-" + i, prefix, 0, PAYLOAD_BYTES))
             .map(history::begin)
             .toList();
-    Duration patience = trouble == Trouble.FAILED_SYNC ? LIMIT : SENT_AGAIN;
-    Burst burst = Burst.again(cluster.connection(leader), appends, patience);
+    Duration timeout = trouble == Trouble.FAILED_SYNC ? LIMIT : SENT_AGAIN;
+    Burst burst = Burst.again(cluster.connection(leader), appends, timeout);
     Eventually.holds(trouble + " to strike", LIMIT, () -> fault.count() > 0);
     cluster.peerProxy(follower).cut(); // The leader sends again what was not answered.
     burst.outcomes();

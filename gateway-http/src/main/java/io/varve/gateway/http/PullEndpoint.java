@@ -59,7 +59,7 @@ final class PullEndpoint implements Endpoint {
         .thenCompose(ok -> reading.run(() -> Page.read(client, query)))
         .thenCompose(
             page ->
-                page.empty() && !query.patience().isZero()
+                page.empty() && !query.pollTimeout().isZero()
                     ? awaited(exchange, client, query, page)
                     : CompletableFuture.completedFuture(page));
   }
@@ -114,7 +114,7 @@ final class PullEndpoint implements Endpoint {
 
   private CompletableFuture<Page> awaited(
       Exchange exchange, VarveClient client, PullQuery query, Page empty) {
-    Duration wait = query.patience();
+    Duration wait = query.pollTimeout();
     if (exchange.caller().expires().isPresent()) {
       Duration left = Duration.between(Instant.now(), exchange.caller().expires().get());
       wait = left.isNegative() ? Duration.ZERO : left.compareTo(wait) < 0 ? left : wait;

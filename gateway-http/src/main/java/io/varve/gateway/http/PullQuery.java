@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  * @param before when descending, only events at smaller positions
  * @param descending newest first
  * @param limit the maximum number of events
- * @param patience the long-poll timeout
+ * @param pollTimeout the long-poll timeout
  * @param consistency the read consistency
  * @param missing whether to return gap markers for expired events
  * @param erasures whether a filter also selects erasure notices
@@ -35,7 +35,7 @@ record PullQuery(
     OptionalLong before,
     boolean descending,
     int limit,
-    Duration patience,
+    Duration pollTimeout,
     ReadConsistency consistency,
     boolean missing,
     boolean erasures,

@@ -63,9 +63,9 @@ public final class NodeChannels {
    * presents a renewed certificate.
    */
   public static ManagedChannel open(NettyChannelBuilder builder) {
-    ReconnectOnAuthFailure anew = new ReconnectOnAuthFailure();
-    ManagedChannel channel = builder.intercept(anew).build();
-    anew.reconnect = channel::enterIdle;
+    ReconnectOnAuthFailure interceptor = new ReconnectOnAuthFailure();
+    ManagedChannel channel = builder.intercept(interceptor).build();
+    interceptor.reconnect = channel::enterIdle;
     return channel;
   }
 

@@ -157,7 +157,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
     Map<String, ProbeResponse> answers = new LinkedHashMap<>();
     for (Asked one : asked) {
       boolean wasSilent = silentBefore.contains(one.address);
-      hear(one, wasSilent ? SILENT_MILLIS : patience(deadline), answers);
+      hear(one, wasSilent ? SILENT_MILLIS : timeoutMillis(deadline), answers);
     }
     forgetOthers(addresses);
     return answers;
@@ -217,17 +217,17 @@ public final class Peers implements PeerCalls, AutoCloseable {
 
   @Override
   public void found(String id, FoundRequest request, Duration deadline) throws PeerException {
-    get(callMember(id, deadline, stub -> stub.found(request)), patience(deadline));
+    get(callMember(id, deadline, stub -> stub.found(request)), timeoutMillis(deadline));
   }
 
   @Override
   public JoinResponse join(String id, JoinRequest request, Duration deadline) throws PeerException {
-    return get(callMember(id, deadline, stub -> stub.join(request)), patience(deadline));
+    return get(callMember(id, deadline, stub -> stub.join(request)), timeoutMillis(deadline));
   }
 
   @Override
   public void promote(String id, PromoteRequest request, Duration deadline) throws PeerException {
-    get(callMember(id, deadline, stub -> stub.promote(request)), patience(deadline));
+    get(callMember(id, deadline, stub -> stub.promote(request)), timeoutMillis(deadline));
   }
 
   /** Requests a read index from the presumed leader. */
@@ -254,7 +254,7 @@ public final class Peers implements PeerCalls, AutoCloseable {
   }
 
   /** A fallback timeout, in case the call's own deadline does not fire. */
-  private static long patience(Duration deadline) {
+  private static long timeoutMillis(Duration deadline) {
     return deadline.toMillis() + 500;
   }
 

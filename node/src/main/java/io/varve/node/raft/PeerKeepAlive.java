@@ -80,14 +80,14 @@ final class PeerKeepAlive implements AutoCloseable {
         () -> {
           // Sleeps first: at start-up the peers may not be listening yet.
           keepAlive.job.sleep(Duration.ofMillis(period));
-          keepAlive.lookGuarded();
+          keepAlive.checkGuarded();
         });
     return keepAlive;
   }
 
-  private void lookGuarded() {
+  private void checkGuarded() {
     try {
-      look();
+      check();
     } catch (RuntimeException e) {
       // A closing server throws too.
       if (division.getInfo().isAlive()) {
@@ -96,34 +96,34 @@ final class PeerKeepAlive implements AutoCloseable {
     }
   }
 
-  private void look() {
+  private void check() {
     RaftPeerId leader = division.getInfo().getLeaderId();
     RaftConfiguration members = division.getRaftConf();
     Stream.concat(
             members.getAllPeers().stream(), members.getAllPeers(RaftPeerRole.LISTENER).stream())
         .map(RaftPeer::getId)
         .filter(id -> !id.equals(division.getId()))
-        .forEach(id -> look(peers.computeIfAbsent(id, Peer::new), id.equals(leader)));
+        .forEach(id -> check(peers.computeIfAbsent(id, Peer::new), id.equals(leader)));
   }
 
-  private void look(Peer peer, boolean leads) {
+  private void check(Peer peer, boolean leads) {
     if (leads || peer.isAnswering()) {
       if (peer.silent) {
         LOG.debug("{} answers again", peer.id);
       }
       peer.silent = false;
-      peer.patience = Math.min(Math.max(CHECKS, 2 * peer.looks), MAX_CHECKS);
-    } else if (++peer.looks < peer.patience) {
+      peer.maxMisses = Math.min(Math.max(CHECKS, 2 * peer.misses), MAX_CHECKS);
+    } else if (++peer.misses < peer.maxMisses) {
       return;
     } else {
       if (!peer.silent) {
         LOG.debug("{} does not answer; reconnecting until it does", peer.id);
       }
       peer.silent = true;
-      peer.patience = Math.min(peer.patience + 1, MAX_CHECKS);
+      peer.maxMisses = Math.min(peer.maxMisses + 1, MAX_CHECKS);
       reconnect(peer.id);
     }
-    peer.looks = 0;
+    peer.misses = 0;
     peer.answer = leads ? Peer.ANSWERED : ask(peer.id);
   }
 
@@ -177,10 +177,10 @@ final class PeerKeepAlive implements AutoCloseable {
     private CompletableFuture<ReadIndexReplyProto> answer = ANSWERED;
 
     /** How many checks have found no reply. */
-    private int looks;
+    private int misses;
 
-    /** The limit for {@link #looks}. */
-    private int patience = CHECKS;
+    /** The limit for {@link #misses}. */
+    private int maxMisses = CHECKS;
 
     /** Whether the previous ping went unanswered. */
     private boolean silent;

@@ -592,7 +592,7 @@ final class ModelRaftServer implements LocalRaftServer, LocalRaftServer.Disk {
   }
 
   @Override
-  public boolean closeWithin(Duration patience) {
+  public boolean closeWithin(Duration timeout) {
     end();
     return true;
   }

@@ -138,12 +138,12 @@ final class SimulatedWaits implements Waits {
   }
 
   @Override
-  public <T> T await(CompletableFuture<T> result, Duration patience)
+  public <T> T await(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
     if (!result.isDone()) {
       Waiting waiting = new Waiting();
       var unused = result.whenComplete((answer, failure) -> time.in(0, waiting::end));
-      suspend(waiting, patience.toNanos());
+      suspend(waiting, timeout.toNanos());
     }
     if (!result.isDone()) {
       throw new TimeoutException();

@@ -25,10 +25,10 @@ class PacedRequestsTest {
   private final AtomicBoolean failed = new AtomicBoolean();
   private final AtomicInteger sent = new AtomicInteger();
 
-  private PacedRequests<Integer> requests(int count, Duration patience) {
+  private PacedRequests<Integer> requests(int count, Duration timeout) {
     List<Integer> chunks = IntStream.range(0, count).boxed().toList();
     return new PacedRequests<>(
-        chunks.iterator(), answered::get, () -> failed.getAndSet(false), patience);
+        chunks.iterator(), answered::get, () -> failed.getAndSet(false), timeout);
   }
 
   private CompletableFuture<Void> sendAll(PacedRequests<Integer> requests) {
