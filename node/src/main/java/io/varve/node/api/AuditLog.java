@@ -13,9 +13,12 @@ import io.varve.node.routing.AppendRouter;
 import io.varve.node.routing.AppendSession;
 import io.varve.node.routing.Destination;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.AppendId;
 import io.varve.proto.v1.AppendStreamResponse;
 import io.varve.proto.v1.NewEvent;
 import io.varve.sources.SystemSource;
+import io.varve.statemachine.LogClosedException;
+import io.varve.statemachine.StoreException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +34,8 @@ public final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
   private static final int MAX_REQUEST_CHARACTERS = 2_000;
 
-  private static final int MAX_ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 5;
+  private static final long BACKOFF_MILLIS = 50;
 
   /** A call that ends with one of these may have been carried out all the same. */
   private static final Set<Status.Code> UNCERTAIN =
@@ -83,9 +87,7 @@ public final class AuditLog {
             .setContentType(RecordJson.CONTENT_TYPE)
             .setData(RecordJson.bytes(data))
             .setMetadata(by(name));
-    Append.Builder append = Append.newBuilder().addEvents(event);
-    append.getAppendIdBuilder().setId(CommandFactory.seed()).setKnownPosition(head.getAsLong());
-    Write write = new Write(append.build());
+    Write write = new Write(Append.newBuilder().addEvents(event));
     pending.add(write);
     write.send();
   }
@@ -106,18 +108,29 @@ public final class AuditLog {
   private final class Write implements AppendSession.Sink {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final AtomicInteger attempts = new AtomicInteger();
-    private final Append append;
+    private final Append.Builder append;
 
-    Write(Append append) {
+    Write(Append.Builder append) {
       this.append = append;
     }
 
     void send() {
+      try {
+        if (!append.hasAppendId()) {
+          append.setAppendId(
+              AppendId.newBuilder()
+                  .setId(CommandFactory.seed())
+                  .setKnownPosition(head.getAsLong()));
+        }
+      } catch (LogClosedException | StoreException e) {
+        retry(e.toString());
+        return;
+      }
       // Outside the call's context, whose end would cancel the forwarding.
       Context.ROOT.run(
           () -> {
             AppendSession session = router.open(this, false, 1);
-            session.append(Destination.DEFAULT, append, CallDeadline.ofCurrentCall());
+            session.append(Destination.DEFAULT, append.build(), CallDeadline.ofCurrentCall());
             session.finish();
           });
     }
@@ -141,7 +154,8 @@ public final class AuditLog {
 
     private void retry(String why) {
       if (attempts.incrementAndGet() < MAX_ATTEMPTS) {
-        send();
+        CompletableFuture.delayedExecutor(BACKOFF_MILLIS << attempts.get(), TimeUnit.MILLISECONDS)
+            .execute(this::send);
       } else {
         LOG.warn("An audit record may not have been written: {}", why);
         finish();
