@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -137,7 +138,12 @@ public final class TestGateway implements AutoCloseable {
 
   @Override
   public void close() {
-    gateway.close();
+    try {
+      // The gateway would only time out on a stream that does not end.
+      parts.handOver().orTimeout(Eventually.TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+    } finally {
+      gateway.close();
+    }
   }
 
   private record Parts(

@@ -1,12 +1,14 @@
 package io.varve.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.varve.node.NodeConfig;
 import io.varve.node.memory.ProcessMemory;
 import io.varve.testing.Eventually;
 import io.varve.testing.nodes.TestCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +94,7 @@ public final class CliNodes implements AutoCloseable {
 
   /** Stops all nodes, and fails if any has halted. */
   public void stop() {
-    cluster.stop();
+    assertTimeout(Duration.ofSeconds(60), () -> cluster.stop());
     assertThat(cluster.halts()).as("nodes that halted").isEmpty();
   }
 
