@@ -72,13 +72,13 @@ final class Dispatcher implements AutoCloseable {
   }
 
   private Executor pool(Rpc<?, ?> rpc) {
-    return rpc.route() == Rpc.Route.PRIORITY || direct.isShutdown()
+    return rpc.route() == Rpc.Route.PRIORITY || isDraining()
         ? priority
         : CallContext.isForwarded() ? forwarded : direct;
   }
 
   private <Q, A> A handle(Rpc<Q, A> rpc, MethodDescriptor<Q, A> method, Q sent) {
-    if (direct.isShutdown()) {
+    if (isDraining()) {
       throw new ErrorException(ErrorCode.ERROR_CODE_UNAVAILABLE, "this node stops");
     }
     if (Context.current().isCancelled()) {
@@ -126,6 +126,10 @@ final class Dispatcher implements AutoCloseable {
   void drain(Duration timeout) {
     direct.shutdown();
     boolean unused = Uninterruptibles.awaitTerminationUninterruptibly(direct, timeout);
+  }
+
+  private boolean isDraining() {
+    return direct.isShutdown();
   }
 
   @Override

@@ -19,12 +19,12 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
 import io.grpc.netty.shaded.io.netty.util.concurrent.GlobalEventExecutor;
 import io.grpc.netty.shaded.io.netty.util.concurrent.ScheduledFuture;
 import io.varve.node.config.HostAndPort;
+import io.varve.node.scheduling.ThreadPools;
 import io.varve.node.security.NodeTls;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -82,15 +82,7 @@ public final class AdminServer implements AutoCloseable {
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("varve-admin", true), NioIoHandler.newFactory());
     ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    ThreadPoolExecutor renderer =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(WAITING_SCRAPES),
-            new DefaultThreadFactory("varve-admin-metrics", true));
-    renderer.allowCoreThreadTimeOut(true);
+    ThreadPoolExecutor renderer = ThreadPools.bounded("admin-metrics", 1, WAITING_SCRAPES);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(group)

@@ -12,9 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Validates secrets against the configured tokens and those stored in the log. Thread-safe. */
 public final class AccessTokens {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AccessTokens.class);
 
   private final Security security;
   private final GatewayTokens gateways;
@@ -140,6 +144,7 @@ public final class AccessTokens {
       validUntilNanos = confirmed;
     } catch (LogClosedException | StoreException e) {
       // The known tokens stay valid until their grace period ends.
+      LOG.debug("cannot read the access tokens", e);
     }
   }
 }

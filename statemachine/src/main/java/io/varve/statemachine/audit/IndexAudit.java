@@ -12,6 +12,7 @@ import io.varve.statemachine.store.StoreContents.SequenceRow;
 import io.varve.statemachine.store.StoreContents.VersionRow;
 import io.varve.statemachine.store.codec.EncodedEvents;
 import io.varve.statemachine.store.column.AppendRow;
+import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.index.Gap;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -90,8 +91,7 @@ final class IndexAudit {
     if (!holds(
         row.position(),
         event ->
-            Numbering.labels(event).stream()
-                .anyMatch(label -> numbering.of(label) == row.label()))) {
+            Label.allOf(event).stream().anyMatch(label -> numbering.of(label) == row.label()))) {
       problems.add("labels " + row.label() + ", " + row.position() + ": no event has this label");
     }
   }

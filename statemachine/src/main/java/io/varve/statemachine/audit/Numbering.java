@@ -1,14 +1,11 @@
 package io.varve.statemachine.audit;
 
 import io.varve.statemachine.StoredEvent;
-import io.varve.statemachine.condition.LabelKind;
 import io.varve.statemachine.store.StoreContents;
 import io.varve.statemachine.store.column.Label;
 import io.varve.statemachine.store.column.OriginName;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Function;
 
 /** Looks up and caches the stored numbers of sources, labels and origins. */
@@ -37,18 +34,6 @@ final class Numbering {
   /** The number of an event's origin; 0 if it has none. */
   long originOf(StoredEvent event) {
     return origins.of(new OriginName(event.clientId(), event.bufferId()));
-  }
-
-  /** The labels of an event, each once. */
-  static Set<Label> labels(StoredEvent event) {
-    Set<Label> labels = new LinkedHashSet<>();
-    labels.add(new Label(LabelKind.SOURCE_TYPE, event.sourceType()));
-    labels.add(new Label(LabelKind.STREAM_TYPE, event.streamType()));
-    labels.add(new Label(LabelKind.STREAM_ID, event.streamId()));
-    labels.add(new Label(LabelKind.EVENT_TYPE, event.type()));
-    event.tags().forEach(tag -> labels.add(new Label(LabelKind.TAG, tag)));
-    labels.removeIf(label -> label.value().isEmpty() || event.isErased());
-    return labels;
   }
 
   /** An LRU cache of numbers. */

@@ -189,7 +189,7 @@ final class RecordAudit {
     } else {
       audit(position, event, source);
     }
-    for (Label label : Numbering.labels(event)) {
+    for (Label label : Label.allOf(event)) {
       audit(position, label);
     }
     if (event.clientSequence() != 0) {
