@@ -6,8 +6,8 @@ import java.util.Optional;
 
 /**
  * A streaming call on which a consumer receives deliveries. When the call ends, so do its open
- * deliveries. It does not fail over to another node; most programs use {@code GroupConsumer}, which
- * does. Thread-safe.
+ * deliveries, unless it is {@linkplain Groups#joinResumable resumable}. It does not fail over to
+ * another node; most programs use {@code GroupConsumer}, which does. Thread-safe.
  */
 public interface DeliveryStream extends AutoCloseable {
   /**
@@ -17,9 +17,21 @@ public interface DeliveryStream extends AutoCloseable {
    * @param deliveries new deliveries, each of a different source
    * @param receipt the result of earlier answers
    * @param idle whether all events are now acknowledged or parked
+   * @param cancelled on a resumable stream, the deliveries that have ended without an answer
    */
   record News(
-      Optional<Group> joined, List<Delivery> deliveries, Answer.Receipt receipt, boolean idle) {}
+      Optional<Group> joined,
+      List<Delivery> deliveries,
+      Answer.Receipt receipt,
+      boolean idle,
+      List<Long> cancelled) {
+
+    /** Creates a message that cancels nothing. */
+    public News(
+        Optional<Group> joined, List<Delivery> deliveries, Answer.Receipt receipt, boolean idle) {
+      this(joined, deliveries, receipt, idle, List.of());
+    }
+  }
 
   /**
    * Waits for the next message; returns empty on timeout.

@@ -92,6 +92,19 @@ public interface Groups {
   DeliveryStream join(String name, String consumer, int batchEvents);
 
   /**
+   * Like {@link #join}, but the stream's deliveries are held for 5 s after it breaks or the leader
+   * changes, so that the next stream can claim them.
+   *
+   * @param claims up to 8,192 deliveries of earlier streams whose answers are not confirmed. Those
+   *     that are no longer open are {@linkplain DeliveryStream.News#cancelled cancelled} in the
+   *     first message; answer the others on this stream
+   */
+  default DeliveryStream joinResumable(
+      String name, String consumer, int batchEvents, List<Delivery> claims) {
+    return join(name, consumer, batchEvents);
+  }
+
+  /**
    * Fetches deliveries, which stay open until they are answered or time out. Deliveries that arrive
    * after the future is cancelled are handed back.
    *

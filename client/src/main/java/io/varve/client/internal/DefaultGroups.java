@@ -184,11 +184,19 @@ final class DefaultGroups implements Groups {
 
   @Override
   public DeliveryStream join(String name, String consumer, int batchEvents) {
-    return ConsumeCall.begin(
-        shared.nodes,
-        shared.transport.networkExecutor(),
-        shared.open,
-        joining(name, consumer, batchEvents));
+    return consume(joining(name, consumer, batchEvents));
+  }
+
+  @Override
+  public DeliveryStream joinResumable(
+      String name, String consumer, int batchEvents, List<Delivery> claims) {
+    Join.Builder join = joining(name, consumer, batchEvents).toBuilder().setResumable(true);
+    claims.forEach(delivery -> join.addClaims(GroupMessages.claim(delivery)));
+    return consume(join.build());
+  }
+
+  private DeliveryStream consume(Join join) {
+    return ConsumeCall.begin(shared.nodes, shared.transport.networkExecutor(), shared.open, join);
   }
 
   private Join joining(String name, String consumer, int batchEvents) {

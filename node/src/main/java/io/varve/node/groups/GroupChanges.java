@@ -19,9 +19,11 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.ResumeSourcesResponse;
 import io.varve.proto.v1.RewindGroupResponse;
 import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.proto.v1.UpdateGroupResponse;
 import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.CatalogEntry;
+import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +55,14 @@ final class GroupChanges {
     GroupKey key = GroupKey.of(wanted.getName());
     Optional<Group> existing = coordinator.find(key);
     if (existing.isPresent()) {
+      // A program that creates its group at each start may predate this setting.
+      if (!request.getUpdate()
+          && !request.getGroup().hasRetryParked()
+          && existing.get().hasRetryParked()) {
+        wanted.setRetryParked(existing.get().getRetryParked());
+      }
       Group group = wanted.setId(existing.get().getId()).build();
-      update(key, existing.get(), group, request.getUpdate());
+      replace(key, existing.get(), group, request.getUpdate());
       return CreateGroupResponse.newBuilder().setGroup(group).build();
     }
     if (!key.isPrefix()
@@ -68,6 +76,7 @@ final class GroupChanges {
       throw precondition("a log, or a prefix of logs, has at most " + MAX_GROUPS + " groups");
     }
     Group group = wanted.setId(CommandFactory.seed()).build();
+    requireLevelOf(group);
     // Write the definition last, because it makes the group visible.
     List<NewEvent> events =
         new ArrayList<>(starts(group, GroupTarget.whole(key), request.getStart()));
@@ -86,7 +95,21 @@ final class GroupChanges {
     }
   }
 
-  private void update(GroupKey key, Group existing, Group wanted, boolean allowed) {
+  private void requireLevelOf(Group group) {
+    if (group.hasRetryParked()) {
+      leader.requireLevel(FormatLevel.EXPIRED_ERASURES);
+    }
+  }
+
+  UpdateGroupResponse update(Group changes) {
+    GroupKey key = GroupKey.of(changes.getName());
+    Group previous = coordinator.find(key).orElseThrow(key::notFound);
+    Group group = GroupRequests.updated(previous, changes);
+    replace(key, previous, group, true);
+    return UpdateGroupResponse.newBuilder().setGroup(group).setPrevious(previous).build();
+  }
+
+  private void replace(GroupKey key, Group existing, Group wanted, boolean allowed) {
     if (existing.hasFilter() != wanted.hasFilter()
         || !existing.getFilter().equals(wanted.getFilter())) {
       throw precondition(
@@ -101,6 +124,7 @@ final class GroupChanges {
                 + key
                 + " exists with other settings: ask to update it, if these shall replace them");
       }
+      requireLevelOf(wanted);
       coordinator.stop(key, CHANGED);
       coordinator.journal().commit(List.of(GroupRecords.defined(wanted)));
     }

@@ -30,6 +30,8 @@ import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.RewindGroupResponse;
 import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.SkipEventsResponse;
+import io.varve.proto.v1.UpdateGroupRequest;
+import io.varve.proto.v1.UpdateGroupResponse;
 import io.varve.sources.LogNames;
 import java.time.Duration;
 import java.util.Comparator;
@@ -160,6 +162,10 @@ public final class GroupManager implements AutoCloseable {
 
   public CreateGroupResponse create(CreateGroupRequest request) {
     return await(() -> changes.create(request));
+  }
+
+  public UpdateGroupResponse update(UpdateGroupRequest request) {
+    return await(() -> changes.update(request.getGroup()));
   }
 
   public RewindGroupResponse rewind(RewindGroupRequest request, Predicate<String> mayUse) {

@@ -1,11 +1,13 @@
 package io.varve.node.groups;
 
+import com.google.common.collect.Comparators;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
 import io.varve.node.wire.Timestamps;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.DeleteGroupRequest;
@@ -19,6 +21,7 @@ import io.varve.proto.v1.ListGroupsRequest;
 import io.varve.proto.v1.ResumeSourcesRequest;
 import io.varve.proto.v1.RewindGroupRequest;
 import io.varve.proto.v1.SkipEventsRequest;
+import io.varve.proto.v1.UpdateGroupRequest;
 import io.varve.proto.v1.Verdict;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.AppendOutcome;
@@ -40,6 +43,7 @@ public final class GroupRequests {
   static final int MAX_CREDIT = 4_096;
 
   private static final int MAX_ANSWERS = 4_096;
+  private static final int MAX_CLAIMS = 8_192;
   private static final int MAX_BATCH_EVENTS = 1_000;
   private static final int MAX_ATTEMPTS = 1_000_000;
   private static final int CONSUMER_BYTES = 128;
@@ -54,6 +58,15 @@ public final class GroupRequests {
   public void check(CreateGroupRequest create) {
     check(create.getGroup());
     check(create.getStart(), create.getGroup().getName());
+  }
+
+  public void check(UpdateGroupRequest update) {
+    Group changes = update.getGroup();
+    if (changes.hasFilter()) {
+      throw Fields.invalid("group.filter", "cannot change: create another group");
+    }
+    // The stored backoff is not known yet, and may be below the default.
+    check(changes.toBuilder().setBackoff(changes.getBackoff()).build());
   }
 
   public void check(ListGroupsRequest list) {
@@ -101,6 +114,9 @@ public final class GroupRequests {
 
   public void check(FetchRequest fetch) {
     check(fetch.getJoin());
+    if (fetch.getJoin().getResumable()) {
+      throw Fields.invalid("join.resumable", "is only for Consume");
+    }
     requireRange("limit", fetch.getLimit(), MAX_CREDIT);
     requireRange("wait", fetch.getWait(), Duration.ZERO, Duration.ofMinutes(1));
   }
@@ -126,10 +142,23 @@ public final class GroupRequests {
               ? group.getBackoff()
               : com.google.protobuf.Duration.newBuilder().setSeconds(60).build());
     }
+    if (nanos(given.getRetryParked()) == 0) {
+      group.clearRetryParked();
+    }
     return group
         .setAttempts(given.getAttempts() == 0 ? 10 : given.getAttempts())
         .setMaxBehind(given.getMaxBehind() == 0 ? MAX_BEHIND : given.getMaxBehind())
         .build();
+  }
+
+  /** Applies validated changes; refuses them if they contradict the settings that are kept. */
+  static Group updated(Group previous, Group changes) {
+    Group.Builder group = previous.toBuilder();
+    // Unlike mergeFrom, this replaces a duration as a whole.
+    changes.getAllFields().forEach(group::setField);
+    Group whole = completed(group.build());
+    checkDurations(whole);
+    return whole.toBuilder().setId(previous.getId()).build();
   }
 
   /** Converts a validated duration. */
@@ -144,7 +173,14 @@ public final class GroupRequests {
     }
     requireRange("group.attempts", group.getAttempts(), MAX_ATTEMPTS);
     requireRange("group.max_behind", group.getMaxBehind(), MAX_BEHIND);
-    Group whole = completed(group);
+    com.google.protobuf.Duration retry = group.getRetryParked();
+    if (retry.getSeconds() != 0 || retry.getNanos() != 0) {
+      requireRange("group.retry_parked", retry, Duration.ofSeconds(1), DAY);
+    }
+    checkDurations(completed(group));
+  }
+
+  private static void checkDurations(Group whole) {
     requireRange("group.time_to_answer", whole.getTimeToAnswer(), Duration.ofMillis(100), DAY);
     requireRange("group.backoff", whole.getBackoff(), Duration.ZERO, DAY);
     requireRange(
@@ -170,6 +206,24 @@ public final class GroupRequests {
     check("join.group", join.getGroup());
     Fields.requireAtMost("join.consumer", join.getConsumerBytes().size(), CONSUMER_BYTES, "bytes");
     requireRange("join.batch_events", join.getBatchEvents(), MAX_BATCH_EVENTS);
+    Fields.requireAtMost("join.claims", join.getClaimsCount(), MAX_CLAIMS, "entries");
+    for (int i = 0; i < join.getClaimsCount(); i++) {
+      check("join.claims[" + i + "]", join.getClaims(i));
+    }
+    if (join.getClaimsCount() > 0 && !join.getResumable()) {
+      throw Fields.invalid("join.claims", "needs join.resumable");
+    }
+  }
+
+  private static void check(String field, Claim claim) {
+    checkLog(field + ".log", claim.getLog());
+    List<Long> versions = claim.getVersionsList();
+    Fields.requireAtMost(field + ".versions", versions.size(), MAX_BATCH_EVENTS, "entries");
+    if (versions.isEmpty()
+        || versions.get(0) < 1
+        || !Comparators.isInStrictOrder(versions, Long::compare)) {
+      throw Fields.invalid(field + ".versions", "must be one or more versions in ascending order");
+    }
   }
 
   private static void check(List<Answer> answers) {

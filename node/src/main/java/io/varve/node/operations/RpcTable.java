@@ -182,6 +182,12 @@ public final class RpcTable {
         .level(FormatLevel.LOGS)
         .audit()
         .run(LEADER, (node, r, logs) -> node.groups().create(r));
+    row(GroupServiceGrpc.getUpdateGroupMethod())
+        .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup().getName()))
+        .validate((node, r) -> node.groupRequests().check(r))
+        .level(FormatLevel.LOGS)
+        .audit()
+        .run(LEADER, (node, r, logs) -> node.groups().update(r));
     row(GroupServiceGrpc.getDeleteGroupMethod())
         .permit((grant, r) -> GroupPermissions.all(grant, r.getGroup()))
         .validate((node, r) -> node.groupRequests().check(r))

@@ -9,6 +9,7 @@ import io.varve.client.GroupStart;
 import io.varve.client.GroupStatus;
 import io.varve.client.internal.transport.Convert;
 import io.varve.client.internal.transport.Uuids;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.Verdict;
@@ -136,5 +137,15 @@ public final class GroupMessages {
                         one.getEvents()))
             .toList(),
         from.getStalledLogsList());
+  }
+
+  public static Claim claim(Delivery delivery) {
+    Claim.Builder claim = Claim.newBuilder().setDelivery(delivery.number()).setLog(delivery.log());
+    delivery
+        .events()
+        .forEach(
+            event ->
+                claim.addVersions(event.source().isEmpty() ? event.position() : event.version()));
+    return claim.build();
   }
 }
