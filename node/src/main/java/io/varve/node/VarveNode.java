@@ -95,7 +95,7 @@ public final class VarveNode implements AutoCloseable {
     metrics = operations.metrics();
     cluster = open(ClusterNode.start(config.cluster(), halt, metrics, config.pipeline().clock()));
     validator = new AppendValidator(config.limits());
-    gates = new LogGates(cluster.reader(), cluster.logs(), validator);
+    gates = new LogGates(cluster.reader(), cluster.logs(), validator, cluster::ready);
     schemas = new SchemaCatalog(cluster.reader());
     leader = new LeaderContext(cluster, cluster.reader(), cluster.logs(), cluster.clock());
 

@@ -96,7 +96,7 @@ public final class LocalNode implements AutoCloseable {
     Bounds bounds = change.apply(Bounds.defaults());
     raft = new LocalReplicator(directory, bounds.dedupWindow());
     AppendValidator validator = new AppendValidator(bounds.limits());
-    LogGates gate = new LogGates(raft.reader(), raft.logs(), validator);
+    LogGates gate = new LogGates(raft.reader(), raft.logs(), validator, ready::get);
     SchemaCatalog schemas = new SchemaCatalog(raft.reader());
     pipeline =
         AppendPipeline.start(raft, new SchemaGuard(schemas, metrics), bounds.pipeline(), metrics);

@@ -9,20 +9,19 @@ import io.varve.sources.Intents;
 import io.varve.sources.LogNames;
 import io.varve.statemachine.FormatLevel;
 import java.util.Optional;
-import java.util.function.IntSupplier;
 
 /** Rejects appends that would forge an intent, or leave it without exactly one verdict. */
 final class IntentAppends {
   private IntentAppends() {}
 
-  static Optional<Error> check(Append append, IntSupplier formatLevel) {
+  static Optional<Error> check(Append append, ActiveLevel level) {
     boolean decides = Intents.isVerdict(append.getReaction());
     int last = append.getEventsCount() - 1;
     for (int i = 0; i <= last; i++) {
       NewEvent event = append.getEvents(i);
       Optional<String> wrong =
           Intents.areIn(event.getSource())
-              ? checkIntent(append, event, formatLevel.getAsInt())
+              ? checkIntent(append, event, level)
               : Intents.verdictsAreIn(event.getSource()) || (decides && i == last)
                   ? checkVerdict(append.getReaction(), event, decides && i == last)
                   : Optional.empty();
@@ -34,9 +33,10 @@ final class IntentAppends {
     return Optional.empty();
   }
 
-  private static Optional<String> checkIntent(Append append, NewEvent intent, int level) {
-    if (!FormatLevel.LOGS.isIn(level)) {
-      return Optional.of("it is a source of intents; " + FormatLevel.LOGS.inactiveMessage(level));
+  private static Optional<String> checkIntent(Append append, NewEvent intent, ActiveLevel level) {
+    Optional<String> inactive = level.whyInactive(FormatLevel.LOGS);
+    if (inactive.isPresent()) {
+      return Optional.of("it is a source of intents; " + inactive.get());
     }
     return append.hasOrigin()
             && intent.getSource().equals(Intents.SOURCES + append.getOrigin().getClientId())

@@ -24,6 +24,7 @@ final class LogGate {
   private final String name;
   private final LogReader reader;
   private final AppendValidator validator;
+  private final ActiveLevel activeLevel;
   private final RestoreHistory lineage;
   private volatile ByteString identity = ByteString.EMPTY;
 
@@ -32,7 +33,8 @@ final class LogGate {
    *
    * @param name empty = the default log
    */
-  LogGate(String name, LogReader reader, AppendValidator validator) {
+  LogGate(String name, LogReader reader, AppendValidator validator, ActiveLevel activeLevel) {
+    this.activeLevel = activeLevel;
     this.name = name;
     this.reader = reader;
     this.validator = validator;
@@ -71,7 +73,7 @@ final class LogGate {
   Optional<Error> checkContent(String log, Append append, boolean fromGateway) {
     return (fromGateway ? Optional.<Error>empty() : checkRights(append))
         .or(() -> checkSystemSources(log, append))
-        .or(() -> IntentAppends.check(append, reader::formatLevel))
+        .or(() -> IntentAppends.check(append, activeLevel))
         .or(
             () ->
                 append.hasRecorded()
@@ -168,19 +170,13 @@ final class LogGate {
     return Optional.empty();
   }
 
-  /**
-   * Rejects a field whose format level is inactive. A level that is active on this node is active
-   * for all later Raft entries.
-   */
   private Optional<Error> checkLevel(String field, FormatLevel level) {
-    if (level.isIn(reader.formatLevel())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        Errors.of(
-            ErrorCode.ERROR_CODE_FAILED_PRECONDITION,
-            field,
-            field + " is set; " + level.inactiveMessage(reader.formatLevel())));
+    return activeLevel
+        .whyInactive(level)
+        .map(
+            why ->
+                Errors.of(
+                    ErrorCode.ERROR_CODE_FAILED_PRECONDITION, field, field + " is set; " + why));
   }
 
   private static Error denied(String field, String message) {

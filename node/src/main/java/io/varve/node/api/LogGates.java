@@ -16,6 +16,7 @@ import io.varve.statemachine.LogReader;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -34,7 +35,7 @@ public final class LogGates {
    */
   record Admitted(Destination destination, Optional<Error> refusal) {}
 
-  private final LogReader defaultLog;
+  private final ActiveLevel level;
   private final LogCatalog logs;
   private final AppendValidator validator;
   private final LogGate defaultGate;
@@ -44,11 +45,12 @@ public final class LogGates {
           .expireAfterAccess(Duration.ofMinutes(1))
           .build();
 
-  public LogGates(LogReader defaultLog, LogCatalog logs, AppendValidator validator) {
-    this.defaultLog = defaultLog;
+  public LogGates(
+      LogReader defaultLog, LogCatalog logs, AppendValidator validator, BooleanSupplier caughtUp) {
+    this.level = new ActiveLevel(defaultLog, caughtUp);
     this.logs = logs;
     this.validator = validator;
-    this.defaultGate = new LogGate("", defaultLog, validator);
+    this.defaultGate = new LogGate("", defaultLog, validator, level);
   }
 
   /** The default log's identity; empty while this node does not know it. */
@@ -72,15 +74,13 @@ public final class LogGates {
     Optional<LogGate> found =
         logs.find(name)
             .filter(log -> !log.dropped())
-            .map(log -> new LogGate(name, logs.reader(log), validator));
+            .map(log -> new LogGate(name, logs.reader(log), validator, level));
     found.ifPresent(gate -> others.put(name, gate));
     return found;
   }
 
-  private boolean canExist(String name) {
-    return LogNames.isName(name)
-        && !LogNames.isSystem(name)
-        && FormatLevel.LOGS.isIn(defaultLog.formatLevel());
+  private static boolean canExist(String name) {
+    return LogNames.isName(name) && !LogNames.isSystem(name);
   }
 
   /** Whether a log may exist though this node does not know it. */
@@ -115,7 +115,9 @@ public final class LogGates {
             gate.get().destination(),
             gate.get().checkAppend(expectedIdentity, append, fromGateway));
       }
-      if (!canExist(name) || logs.find(name).filter(CatalogEntry::dropped).isPresent()) {
+      if (!canExist(name)
+          || level.whyInactive(FormatLevel.LOGS).isPresent()
+          || logs.find(name).filter(CatalogEntry::dropped).isPresent()) {
         return new Admitted(unknown, Optional.of(Errors.noLog(name)));
       }
       if (!expectedIdentity.isEmpty()) {
