@@ -33,6 +33,9 @@ final class ForwardedConsumers implements AutoCloseable {
     return new GroupManager.Call() {
       @Override
       public void hear(ConsumeRequest request, Runnable taken) {
+        if (request.getJoin().getResumable()) {
+          relay.resumable = true;
+        }
         relay.send(request, taken);
       }
 
@@ -89,6 +92,9 @@ final class ForwardedConsumers implements AutoCloseable {
 
     private volatile boolean stopped;
 
+    /** Cancelling such a call makes the leader hold its deliveries; leaving would hand them on. */
+    private volatile boolean resumable;
+
     Relay(ClientCall<Q, A> leader, ConsumerSink<A> caller, boolean unary) {
       this.leader = leader;
       this.caller = caller;
@@ -127,7 +133,7 @@ final class ForwardedConsumers implements AutoCloseable {
 
     void stop() {
       stopped = true;
-      if (unary) {
+      if (unary || resumable) {
         cancel();
       } else {
         halfClose();

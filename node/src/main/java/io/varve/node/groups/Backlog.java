@@ -28,6 +28,7 @@ import java.util.function.ToLongFunction;
  */
 final class Backlog {
   private static final int MAX_LISTED = 1_000;
+  private static final int MAX_FAILING = 100;
 
   private final GroupRecords records;
   private final Group group;
@@ -79,7 +80,13 @@ final class Backlog {
     for (SourceBehind source : progress.behind()) {
       long position = firstPosition(source, events.log());
       holdsCheckpoint(position);
-      if (source.getParkedMicros() == 0) {
+      if (source.getFailures() > 0 && source.getParkedMicros() == 0) {
+        counts.setFailingSources(counts.getFailingSources() + 1);
+        if (counts.getFailingCount() < MAX_FAILING) {
+          counts.addFailing(failure(logName, source, position));
+        }
+      }
+      if (!events.staysParked(source)) {
         counts.setWaiting(counts.getWaiting() + count(source, events));
         if (events.log().event(position) instanceof StoredEvent first) {
           waits(first);
@@ -87,22 +94,27 @@ final class Backlog {
       } else {
         parked.put(
             source.getSource(),
-            ParkedSource.newBuilder()
-                .setLog(logName)
-                .setSource(source.getSource())
-                .setVersion(source.getNext())
-                .setPosition(position)
-                .setAttempts(source.getFailures())
-                .setError(source.getError())
+            failure(logName, source, position)
                 .setSince(Timestamps.ofMicros(source.getParkedMicros()))
                 .setEvents(count(source, events)));
       }
     }
-    addUnscanned(events, progress.scanned(), parked);
+    addUnscanned(
+        events, progress.scanned(), new SkippedAhead(events.log(), progress.skipped()), parked);
     parked.values().forEach(this::list);
     if (parked.size() >= group.getMaxBehind() && counts.getStalledLogsCount() < MAX_LISTED) {
       counts.addStalledLogs(logName);
     }
+  }
+
+  private static ParkedSource.Builder failure(String log, SourceBehind source, long position) {
+    return ParkedSource.newBuilder()
+        .setLog(log)
+        .setSource(source.getSource())
+        .setVersion(source.getNext())
+        .setPosition(position)
+        .setAttempts(source.getFailures())
+        .setError(source.getError());
   }
 
   private static long firstPosition(SourceBehind source, LogReader log) {
@@ -131,7 +143,10 @@ final class Backlog {
   }
 
   private void addUnscanned(
-      GroupEvents events, long scanned, Map<String, ParkedSource.Builder> parked) {
+      GroupEvents events,
+      long scanned,
+      SkippedAhead skipped,
+      Map<String, ParkedSource.Builder> parked) {
     try (EventCursor cursor = events.after(scanned)) {
       boolean foundOldest = false;
       for (long looks = 0; ; looks++) {
@@ -150,7 +165,7 @@ final class Backlog {
           return;
         }
         StoredEvent event = next.get();
-        if (events.leavesOut(event)) {
+        if (events.leavesOut(event) || skipped.includes(event)) {
           continue;
         }
         ParkedSource.Builder source = parked.get(event.source());
@@ -164,6 +179,7 @@ final class Backlog {
           waits(event);
           holdsCheckpoint(event.isMissing() ? GapMarkers.firstPosition(event) : event.position());
           if (events.isUnfiltered()
+              && skipped.isEmpty()
               && events.log().gone().newestExpired() <= event.position()
               && !systemSources(events.log()).more()) {
             addAllAfter(event.position(), events.log(), parked);

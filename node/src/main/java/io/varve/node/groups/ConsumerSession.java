@@ -5,7 +5,6 @@ import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Delivery;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.Join;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -20,6 +19,7 @@ final class ConsumerSession {
   final GroupTarget reach;
   final String name;
   final int batchEvents;
+  final boolean resumable;
 
   /** The deadline of a fetch. A fetch ends earlier with its first deliveries, which stay open. */
   final OptionalLong fetchesUntil;
@@ -29,13 +29,19 @@ final class ConsumerSession {
   /** The number of unanswered deliveries. */
   int open;
 
-  /** The log of a delivery that timed out since the consumer's last message. */
-  Optional<String> silentIn = Optional.empty();
+  /** Whether a delivery has timed out since the consumer's last message. */
+  boolean silent;
 
-  /**
-   * Set while this consumer is unresponsive and another can take over, to avoid wasting attempts.
-   */
-  boolean shunned;
+  /** Whether it has stopped answering with several deliveries open, as if it had crashed. */
+  boolean frozen;
+
+  long heardNanos;
+
+  /** Whether {@link Isolation} keeps other deliveries from this consumer. */
+  boolean reserved;
+
+  /** Until this time, {@link Isolation} takes this consumer only if it is idle. */
+  long unreservedUntilNanos;
 
   /** Whether the consumer was notified of the current idle period. */
   boolean toldIdle;
@@ -59,11 +65,16 @@ final class ConsumerSession {
     this.name = join.getConsumer();
     this.batchEvents = Math.max(1, join.getBatchEvents());
     this.fetchesUntil = fetchesUntil;
+    this.resumable = join.getResumable();
     this.sink = sink;
   }
 
   boolean hasCapacity() {
-    return credit > 0 && !shunned && !leaves && bytes < MESSAGE_BYTES && sink.isReady();
+    return !reserved && canReceive();
+  }
+
+  boolean canReceive() {
+    return credit > 0 && !leaves && bytes < MESSAGE_BYTES && sink.isReady();
   }
 
   /** Returns the pending message, sent once the round is durable. */
@@ -76,7 +87,12 @@ final class ConsumerSession {
     tell().addDeliveries(delivery);
     bytes += eventBytes;
     credit--;
-    open++;
+  }
+
+  void cancel(long delivery) {
+    if (resumable) {
+      tell().addCancelled(delivery);
+    }
   }
 
   boolean hasDeliveries() {

@@ -45,7 +45,7 @@ final class Coordinator {
   private @Nullable GroupJournal journal;
   private boolean hasWritten;
   private long seenIndex;
-  private long seenDefaultHead;
+  private long seenDefaultChanges;
 
   Coordinator(LeaderContext leader, LongSupplier nanoTime, GroupCounters counters) {
     this.leader = leader;
@@ -62,7 +62,8 @@ final class Coordinator {
     }
     try {
       if (request.hasJoin()) {
-        group(worker.reach.key()).join(worker);
+        group(worker.reach.key())
+            .join(worker, request.getJoin().getClaimsList(), nanoTime.getAsLong());
       }
       groupOf(worker).ifPresent(group -> group.hear(worker, request, nanoTime.getAsLong()));
     } catch (ErrorException refused) {
@@ -76,6 +77,7 @@ final class Coordinator {
   }
 
   void lose(ConsumerSession worker) {
+    worker.fail(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the call has ended"));
     groupOf(worker).ifPresent(group -> group.lose(worker, nanoTime.getAsLong()));
   }
 
@@ -199,16 +201,19 @@ final class Coordinator {
   /** The logs changed since the last round; empty if unknown. */
   private Optional<Set<String>> moved() {
     long index = leader.defaultLog().appliedIndex();
-    long head = leader.defaultLog().head();
+    // An expiry does not move the head.
+    long changes = leader.defaultLog().head() + leader.defaultLog().gone().expired();
     Optional<Set<String>> moved =
         leader
             .logs()
             .changedAfter(seenIndex)
             .map(
                 names ->
-                    head == seenDefaultHead ? names : Sets.union(names, Set.of(LogNames.DEFAULT)));
+                    changes == seenDefaultChanges
+                        ? names
+                        : Sets.union(names, Set.of(LogNames.DEFAULT)));
     seenIndex = index;
-    seenDefaultHead = head;
+    seenDefaultChanges = changes;
     return moved;
   }
 }

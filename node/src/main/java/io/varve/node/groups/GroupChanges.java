@@ -28,8 +28,10 @@ import io.varve.statemachine.LogReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Administrative operations on groups. They run on the {@link Coordinator}'s thread, between
@@ -133,8 +135,17 @@ final class GroupChanges {
   RewindGroupResponse rewind(GroupTarget reach, GroupStart start) {
     Group group = coordinator.find(reach.key()).orElseThrow(reach.key()::notFound);
     requireLog(reach);
+    // Answers that are about to be confirmed must be durable.
+    coordinator.write(false);
     List<NewEvent> events = starts(group, reach, start);
-    coordinator.stop(reach.key(), CHANGED);
+    GroupRecords records = coordinator.journal().records();
+    Set<String> logs = records.logs(reach).collect(Collectors.toSet());
+    if (records.logs(GroupTarget.whole(reach.key())).allMatch(logs::contains)) {
+      // Consumers that are not resumable drop their deliveries only when their streams end.
+      coordinator.stop(reach.key(), CHANGED);
+    } else {
+      coordinator.ifRunning(reach.key()).ifPresent(running -> running.reload(logs));
+    }
     coordinator.journal().commit(events);
     return RewindGroupResponse.getDefaultInstance();
   }
@@ -197,21 +208,21 @@ final class GroupChanges {
                 to);
           }
         };
-    return SkipEventsResponse.newBuilder()
-        .setSkipped(
-            change(reach, lane -> lane.skip(source, upToVersion, refuseIntents) ? 1 : 0) > 0)
-        .build();
+    boolean ahead = FormatLevel.EXPIRED_ERASURES.isIn(leader.defaultLog().formatLevel());
+    long last = change(reach, lane -> lane.skip(source, upToVersion, ahead, refuseIntents));
+    return SkipEventsResponse.newBuilder().setSkipped(last > 0).setUpToVersion(last).build();
   }
 
   /** Durably applies {@code change} to each selected lane and sums the results. */
-  private long change(GroupTarget reach, ToIntFunction<Lane> change) {
+  private long change(GroupTarget reach, ToLongFunction<Lane> change) {
     RunningGroup group = coordinator.group(reach.key());
     requireLog(reach);
     long sum = 0;
     for (String log : coordinator.journal().records().logs(reach).toList()) {
       Optional<Lane> lane = group.lanes().lane(log);
       if (lane.isPresent()) {
-        sum += change.applyAsInt(lane.get());
+        lane.get().moved();
+        sum += change.applyAsLong(lane.get());
         group.lanes().touch(lane.get());
       }
     }
@@ -254,14 +265,12 @@ final class GroupChanges {
       return;
     }
     GroupRecords records = coordinator.journal().records();
-    records.all(new GroupKey(log, false, "").storedPrefix()).toList().forEach(this::delete);
-    coordinator.running().forEach(group -> group.lanes().forget(log));
-    for (int length = 1; length <= log.length(); length++) {
-      records
-          .all(new GroupKey(log.substring(0, length), true, "").storedPrefix())
-          .forEach(
-              group -> records.remove(GroupRecords.progressPrefix(group) + log, leader::replicate));
-    }
+    records.ofLog(log).toList().forEach(this::delete);
+    coordinator.running().forEach(group -> group.reload(Set.of(log)));
+    records
+        .ofPrefixesOf(log)
+        .forEach(
+            group -> records.remove(GroupRecords.progressPrefix(group) + log, leader::replicate));
   }
 
   private static ErrorException precondition(String why) {

@@ -2,19 +2,27 @@ package io.varve.node.groups;
 
 import io.varve.node.read.Selection;
 import io.varve.node.read.Selections;
+import io.varve.proto.replicated.v1.SourceBehind;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
 import io.varve.proto.v1.Group;
 import io.varve.sources.SystemSource;
+import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.LogReader.Direction;
 import io.varve.statemachine.StoredEvent;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The events of one log that a group delivers. Not thread-safe. */
 final class GroupEvents {
+  // What is left of an event. Stored in SourceBehind.delivered_as.
+  static final int WHOLE = 0;
+  static final int STUB = 1;
+  static final int GAP = 2;
+
   private final LogReader log;
   private final Selection selection;
   private final boolean namesSystemSources;
@@ -63,5 +71,42 @@ final class GroupEvents {
 
   boolean includes(StoredEvent ofSource) {
     return ofSource.isMissing() || selection.includes(ofSource);
+  }
+
+  static int formOf(StoredEvent event) {
+    return event.isMissing() ? GAP : event.isErased() ? STUB : WHOLE;
+  }
+
+  int formOf(String source, long version) {
+    return log.event(log.position(source, version).orElseThrow()) instanceof StoredEvent event
+        ? formOf(event)
+        : GAP;
+  }
+
+  /** Whether a source is parked, and the failed event has not been erased or expired since. */
+  boolean staysParked(SourceBehind source) {
+    return source.getParkedMicros() != 0
+        && (source.getSource().equals(PendingSource.EXPIRED)
+            || formOf(source.getSource(), source.getNext()) <= source.getDeliveredAs());
+  }
+
+  /**
+   * The last version before the source's next erasure notice after {@code version}, or its newest.
+   */
+  long lastBeforeNotice(String source, long version) {
+    long newest = log.version(source);
+    Filter.Builder notices = Filter.newBuilder();
+    notices.addAnyOfBuilder().setSource(source).addTypes(SystemType.NOTICE.type());
+    try (EventCursor cursor =
+        log.filter(
+            notices.build(), log.position(source, version).orElseThrow() + 1, Direction.FORWARD)) {
+      return Stream.generate(cursor::next)
+          .takeWhile(Optional::isPresent)
+          .map(Optional::orElseThrow)
+          .filter(event -> !event.isMissing())
+          .findFirst()
+          .map(notice -> notice.version() - 1)
+          .orElse(newest);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.varve.node.metrics.Metrics;
 import io.varve.node.read.MessageSink;
 import io.varve.node.records.SystemRecords;
 import io.varve.node.scheduling.Scheduler;
+import io.varve.node.security.VisibleLogs;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.proto.v1.AnswerDeliveriesRequest;
@@ -17,6 +18,8 @@ import io.varve.proto.v1.DeleteGroupRequest;
 import io.varve.proto.v1.DeleteGroupResponse;
 import io.varve.proto.v1.DescribeGroupRequest;
 import io.varve.proto.v1.DescribeGroupResponse;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.proto.v1.EraseResponse;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.FetchRequest;
 import io.varve.proto.v1.Group;
@@ -36,6 +39,7 @@ import io.varve.sources.LogNames;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -132,14 +136,7 @@ public final class GroupManager implements AutoCloseable {
 
   private Call open(ConsumerSession worker, MessageSink<ConsumeResponse> sink) {
     sink.onReady(thread::wake);
-    sink.onCancel(
-        () ->
-            thread.submit(
-                () -> {
-                  worker.fail(Errors.of(ErrorCode.ERROR_CODE_UNAVAILABLE, "the call has ended"));
-                  coordinator.lose(worker);
-                },
-                error -> {}));
+    sink.onCancel(() -> thread.submit(() -> coordinator.lose(worker), error -> {}));
     return new Call() {
       @Override
       public void hear(ConsumeRequest request, Runnable taken) {
@@ -191,6 +188,19 @@ public final class GroupManager implements AutoCloseable {
     return await(() -> changes.delete(GroupKey.of(request.getGroup())));
   }
 
+  /** Adds the groups in which an erasure's notices wait to its response. */
+  public EraseResponse withBlockedGroups(EraseRequest request, EraseResponse response) {
+    return request.getDryRun()
+        ? response
+        : response.toBuilder()
+            .addAllBlockedGroups(
+                GroupRecords.of(leader.defaultLog(), leader.logs()).stream()
+                    .flatMap(records -> BlockedNotices.groups(records, request))
+                    .limit(MAX_LISTED)
+                    .toList())
+            .build();
+  }
+
   /** Removes all group state of a dropped log. */
   public void forget(String log) {
     var unused =
@@ -201,7 +211,7 @@ public final class GroupManager implements AutoCloseable {
             });
   }
 
-  public DescribeGroupResponse describe(DescribeGroupRequest request, Predicate<String> mayUse) {
+  public DescribeGroupResponse describe(DescribeGroupRequest request, VisibleLogs mayUse) {
     GroupTarget reach = GroupTarget.of(request.getGroup(), mayUse);
     leader.requireLead();
 
@@ -211,16 +221,31 @@ public final class GroupManager implements AutoCloseable {
     if (reach.only().isPresent() && records.log(reach.only().get()).isEmpty()) {
       throw new ErrorException(Errors.noLog(reach.only().get()));
     }
+    boolean seesAll =
+        !reach.key().isPrefix() || (reach.only().isEmpty() && mayUse.covers(reach.key().logs()));
+    List<String> logs = seesAll ? List.of() : records.logs(reach).toList();
     return Backlog.of(records, group, reach, request.getParkedOffset(), COUNTING)
-        .addAllConsumers(await(() -> consumers(reach)))
+        .addAllConsumers(
+            consumers(reach, worker -> seesAll || logs.stream().anyMatch(worker::includes)))
         .build();
   }
 
-  private List<GroupConsumer> consumers(GroupTarget reach) {
-    return coordinator.ifRunning(reach.key()).stream()
-        .flatMap(group -> group.workers().stream())
-        .filter(worker -> !worker.leaves && worker.reach.only().map(reach::includes).orElse(true))
-        .map(worker -> GroupConsumer.newBuilder().setName(worker.name).setOpen(worker.open).build())
+  private List<GroupConsumer> consumers(GroupTarget reach, Predicate<GroupTarget> visible) {
+    return await(
+            () ->
+                coordinator
+                    .ifRunning(reach.key())
+                    .map(group -> group.openPerConsumer(reach))
+                    .orElse(Map.of()))
+        .entrySet()
+        .stream()
+        .filter(open -> visible.test(open.getKey().reach))
+        .map(
+            open ->
+                GroupConsumer.newBuilder()
+                    .setName(open.getKey().name)
+                    .setOpen(open.getValue().intValue())
+                    .build())
         .sorted(Comparator.comparing(GroupConsumer::getName))
         .limit(MAX_LISTED)
         .toList();

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -77,7 +78,7 @@ public final class GroupRecords {
           PROGRESS, OnMalformed.FAIL, event -> Optional.of(GroupProgress.parseFrom(event.data())));
 
   /** The state merged from a source's progress records, and the number ever written. */
-  record Stored(long records, long scanned, Collection<SourceBehind> behind) {}
+  record Stored(long records, long scanned, Collection<SourceBehind> behind, List<Long> skipped) {}
 
   private final LogReader own;
   private final LogReader defaultLog;
@@ -109,6 +110,17 @@ public final class GroupRecords {
 
   Stream<Group> all(String keyPrefix) {
     return GROUPS.all(own, keyPrefix);
+  }
+
+  /** The prefix groups that deliver a log's events. */
+  Stream<Group> ofPrefixesOf(String log) {
+    return IntStream.rangeClosed(1, log.length())
+        .mapToObj(length -> new GroupKey(log.substring(0, length), true, "").storedPrefix())
+        .flatMap(this::all);
+  }
+
+  Stream<Group> ofLog(String log) {
+    return all(new GroupKey(log, false, "").storedPrefix());
   }
 
   /** Lists the progress sources with a prefix, fetching them in pages. */
@@ -169,8 +181,9 @@ public final class GroupRecords {
       record.getCaughtUpList().forEach(behind::remove);
       record.getBehindList().forEach(one -> behind.put(one.getSource(), one));
     }
-    return new Stored(
-        records, records == 0 ? 0 : oldestFirst.getLast().getScanned(), behind.values());
+    GroupProgress newest =
+        records == 0 ? GroupProgress.getDefaultInstance() : oldestFirst.getLast();
+    return new Stored(records, newest.getScanned(), behind.values(), newest.getSkippedList());
   }
 
   /**

@@ -1,13 +1,16 @@
 package io.varve.node.groups;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.varve.proto.replicated.v1.GroupProgress;
 import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.GapMarkers;
 import io.varve.statemachine.LogReader;
+import io.varve.statemachine.RemovalTotals;
 import io.varve.statemachine.StoredEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +20,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One group's progress in one log. Not thread-safe.
@@ -64,6 +70,17 @@ final class Lane {
   /** Sources that are behind and not in flight, backing off or parked. */
   private final Deque<PendingSource> ready = new ArrayDeque<>();
 
+  /** Like {@link #ready}, but to be delivered in {@link Isolation}. */
+  private final Deque<PendingSource> suspects = new ArrayDeque<>();
+
+  /** By delivery number, the sources that were in flight when the lane was loaded. */
+  private final Map<Long, PendingSource> held = new HashMap<>();
+
+  private final SkippedAhead skipped;
+
+  /** The log's erased and expired events when the parked sources were last checked. */
+  private @Nullable RemovalTotals checkedRemovals;
+
   /** Sources with unsaved changes. */
   private final Set<String> changed = new LinkedHashSet<>();
 
@@ -89,13 +106,16 @@ final class Lane {
     this.records = progress.records();
     this.scanned = progress.scanned();
     this.savedScanned = scanned;
+    this.skipped = new SkippedAhead(log, progress.skipped());
     for (SourceBehind message : progress.behind()) {
       PendingSource source = new PendingSource(message);
       behind.put(source.source, source);
       if (source.isParked()) {
         parked++;
+      } else if (source.delivery != 0) {
+        held.put(source.delivery, source);
       } else {
-        ready.add(source);
+        goOn(source);
       }
     }
     moved();
@@ -109,9 +129,13 @@ final class Lane {
     return logIdentity;
   }
 
-  /** Signals that the log may have new events. */
+  /** Signals that the log may have new, erased or expired events. */
   void moved() {
     atHead = events.log().head() <= scanned;
+    if (parked > 0 && !events.log().gone().equals(checkedRemovals)) {
+      checkedRemovals = events.log().gone();
+      parked(source -> !events.staysParked(source.message())).forEach(this::resume);
+    }
   }
 
   /** Whether {@link #deliver} may find something. */
@@ -136,12 +160,29 @@ final class Lane {
     for (int turns = ready.size(); turns > 0 && outlet.room() > 0 && !budget.isSpent(); turns--) {
       PendingSource source = ready.remove();
       // After a failure, deliver events singly to isolate the failing one.
-      read(source, source.failures > 0 ? 1 : outlet.room(), budget)
+      read(
+              source,
+              source.failures > 0 || source.next <= source.singlyUpTo ? 1 : outlet.room(),
+              budget)
           .ifPresentOrElse(outlet::take, () -> goOn(source));
     }
     if (!atHead && !blocked && outlet.room() > 0 && !budget.isSpent()) {
       scan(outlet, budget);
     }
+  }
+
+  boolean hasSuspects() {
+    return !suspects.isEmpty();
+  }
+
+  /** Reads the next suspect's event; empty if it no longer matches. */
+  Optional<Parcel> takeSuspect(RoundBudget budget) {
+    PendingSource source = suspects.remove();
+    Optional<Parcel> parcel = read(source, 1, budget);
+    if (parcel.isEmpty()) {
+      goOn(source);
+    }
+    return parcel;
   }
 
   private Optional<Parcel> read(PendingSource source, int max, RoundBudget budget) {
@@ -195,7 +236,7 @@ final class Lane {
         }
         StoredEvent event = next.get();
         budget.spend(event);
-        if (events.leavesOut(event)) {
+        if (events.leavesOut(event) || skipped.includes(event)) {
           passed++;
         } else if (behind.containsKey(event.source())) {
           extend(behind.get(event.source()), event);
@@ -227,6 +268,49 @@ final class Lane {
     return new Parcel(source, List.of(only), List.of(source.next), source.last);
   }
 
+  // ---- resumable deliveries ----
+
+  /** Stores the number of a source's open delivery for the next leader; 0 = none. */
+  void setDelivery(PendingSource source, long number) {
+    if (source.delivery != number) {
+      source.delivery = number;
+      save(source);
+    }
+  }
+
+  /** Returns the parcel of a held delivery, without its events, and stops holding it. */
+  Optional<Parcel> claim(Claim claim) {
+    PendingSource source = held.get(claim.getDelivery());
+    List<Long> versions = claim.getVersionsList();
+    long last = Iterables.getLast(versions);
+    if (source == null
+        || versions.get(0) < source.next
+        || last > source.last
+        || (source.source.equals(PendingSource.EXPIRED) && versions.size() > 1)) {
+      return Optional.empty();
+    }
+    List<Long> firstVersions = new ArrayList<>(List.of(source.next));
+    for (int i = 1; i < versions.size(); i++) {
+      long following = versions.get(i - 1) + 1;
+      long version = versions.get(i);
+      firstVersions.add(
+          version > following && events.formOf(source.source, version) == GroupEvents.GAP
+              ? following
+              : version);
+    }
+    held.remove(claim.getDelivery());
+    return Optional.of(new Parcel(source, List.of(), firstVersions, last));
+  }
+
+  /** Requeues the sources that nobody has claimed. A leader change costs no attempt. */
+  void releaseHeld() {
+    for (PendingSource source : held.values()) {
+      setDelivery(source, 0);
+      goOn(source);
+    }
+    held.clear();
+  }
+
   // ---- delivery outcomes ----
 
   /** Marks a source's events below {@code version} as done. */
@@ -240,7 +324,7 @@ final class Lane {
   /** Requeues a source, or removes it if it has caught up. */
   void goOn(PendingSource source) {
     if (source.next <= source.last) {
-      ready.add(source);
+      (source.isolated ? suspects : ready).add(source);
     } else {
       behind.remove(source.source);
       blocked = false;
@@ -254,41 +338,76 @@ final class Lane {
     save(source);
   }
 
+  /** Parks a source, unless its event was erased or has expired while it was in flight. */
   void park(PendingSource source, long nowMicros) {
     source.parkedMicros = nowMicros;
     parked++;
     save(source);
+    if (!events.staysParked(source.message())) {
+      resume(source);
+    }
+  }
+
+  // ---- parked sources ----
+
+  private List<PendingSource> parked(Predicate<PendingSource> filter) {
+    return parked == 0
+        ? List.of()
+        : behind.values().stream().filter(PendingSource::isParked).filter(filter).toList();
+  }
+
+  /** When the source that is parked longest was parked, in microseconds since 1970. */
+  OptionalLong firstParkedMicros() {
+    return parked(any -> true).stream().mapToLong(source -> source.parkedMicros).min();
+  }
+
+  /** Gives one more attempt to the sources that were parked up to a time. */
+  void retryParked(long upToMicros) {
+    parked(source -> source.parkedMicros <= upToMicros).forEach(this::unpark);
   }
 
   /** Resumes one parked source, or all; returns how many. */
   int resume(Optional<String> only) {
-    List<PendingSource> chosen =
-        behind.values().stream()
-            .filter(source -> source.isParked() && only.map(source.source::equals).orElse(true))
-            .toList();
-    chosen.forEach(this::unpark);
+    List<PendingSource> chosen = parked(source -> only.map(source.source::equals).orElse(true));
+    chosen.forEach(this::resume);
     return chosen.size();
   }
 
+  private void resume(PendingSource source) {
+    source.forgetFailures();
+    unpark(source);
+  }
+
   /**
-   * Skips a parked source's events up to a version; returns whether there were any.
+   * Skips a parked source's events up to a version, but no erasure notice that has not failed.
    *
+   * @param ahead whether events that the scan has not reached can be skipped
    * @param before called with the first and last version before they are skipped
+   * @return the last version skipped; 0 = none
    */
-  boolean skip(String name, long upToVersion, BiConsumer<Long, Long> before) {
+  long skip(String name, long upToVersion, boolean ahead, BiConsumer<Long, Long> before) {
     PendingSource source = behind.get(name);
     if (source == null || !source.isParked() || source.next > upToVersion) {
-      return false;
+      return 0;
     }
     long last = Math.min(upToVersion, source.last);
+    if (upToVersion > source.next && !name.equals(PendingSource.EXPIRED)) {
+      last =
+          Math.min(
+              ahead && !skipped.isFull() ? upToVersion : last,
+              events.lastBeforeNotice(name, source.next));
+    }
     before.accept(source.next, last);
+    if (last > source.last) {
+      skipped.add(name, events.log().position(name, last).orElseThrow());
+    }
     source.advanceTo(last + 1);
     unpark(source);
-    return true;
+    return last;
   }
 
   private void unpark(PendingSource source) {
-    source.forgetFailures();
+    source.parkedMicros = 0;
     parked--;
     save(source);
     goOn(source);
@@ -306,7 +425,8 @@ final class Lane {
     if (!mustSave && scanned - savedScanned < UNSAVED_POSITIONS) {
       return Optional.empty();
     }
-    GroupProgress.Builder record = GroupProgress.newBuilder().setScanned(scanned);
+    GroupProgress.Builder record =
+        GroupProgress.newBuilder().setScanned(scanned).addAllSkipped(skipped.retainAfter(scanned));
     // A delta can be larger than the full state, which is known to fit in an entry.
     if (records % GroupRecords.WHOLE_EVERY == 0 || changed.size() >= behind.size()) {
       record.setWhole(true);

@@ -4,15 +4,23 @@ import com.google.common.collect.Iterators;
 import io.varve.proto.v1.Group;
 import io.varve.proto.v1.NewEvent;
 import io.varve.statemachine.LogDroppedException;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoreException;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Holds one group's loaded lanes and schedules them round-robin. Idle lanes are evicted. Not
@@ -41,6 +49,23 @@ final class Lanes {
 
   /** The logs remaining in the current full scan; {@code lostTrack} requests another. */
   private Iterator<String> unseen = Collections.emptyIterator();
+
+  /** Lanes that have suspects, in round-robin order. */
+  private final Set<Lane> suspect = new LinkedHashSet<>();
+
+  private record Retry(long parkedMicros, String log) {}
+
+  /** One entry for each log in {@link #retrying}, so that its lane need not stay loaded. */
+  private final Queue<Retry> retries =
+      new PriorityQueue<>(Comparator.comparingLong(Retry::parkedMicros));
+
+  private final Set<String> retrying = new HashSet<>();
+
+  /** Sources parked up to this time are due for a retry. */
+  private long retryUpToMicros;
+
+  /** Whether lanes still hold the deliveries of the previous leader. */
+  private boolean holding = true;
 
   private boolean lostTrack = true;
   private long sweptNanos;
@@ -81,20 +106,40 @@ final class Lanes {
               : Iterators.getNext(Iterators.consumingIterator(moved.iterator()), "");
       boolean known = lanes.containsKey(log);
       budget.spend(known ? 1 : LOADING);
-      try {
-        lane(log).ifPresent(lane -> looked(lane, known));
-      } catch (LogDroppedException e) {
-        forget(log);
-      }
+      unlessDropped(log, () -> lane(log).ifPresent(lane -> looked(lane, known)));
     }
   }
 
   private void looked(Lane lane, boolean known) {
     lane.moved();
-    if (lane.hasWork()) {
-      due.add(lane);
-    } else if (!known) {
-      lanes.remove(lane.logName());
+    if (group.hasRetryParked() && !retrying.contains(lane.logName())) {
+      lane.retryParked(retryUpToMicros);
+    }
+    touch(lane);
+    if (!known && lane.isIdle()) {
+      forget(lane.logName());
+    }
+  }
+
+  /** Has {@link #look} retry the sources whose {@code retry_parked} interval is over. */
+  void retryParked(long nowMicros) {
+    retryUpToMicros =
+        nowMicros - TimeUnit.NANOSECONDS.toMicros(GroupRequests.nanos(group.getRetryParked()));
+    while (!retries.isEmpty() && retries.element().parkedMicros() <= retryUpToMicros) {
+      String log = retries.remove().log();
+      retrying.remove(log);
+      moved.add(log);
+    }
+  }
+
+  /** Releases the unclaimed deliveries of the previous leader, also in lanes loaded later. */
+  void stopHolding() {
+    if (holding) {
+      holding = false;
+      for (Lane lane : lanes.values()) {
+        lane.releaseHeld();
+        touch(lane);
+      }
     }
   }
 
@@ -102,19 +147,23 @@ final class Lanes {
   Optional<Lane> lane(String log) {
     return Optional.ofNullable(
         lanes.computeIfAbsent(
-            log,
-            name ->
-                records
-                    .log(name)
-                    .map(reader -> new Lane(group, name, reader, records))
-                    .orElse(null)));
+            log, name -> records.log(name).map(reader -> load(name, reader)).orElse(null)));
   }
 
-  /** Discards a dropped log's lane. */
+  private Lane load(String name, LogReader log) {
+    Lane lane = new Lane(group, name, log, records);
+    if (!holding) {
+      lane.releaseHeld();
+    }
+    return lane;
+  }
+
+  /** Unloads a log's lane, discarding unwritten progress. */
   void forget(String log) {
     Lane lane = lanes.remove(log);
     due.remove(lane);
     touched.remove(lane);
+    suspect.remove(lane);
   }
 
   /** Whether the lane is still loaded. */
@@ -129,7 +178,42 @@ final class Lanes {
       if (lane.hasWork()) {
         due.add(lane);
       }
+      if (lane.hasSuspects()) {
+        suspect.add(lane);
+      }
+      if (group.hasRetryParked() && !retrying.contains(lane.logName())) {
+        lane.firstParkedMicros()
+            .ifPresent(
+                micros -> {
+                  retrying.add(lane.logName());
+                  retries.add(new Retry(micros, lane.logName()));
+                });
+      }
     }
+  }
+
+  /** Runs work that reads a log, and discards the log's lane if it was dropped meanwhile. */
+  void unlessDropped(String log, Runnable work) {
+    try {
+      work.run();
+    } catch (LogDroppedException | StoreException e) {
+      // Missing rows are not corruption if the log was dropped.
+      if (records.log(log).isPresent()) {
+        throw e;
+      }
+      forget(log);
+    }
+  }
+
+  List<Lane> withSuspects() {
+    return List.copyOf(suspect);
+  }
+
+  /** Passes a lane's next suspect to {@code outlet}, and moves the lane to the end of the queue. */
+  void takeSuspect(Lane lane, RoundBudget budget, Consumer<Lane.Parcel> outlet) {
+    suspect.remove(lane);
+    unlessDropped(lane.logName(), () -> lane.takeSuspect(budget).ifPresent(outlet));
+    touch(lane);
   }
 
   int dueCount() {
@@ -144,8 +228,8 @@ final class Lanes {
     return first;
   }
 
-  boolean hasWork(GroupTarget reach) {
-    return hasUnseen() || due.stream().anyMatch(lane -> reach.includes(lane.logName()));
+  boolean hasWork(Predicate<String> inLog) {
+    return hasUnseen() || due.stream().map(Lane::logName).anyMatch(inLog);
   }
 
   boolean areIdle(GroupTarget reach) {

@@ -13,6 +13,13 @@ final class PendingSource {
   int failures;
   String error = "";
   long parkedMicros;
+  long delivery;
+  int losses;
+  boolean isolated;
+  int deliveredAs;
+
+  /** The last version of a lost batch, any of whose events may crash a consumer. Not stored. */
+  long singlyUpTo;
 
   PendingSource(String source, long next) {
     this.source = source;
@@ -25,6 +32,10 @@ final class PendingSource {
     this.failures = stored.getFailures();
     this.error = stored.getError();
     this.parkedMicros = stored.getParkedMicros();
+    this.delivery = stored.getDelivery();
+    this.losses = stored.getLosses();
+    this.isolated = stored.getIsolated();
+    this.deliveredAs = stored.getDeliveredAs();
   }
 
   boolean isParked() {
@@ -43,6 +54,9 @@ final class PendingSource {
     failures = 0;
     error = "";
     parkedMicros = 0;
+    losses = 0;
+    isolated = false;
+    deliveredAs = GroupEvents.WHOLE;
   }
 
   SourceBehind message() {
@@ -53,6 +67,10 @@ final class PendingSource {
         .setFailures(failures)
         .setError(error)
         .setParkedMicros(parkedMicros)
+        .setDelivery(delivery)
+        .setLosses(losses)
+        .setIsolated(isolated)
+        .setDeliveredAs(deliveredAs)
         .build();
   }
 }

@@ -54,10 +54,13 @@ public final class RestoredGroups {
     }
     long head = heads.get(name);
     GroupRecords.Stored stored = records.progress(source);
-    if (stored.scanned() <= head) {
+    if (stored.scanned() <= head
+        && stored.skipped().stream().allMatch(position -> position <= head)) {
       return Optional.empty();
     }
-    GroupProgress.Builder cut = GroupProgress.newBuilder().setWhole(true).setScanned(head);
+    GroupProgress.Builder cut =
+        GroupProgress.newBuilder().setWhole(true).setScanned(Math.min(head, stored.scanned()));
+    stored.skipped().stream().filter(position -> position <= head).forEach(cut::addSkipped);
     for (SourceBehind behind : stored.behind()) {
       long last =
           Math.min(
@@ -66,7 +69,8 @@ public final class RestoredGroups {
                   ? head
                   : log.get().version(behind.getSource()));
       if (behind.getNext() <= last) {
-        cut.addBehind(behind.toBuilder().setLast(last));
+        // A claim of the open delivery could acknowledge versions that now belong to other events.
+        cut.addBehind(behind.toBuilder().setLast(last).clearDelivery());
       }
     }
     return Optional.of(GroupRecords.progressed(source, cut.build()));

@@ -3,20 +3,13 @@ package io.varve.node.groups;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Events;
 import io.varve.node.wire.Fields;
-import io.varve.proto.v1.Answer;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.Delivery;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Group;
-import io.varve.proto.v1.Verdict;
-import io.varve.statemachine.LogDroppedException;
-import io.varve.statemachine.StoreException;
 import io.varve.statemachine.StoredEvent;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CoderResult;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -24,68 +17,35 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
-/**
- * A group with consumers or open deliveries. Assigns parcels to consumers and handles answers and
- * timeouts. Not thread-safe.
- */
+/** A group with consumers or open deliveries. Assigns parcels to consumers. Not thread-safe. */
 final class RunningGroup {
-  private static final Logger LOG = LoggerFactory.getLogger(RunningGroup.class);
 
   /** Keeps the group loaded between fetch calls. */
   private static final long KEPT_UNUSED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+  /** Counted for each set of permitted logs, so that one tenant cannot lock out another. */
   private static final int MAX_WORKERS = 10_000;
-
-  /** An unanswered delivery, without its events. */
-  private static final class Open {
-    final Lane lane;
-    final PendingSource source;
-    final List<Long> firstVersions;
-    final long lastVersion;
-    final ConsumerSession worker;
-    long deadlineNanos;
-
-    Open(Lane lane, Lane.Parcel parcel, ConsumerSession worker) {
-      this.lane = lane;
-      this.source = parcel.of();
-      this.firstVersions = parcel.firstVersions();
-      this.lastVersion = parcel.lastVersion();
-      this.worker = worker;
-    }
-  }
-
-  private record Pause(long untilNanos, Lane lane, PendingSource source) {}
 
   private final Group group;
   private final GroupJournal journal;
   private final GroupCounters counters;
   private final InstantSource wall;
   private final Lanes lanes;
-  private final long answerNanos;
+  private final OpenDeliveries deliveries;
+  private final Isolation isolation;
+  private final long loadedNanos;
 
   /** In the order in which they are offered deliveries. */
   private final Deque<ConsumerSession> workers = new ArrayDeque<>();
 
-  /** By delivery number. All share one timeout, so insertion order is deadline order. */
-  private final Map<Long, Open> open = new LinkedHashMap<>();
-
-  /** Deliveries planned in this round. Their timeout starts when they are sent. */
-  private final Map<Long, Open> unsent = new LinkedHashMap<>();
-
-  private final Queue<Pause> pauses =
-      new PriorityQueue<>((a, b) -> Long.signum(a.untilNanos() - b.untilNanos()));
   private long usedNanos;
 
   RunningGroup(
@@ -99,12 +59,34 @@ final class RunningGroup {
     this.counters = counters;
     this.wall = wall;
     this.lanes = new Lanes(group, journal.records(), nowNanos);
-    this.answerNanos = GroupRequests.nanos(group.getTimeToAnswer());
+    this.deliveries = new OpenDeliveries(group, lanes, counters, this::wallMicros);
+    this.isolation =
+        new Isolation(
+            lanes,
+            log -> workers.stream().filter(worker -> serves(worker, log)),
+            this::deliver,
+            GroupRequests.nanos(group.getTimeToAnswer()));
+    this.loadedNanos = nowNanos;
     this.usedNanos = nowNanos;
   }
 
-  Group definition() {
-    return group;
+  private long wallMicros() {
+    return Math.max(1, ChronoUnit.MICROS.between(Instant.EPOCH, wall.instant()));
+  }
+
+  /** The connected consumers, each with its number of open deliveries in the selected logs. */
+  Map<ConsumerSession, Long> openPerConsumer(GroupTarget reach) {
+    Map<ConsumerSession, Long> open = deliveries.countIn(reach);
+    return workers.stream()
+        .filter(worker -> !worker.leaves)
+        .collect(Collectors.toMap(worker -> worker, worker -> open.getOrDefault(worker, 0L)));
+  }
+
+  /** Discards what is in memory of some logs, and cancels their deliveries. Other logs go on. */
+  void reload(Set<String> logs) {
+    logs.forEach(lanes::forget);
+    deliveries.cancelUnloaded();
+    lanes.moved(Optional.of(logs));
   }
 
   Lanes lanes() {
@@ -117,20 +99,28 @@ final class RunningGroup {
 
   // ---- consumer messages ----
 
-  void join(ConsumerSession worker) {
-    if (workers.size() == MAX_WORKERS) {
+  void join(ConsumerSession worker, List<Claim> claims, long nowNanos) {
+    if (workers.size() >= MAX_WORKERS
+        && workers.stream()
+                .filter(other -> other.reach.mayUse().equals(worker.reach.mayUse()))
+                .count()
+            >= MAX_WORKERS) {
       throw new ErrorException(
           ErrorCode.ERROR_CODE_OVERLOADED,
           "the group has " + MAX_WORKERS + " consumers, which is the limit");
     }
     workers.add(worker);
+    worker.unreservedUntilNanos = nowNanos;
     if (worker.fetchesUntil.isEmpty()) {
       worker.tell().setGroup(group);
     }
+    claims.forEach(claim -> deliveries.claim(worker, claim, nowNanos));
   }
 
   void hear(ConsumerSession worker, ConsumeRequest request, long nowNanos) {
-    worker.silentIn = Optional.empty();
+    worker.silent = false;
+    worker.frozen = false;
+    worker.heardNanos = nowNanos;
     if (worker.credit + request.getCredit() > GroupRequests.MAX_CREDIT) {
       throw Fields.invalid(
           "credit",
@@ -141,156 +131,47 @@ final class RunningGroup {
     }
     worker.credit += request.getCredit();
     for (int i = 0; i < request.getAnswersCount(); i++) {
-      Answer answer = request.getAnswers(i);
-      Open delivery = open.get(answer.getDelivery());
-      if (delivery == null || !worker.reach.includes(delivery.lane.logName())) {
-        worker.tell().addLate(answer.getDelivery());
-      } else if (answer.getHandled() >= delivery.firstVersions.size()) {
-        throw Fields.invalid(
-            "answers[" + i + "].handled",
-            "is "
-                + answer.getHandled()
-                + "; it must be below the delivery's "
-                + delivery.firstVersions.size()
-                + " events");
-      } else {
-        open.remove(answer.getDelivery());
-        take(answer, delivery, nowNanos);
-        worker.tell().addConfirmed(answer.getDelivery());
-      }
-    }
-  }
-
-  private void take(Answer answer, Open delivery, long nowNanos) {
-    Verdict verdict = answer.getVerdict();
-    if (verdict == Verdict.VERDICT_MORE_TIME) {
-      delivery.deadlineNanos = nowNanos + answerNanos;
-      open.put(answer.getDelivery(), delivery);
-      return;
-    }
-    boolean all = verdict == Verdict.VERDICT_ACKNOWLEDGE;
-    counters.acknowledged().inc(all ? delivery.firstVersions.size() : answer.getHandled());
-    delivery.lane.advance(
-        delivery.source,
-        all ? delivery.lastVersion + 1 : delivery.firstVersions.get(answer.getHandled()));
-    if (verdict == Verdict.VERDICT_REFUSE) {
-      fail(
-          delivery,
-          answer.getError().isEmpty() ? "refused without a reason" : answer.getError(),
-          nowNanos);
-    } else {
-      goOn(delivery);
+      deliveries.answer(worker, request.getAnswers(i), i, nowNanos);
     }
   }
 
   /** Handles a graceful leave: unanswered deliveries do not count as attempts. */
   void leave(ConsumerSession worker) {
     worker.leaves = true;
-    withdraw(worker).forEach(this::goOn);
+    deliveries.handBack(worker);
   }
 
-  /** Fails a lost consumer's open deliveries, since one of them may have crashed it. */
   void lose(ConsumerSession worker, long nowNanos) {
     if (workers.remove(worker)) {
-      withdraw(worker)
-          .forEach(
-              delivery ->
-                  fail(
-                      delivery,
-                      "the consumer " + named(worker) + "was lost before it answered",
-                      nowNanos));
+      deliveries.disconnected(worker, nowNanos);
     }
-  }
-
-  private List<Open> withdraw(ConsumerSession worker) {
-    List<Open> its = new ArrayList<>();
-    if (worker.open > 0) {
-      open.values().removeIf(delivery -> delivery.worker.equals(worker) && its.add(delivery));
-    }
-    return its;
-  }
-
-  private static String named(ConsumerSession worker) {
-    return worker.name.isEmpty() ? "" : "'" + worker.name + "' ";
-  }
-
-  private void goOn(Open closed) {
-    closed.worker.open--;
-    closed.lane.goOn(closed.source);
-    lanes.touch(closed.lane);
-  }
-
-  private void fail(Open closed, String error, long nowNanos) {
-    closed.worker.open--;
-    counters.failed().inc();
-    Lane lane = closed.lane;
-    lane.failed(closed.source, shortened(error));
-    if (closed.source.failures < group.getAttempts()) {
-      double doubled =
-          Math.scalb((double) GroupRequests.nanos(group.getBackoff()), closed.source.failures - 1);
-      long pause = (long) Math.min(doubled, (double) GroupRequests.nanos(group.getMaxBackoff()));
-      pauses.add(new Pause(nowNanos + pause, lane, closed.source));
-    } else {
-      lane.park(
-          closed.source, Math.max(1, ChronoUnit.MICROS.between(Instant.EPOCH, wall.instant())));
-      if (lane.isStalled()) {
-        LOG.warn(
-            "The {} delivers nothing more of the log {}: {} sources are parked, which is its limit",
-            GroupKey.of(group.getName()),
-            lane.logName(),
-            group.getMaxBehind());
-      }
-    }
-    lanes.touch(lane);
-  }
-
-  /** Truncates at a character boundary. */
-  private static String shortened(String error) {
-    CharBuffer text = CharBuffer.wrap(error);
-    CoderResult unused =
-        StandardCharsets.UTF_8
-            .newEncoder()
-            .encode(text, ByteBuffer.allocate(GroupRequests.ERROR_BYTES), true);
-    return error.substring(0, text.position());
   }
 
   // ---- a round ----
 
   /** Expires overdue deliveries and backoffs, then assigns deliveries as credit allows. */
   void plan(RoundBudget budget, long nowNanos) {
-    for (Iterator<Open> oldest = open.values().iterator(); oldest.hasNext(); ) {
-      Open delivery = oldest.next();
-      if (delivery.deadlineNanos - nowNanos > 0) {
-        break;
-      }
-      oldest.remove();
-      delivery.worker.silentIn = Optional.of(delivery.lane.logName());
-      fail(
-          delivery,
-          "the consumer "
-              + named(delivery.worker)
-              + "did not answer within "
-              + TimeUnit.NANOSECONDS.toMillis(answerNanos)
-              + " ms",
-          nowNanos);
+    deliveries.expire(nowNanos);
+    if (nowNanos - loadedNanos >= OpenDeliveries.HOLD_NANOS) {
+      lanes.stopHolding();
     }
-    while (!pauses.isEmpty() && pauses.element().untilNanos() - nowNanos <= 0) {
-      Pause over = pauses.remove();
-      over.lane().goOn(over.source());
-      lanes.touch(over.lane());
-    }
-    workers.forEach(
-        worker -> worker.shunned = worker.silentIn.filter(this::hasAnswering).isPresent());
+    lanes.retryParked(wallMicros());
+    isolation.reserve(budget, nowNanos);
     if (room() > 0) {
       lanes.look(budget);
       handOut(budget);
+      isolation.useIdle(budget, nowNanos);
     }
     workers.forEach(worker -> conclude(worker, nowNanos));
   }
 
-  private boolean hasAnswering(String log) {
-    return workers.stream()
-        .anyMatch(worker -> worker.silentIn.isEmpty() && worker.reach.includes(log));
+  /**
+   * An unresponsive consumer would waste attempts, so it gets only logs that no other one takes.
+   */
+  private boolean serves(ConsumerSession worker, String log) {
+    return worker.reach.includes(log)
+        && (!worker.silent
+            || workers.stream().noneMatch(other -> !other.silent && other.reach.includes(log)));
   }
 
   private int room() {
@@ -305,20 +186,19 @@ final class RunningGroup {
    */
   private void handOut(RoundBudget budget) {
     int room = room();
+    List<Lane> served = new ArrayList<>();
     for (int turns = lanes.dueCount(); turns > 0 && room > 0 && !budget.isSpent(); turns--) {
       Turn turn = new Turn(lanes.takeDue(), Math.max(1, room / turns));
-      try {
-        turn.lane.deliver(turn, budget);
+      lanes.unlessDropped(turn.lane.logName(), () -> turn.lane.deliver(turn, budget));
+      if (turn.taken > 0) {
+        served.add(turn.lane);
+      } else {
         lanes.touch(turn.lane);
-      } catch (LogDroppedException | StoreException e) {
-        // Missing rows are not corruption if the log was dropped.
-        if (journal.records().log(turn.lane.logName()).isPresent()) {
-          throw e;
-        }
-        lanes.forget(turn.lane.logName());
       }
       room -= turn.taken;
     }
+    // Credit that only some logs may use inflates the shares: who got nothing goes first next time.
+    served.forEach(lanes::touch);
   }
 
   /** Gives one lane's parcels to the consumers in rotation. */
@@ -336,7 +216,7 @@ final class RunningGroup {
     public int room() {
       for (int asked = 0; asked < workers.size() && taken < share; asked++) {
         ConsumerSession first = workers.element();
-        if (first.hasCapacity() && first.reach.includes(lane.logName())) {
+        if (first.hasCapacity() && serves(first, lane.logName())) {
           return first.batchEvents;
         }
         workers.add(workers.remove());
@@ -348,27 +228,31 @@ final class RunningGroup {
     public void take(Lane.Parcel parcel) {
       ConsumerSession worker = workers.remove();
       workers.add(worker);
-      long number = journal.nextNumber();
-      int bytes = 0;
-      for (StoredEvent event : parcel.events()) {
-        bytes += event.size();
-        if (event.isMissing() && parcel.of().failures == 0) {
-          counters.missed().inc();
-        }
-      }
-      worker.deliver(
-          Delivery.newBuilder()
-              .setNumber(number)
-              .setLog(lane.logName())
-              .setLogIdentity(lane.logIdentity())
-              .setGroupId(group.getId())
-              .setAttempt(parcel.of().failures + 1)
-              .setUnknownFields(Events.asField(Delivery.EVENTS_FIELD_NUMBER, parcel.events()))
-              .build(),
-          bytes);
-      unsent.put(number, new Open(lane, parcel, worker));
+      deliver(worker, lane, parcel);
       taken++;
     }
+  }
+
+  private void deliver(ConsumerSession worker, Lane lane, Lane.Parcel parcel) {
+    long number = journal.nextNumber();
+    int bytes = 0;
+    for (StoredEvent event : parcel.events()) {
+      bytes += event.size();
+      if (event.isMissing() && parcel.of().failures == 0) {
+        counters.missed().inc();
+      }
+    }
+    worker.deliver(
+        Delivery.newBuilder()
+            .setNumber(number)
+            .setLog(lane.logName())
+            .setLogIdentity(lane.logIdentity())
+            .setGroupId(group.getId())
+            .setAttempt(parcel.of().failures + 1)
+            .setUnknownFields(Events.asField(Delivery.EVENTS_FIELD_NUMBER, parcel.events()))
+            .build(),
+        bytes);
+    deliveries.add(number, lane, parcel, worker);
   }
 
   /**
@@ -377,7 +261,8 @@ final class RunningGroup {
   private void conclude(ConsumerSession worker, long nowNanos) {
     if (worker.fetchesUntil.isPresent()) {
       if (worker.hasDeliveries()
-          || (worker.fetchesUntil.getAsLong() - nowNanos <= 0 && !lanes.hasWork(worker.reach))) {
+          || (worker.fetchesUntil.getAsLong() - nowNanos <= 0
+              && !lanes.hasWork(worker.reach::includes))) {
         worker.leaves = true;
         ConsumeResponse.Builder unused = worker.tell();
       }
@@ -395,11 +280,9 @@ final class RunningGroup {
 
   /** Sends the round's messages once its progress is durable. */
   void release(long nowNanos) {
-    unsent.values().forEach(delivery -> delivery.deadlineNanos = nowNanos + answerNanos);
-    open.putAll(unsent);
-    unsent.clear();
+    deliveries.sent(nowNanos);
     workers.forEach(worker -> worker.send(nowNanos));
-    if (!workers.isEmpty() || !open.isEmpty() || !pauses.isEmpty()) {
+    if (!workers.isEmpty() || deliveries.deadlines().findAny().isPresent()) {
       usedNanos = nowNanos;
     }
     workers.removeIf(ConsumerSession::isOver);
@@ -408,14 +291,13 @@ final class RunningGroup {
 
   /** The time until work is due, barring new messages or events, capped at {@code max}. */
   long restNanos(long nowNanos, long max) {
-    if (workers.stream().anyMatch(worker -> worker.hasCapacity() && lanes.hasWork(worker.reach))) {
+    if (workers.stream()
+        .anyMatch(worker -> worker.hasCapacity() && lanes.hasWork(log -> serves(worker, log)))) {
       return 0;
     }
-    return Stream.of(
-            open.values().stream().limit(1).mapToLong(delivery -> delivery.deadlineNanos),
-            Stream.ofNullable(pauses.peek()).mapToLong(Pause::untilNanos),
+    return LongStream.concat(
+            deliveries.deadlines(),
             workers.stream().flatMapToLong(worker -> worker.fetchesUntil.stream()))
-        .flatMapToLong(times -> times)
         .map(time -> Math.max(0, time - nowNanos))
         .reduce(max, Math::min);
   }

@@ -148,7 +148,8 @@ public final class RpcTable {
         .dryRun(r -> r.getDryRun())
         .attribute(Erasure::attributed)
         .audit(r -> EraseRequest.newBuilder().setLog(r.getLog()).build())
-        .run(LEADER, (node, r, logs) -> node.erasure().erase(r));
+        .run(
+            LEADER, (node, r, logs) -> node.groups().withBlockedGroups(r, node.erasure().erase(r)));
     row(ClusterServiceGrpc.getGetErasureStatusMethod())
         .right(Right.ERASE)
         .privileged()

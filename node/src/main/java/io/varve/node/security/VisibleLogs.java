@@ -17,4 +17,9 @@ public record VisibleLogs(List<String> ofToken, List<String> forwarded)
   public boolean test(String log) {
     return LogNames.include(ofToken, log) && LogNames.include(forwarded, log);
   }
+
+  /** Whether the caller may use all logs with a prefix. */
+  public boolean covers(String prefix) {
+    return LogNames.covers(ofToken, prefix) && LogNames.covers(forwarded, prefix);
+  }
 }

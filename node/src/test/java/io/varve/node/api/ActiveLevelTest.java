@@ -14,6 +14,7 @@ import io.varve.proto.v1.NewEvent;
 import io.varve.sources.Intents;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +32,6 @@ class ActiveLevelTest {
     try (LocalNode node = new LocalNode(directory)) {
       List<ThrowingCallable> calls =
           List.of(
-              () -> node.stub().getHead(GetHeadRequest.newBuilder().setLog("tenant").build()),
               () ->
                   node.stub()
                       .append(AppendRequest.newBuilder().setLog("tenant").setAppend(plain).build()),
@@ -39,12 +39,18 @@ class ActiveLevelTest {
               () -> node.stub().append(AppendRequest.newBuilder().setAppend(intent).build()));
       assertThat(calls)
           .map(ActiveLevelTest::code)
-          .containsExactly(
-              Code.NOT_FOUND, Code.NOT_FOUND, Code.FAILED_PRECONDITION, Code.INVALID_ARGUMENT);
+          .containsExactly(Code.NOT_FOUND, Code.FAILED_PRECONDITION, Code.INVALID_ARGUMENT);
 
       node.ready.set(false);
-      node.raft.setMajority(false);
+
       assertThat(calls).map(ActiveLevelTest::code).containsOnly(Code.UNAVAILABLE);
+
+      GetHeadRequest head = GetHeadRequest.newBuilder().setLog("tenant").build();
+      assertThat(code(() -> node.stub().getHead(head))).isEqualTo(Code.NOT_FOUND);
+      node.raft.setMajority(false);
+      assertThat(
+              code(() -> node.stub().withDeadlineAfter(300, TimeUnit.MILLISECONDS).getHead(head)))
+          .isIn(Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED);
     }
   }
 

@@ -4,20 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.node.records.CommandFactory;
 import io.varve.proto.replicated.v1.Command;
-import io.varve.proto.replicated.v1.Erase;
 import io.varve.proto.replicated.v1.Expire;
-import io.varve.proto.replicated.v1.Stamped;
 import io.varve.proto.replicated.v1.Stretch;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Append;
 import io.varve.proto.v1.ConsumeResponse;
-import io.varve.proto.v1.CreateGroupRequest;
 import io.varve.proto.v1.Delivery;
-import io.varve.proto.v1.DescribeGroupResponse;
 import io.varve.proto.v1.Filter;
 import io.varve.proto.v1.FilterItem;
-import io.varve.proto.v1.Group;
-import io.varve.proto.v1.GroupName;
 import io.varve.proto.v1.GroupStart;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.NewEvent;
@@ -29,115 +23,15 @@ import io.varve.sources.SystemType;
 import io.varve.statemachine.EventCursor;
 import io.varve.statemachine.LogReader;
 import io.varve.statemachine.expiry.ExpiryPass;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What a group does at each answer, time-out and change of its log, under a simulated clock. */
-class CoordinatorTest {
-  private static final GroupName NAME = GroupName.newBuilder().setName("g").build();
-  private static final GroupName TENANTS = NAME.toBuilder().setLogPrefix("t-").build();
-
-  @TempDir Path directory;
-  private SimulatedLeader.World world;
-  private SimulatedLeader node;
-  private GroupName name = NAME;
-
-  @BeforeEach
-  void start() {
-    world = new SimulatedLeader.World(directory);
-    node = new SimulatedLeader(world);
-  }
-
-  @AfterEach
-  void stop() {
-    world.close();
-  }
-
-  private void create(UnaryOperator<Group.Builder> settings) {
-    node.changes.create(
-        CreateGroupRequest.newBuilder()
-            .setGroup(settings.apply(Group.newBuilder().setName(name)))
-            .build());
-  }
-
-  private void append(String... sources) {
-    Stream.of(sources).forEach(source -> world.append("", source, "T"));
-  }
-
-  private SimulatedLeader.Call join(int credit, int batchEvents) {
-    return node.join(
-        Join.newBuilder().setGroup(name).setConsumer("c").setBatchEvents(batchEvents).build(),
-        log -> true,
-        credit);
-  }
-
-  private ConsumeResponse news(SimulatedLeader.Call call) {
-    node.settle();
-    return call.drain();
-  }
-
-  private Delivery only(SimulatedLeader.Call call) {
-    List<Delivery> deliveries = news(call).getDeliveriesList();
-    assertThat(deliveries).hasSize(1);
-    return deliveries.get(0);
-  }
-
-  private static List<String> events(List<Delivery> deliveries) {
-    return deliveries.stream()
-        .flatMap(one -> one.getEventsList().stream())
-        .map(event -> event.getSource() + event.getVersion())
-        .toList();
-  }
-
-  private static Answer answer(Delivery delivery, Verdict verdict) {
-    return Answer.newBuilder().setDelivery(delivery.getNumber()).setVerdict(verdict).build();
-  }
-
-  private static Answer acknowledge(Delivery delivery) {
-    return answer(delivery, Verdict.VERDICT_ACKNOWLEDGE);
-  }
-
-  private void pass(long millis) {
-    world.nanos += TimeUnit.MILLISECONDS.toNanos(millis);
-  }
-
-  private GroupRecords records() {
-    return GroupRecords.of(world.core.reader(), world.core.logs()).orElseThrow();
-  }
-
-  private DescribeGroupResponse.Builder describe() {
-    GroupKey key = GroupKey.of(name);
-    return Backlog.of(
-        records(),
-        records().find(key).orElseThrow(),
-        GroupTarget.whole(key),
-        0,
-        Duration.ofHours(1));
-  }
-
-  /** Acknowledges all that comes, and returns it. */
-  private List<RecordedEvent> drain(SimulatedLeader.Call call) {
-    List<RecordedEvent> events = new ArrayList<>();
-    for (List<Delivery> some = news(call).getDeliveriesList();
-        !some.isEmpty();
-        some = news(call).getDeliveriesList()) {
-      some.forEach(one -> events.addAll(one.getEventsList()));
-      call.say(some.size(), some.stream().map(CoordinatorTest::acknowledge).toArray(Answer[]::new));
-    }
-    return events;
-  }
-
+class CoordinatorTest extends CoordinatorFixture {
   @Test
   void aSourcesLaterEventsWaitForItsFirstAndThenComeTogether() {
     create(group -> group);
@@ -234,7 +128,7 @@ class CoordinatorTest {
     assertThat(leaving.ended).isTrue();
     node.coordinator.lose(lost.worker);
     node.settle();
-    assertThat(describe().getParked(0).getError())
+    assertThat(describe().getFailing(0).getError())
         .isEqualTo("the consumer 'c' was lost before it answered");
   }
 
@@ -292,12 +186,7 @@ class CoordinatorTest {
     append("a", "a");
     SimulatedLeader.Call call = join(9, 1);
     Delivery first = only(call);
-    world.apply(
-        Command.newBuilder()
-            .setErase(
-                Erase.newBuilder()
-                    .addPositions(1)
-                    .setStamped(Stamped.newBuilder().setSaltSeed(CommandFactory.seed()))));
+    erase("", 1);
     call.say(0, answer(first, Verdict.VERDICT_HAND_BACK));
     assertThat(drain(call))
         .extracting(RecordedEvent::getType)
@@ -311,11 +200,7 @@ class CoordinatorTest {
     SimulatedLeader.Call call = join(1, 1);
     Delivery first = only(call);
     append("b", "c");
-    world.apply(
-        Command.newBuilder()
-            .setExpire(
-                Expire.newBuilder()
-                    .addAllStretches(world.log("").stretches(List.of(1L, 3L), 1 << 20))));
+    expire("", 1L, 3L);
     call.say(1, answer(first, Verdict.VERDICT_HAND_BACK));
     assertThat(drain(call))
         .extracting(event -> event.getSource() + event.getData().toStringUtf8())

@@ -229,15 +229,21 @@ final class GroupSchedule {
       int what = calm ? 100 : random.nextInt(100);
       if (call == null || call.ended) {
         SimulatedLeader node = what < 30 ? any(nodes) : leader;
-        call =
-            node.join(
-                Join.newBuilder().setGroup(group).setBatchEvents(1 + random.nextInt(4)).build(),
-                log -> true,
-                1 + random.nextInt(4));
+        Join.Builder join =
+            Join.newBuilder()
+                .setGroup(group)
+                .setBatchEvents(1 + random.nextInt(4))
+                .setResumable(random.nextInt(4) > 0);
+        if (join.getResumable()) {
+          inHand.forEach(one -> join.addClaims(SimulatedLeader.claim(one)));
+        }
+        call = node.join(join.build(), log -> true, 1 + random.nextInt(4));
       } else if (what < 3) {
         call.node.coordinator.lose(call.worker);
         call = null;
-        inHand.clear();
+        if (what > 0) {
+          inHand.clear();
+        }
       } else if (what < 5) {
         call.node.coordinator.leave(call.worker);
         call.node.attempt(call.node.coordinator::round);

@@ -15,12 +15,15 @@ import io.varve.proto.replicated.v1.Command;
 import io.varve.proto.replicated.v1.Founding;
 import io.varve.proto.v1.Answer;
 import io.varve.proto.v1.Append;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
+import io.varve.proto.v1.Delivery;
 import io.varve.proto.v1.Error;
 import io.varve.proto.v1.ErrorCode;
 import io.varve.proto.v1.Join;
 import io.varve.proto.v1.NewEvent;
+import io.varve.proto.v1.RecordedEvent;
 import io.varve.statemachine.AppendOutcome;
 import io.varve.statemachine.FormatLevel;
 import io.varve.statemachine.LogReader;
@@ -178,6 +181,14 @@ final class SimulatedLeader implements Replicator {
     this.coordinator = new Coordinator(leading, () -> world.nanos, counters);
     this.changes = new GroupChanges(leading, coordinator);
     this.raft = world::apply;
+  }
+
+  static Claim claim(Delivery delivery) {
+    return Claim.newBuilder()
+        .setDelivery(delivery.getNumber())
+        .setLog(delivery.getLog())
+        .addAllVersions(delivery.getEventsList().stream().map(RecordedEvent::getVersion).toList())
+        .build();
   }
 
   Call join(Join join, Predicate<String> mayUse, int credit) {

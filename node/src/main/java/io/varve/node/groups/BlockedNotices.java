@@ -1,0 +1,55 @@
+package io.varve.node.groups;
+
+import com.google.common.base.Suppliers;
+import io.varve.proto.replicated.v1.SourceBehind;
+import io.varve.proto.v1.EraseRequest;
+import io.varve.sources.LogNames;
+import io.varve.statemachine.LogReader;
+import io.varve.statemachine.StoredEvent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds the groups that cannot deliver an erasure's notices until parked sources are resumed. */
+final class BlockedNotices {
+  private BlockedNotices() {}
+
+  /** The groups' names. Call after the erasure. */
+  static Stream<String> groups(GroupRecords records, EraseRequest erasure) {
+    String name = LogNames.isDefault(erasure.getLog()) ? LogNames.DEFAULT : erasure.getLog();
+    return records.log(name).stream()
+        .flatMap(
+            log -> {
+              Supplier<Set<String>> erased = Suppliers.memoize(() -> sources(log, erasure));
+              return Stream.concat(records.ofLog(name), records.ofPrefixesOf(name))
+                  .filter(
+                      group -> {
+                        List<String> parked =
+                            records
+                                .progress(GroupRecords.progressPrefix(group) + name)
+                                .behind()
+                                .stream()
+                                .filter(new GroupEvents(group, log)::staysParked)
+                                .map(SourceBehind::getSource)
+                                .toList();
+                        return parked.size() >= group.getMaxBehind()
+                            ? !erased.get().isEmpty()
+                            : parked.stream().anyMatch(source -> erased.get().contains(source));
+                      });
+            })
+        .map(group -> group.getName().getName())
+        .distinct();
+  }
+
+  private static Set<String> sources(LogReader log, EraseRequest erasure) {
+    Set<String> sources = new HashSet<>(erasure.getWholeSourcesList());
+    for (long position : erasure.getPositionsList()) {
+      if (log.event(position) instanceof StoredEvent event && event.isErased()) {
+        sources.add(event.source());
+      }
+    }
+    return sources;
+  }
+}

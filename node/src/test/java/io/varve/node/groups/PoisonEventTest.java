@@ -1,0 +1,93 @@
+package io.varve.node.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.varve.proto.v1.Answer;
+import io.varve.proto.v1.Delivery;
+import io.varve.proto.v1.Verdict;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An event that crashes or freezes its consumer harms no other source. */
+class PoisonEventTest extends CoordinatorFixture {
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, false", "1, true", "3, true"})
+  void onlyThePoisonEventIsParked(int attempts, boolean freezes) {
+    create(group -> group.setAttempts(attempts));
+    IntStream.range(0, 200).forEach(i -> append("s" + (i % 20) + "-"));
+    SimulatedLeader.Call call = join(32, 64);
+    int crashes = 0;
+    for (int step = 0; describe().getWaiting() > 0; step++) {
+      assertThat(step).isLessThan(1_000);
+      List<Delivery> some = news(call).getDeliveriesList();
+      if (events(some).contains("s7-9")) {
+        crashes++;
+        if (freezes) {
+          pass(30_000);
+          node.settle();
+        }
+        node.coordinator.lose(call.worker);
+        call = join(32, 64);
+        pass(60_000);
+      } else {
+        call.say(
+            some.size(), some.stream().map(CoordinatorFixture::acknowledge).toArray(Answer[]::new));
+      }
+    }
+    assertThat(describe().getParkedList())
+        .extracting(one -> one.getSource() + one.getVersion())
+        .containsExactly("s7-9");
+    assertThat(crashes).isBetween(attempts, attempts + 3);
+  }
+
+  @Test
+  void suspectsAlternateWithOtherWorkAndSurviveALeaderChange() {
+    makeSuspects("a", "b");
+    node = new SimulatedLeader(world);
+    SimulatedLeader.Call call = join(9, 1);
+    Delivery first = only(call);
+    append("c", "d");
+    assertThat(news(call).getDeliveriesList()).isEmpty();
+    pass(100);
+    call.say(1, acknowledge(first));
+    List<Delivery> others = news(call).getDeliveriesList();
+    assertThat(events(others)).containsExactly("c1", "d1");
+    pass(100);
+    append("e");
+    others.forEach(one -> call.say(1, acknowledge(one)));
+    assertThat(events(List.of(first, only(call)))).containsExactly("a1", "b1");
+  }
+
+  @Test
+  void aLongDeliveryDoesNotKeepItsConsumerReservedForEver() {
+    makeSuspects("a");
+    node = new SimulatedLeader(world);
+    append("long");
+    SimulatedLeader.Call call = join(9, 1);
+    Delivery running = only(call);
+    pass(1);
+    node.settle();
+    append("next");
+    pass(20_000);
+    call.say(0, answer(running, Verdict.VERDICT_MORE_TIME));
+    assertThat(news(call).getDeliveriesList()).isEmpty();
+    pass(10_001);
+    assertThat(events(List.of(only(call)))).containsExactly("next1");
+  }
+
+  private void makeSuspects(String... sources) {
+    create(group -> group);
+    append(sources);
+    for (int i = 0; i < 2; i++) {
+      SimulatedLeader.Call call = join(9, 1);
+      assertThat(news(call).getDeliveriesList()).hasSameSizeAs(sources);
+      node.coordinator.lose(call.worker);
+      pass(60_000);
+    }
+    node.settle();
+  }
+}
