@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * A delivered event and its context, passed to a handler. Not thread-safe, and valid only until the
@@ -25,11 +26,18 @@ public final class Delivered {
   private final Delivery delivery;
   private final Event event;
   private final Runnable moreTime;
+  private final BooleanSupplier cancelled;
 
   /** The identities of the logs in which the handler has reacted. */
   private final List<Optional<UUID>> reactedIn = new ArrayList<>(0);
 
-  Delivered(VarveClient client, Delivery delivery, Event event, Runnable moreTime) {
+  Delivered(
+      VarveClient client,
+      Delivery delivery,
+      Event event,
+      Runnable moreTime,
+      BooleanSupplier cancelled) {
+    this.cancelled = cancelled;
     this.client = client;
     this.delivery = delivery;
     this.event = event;
@@ -54,6 +62,15 @@ public final class Delivered {
   /** Restarts the delivery's time to answer (ack timeout). Does not block. */
   public void moreTime() {
     moreTime.run();
+  }
+
+  /**
+   * Whether the handler should stop, because its time is up or the event may go to another
+   * consumer. Its thread is interrupted at the same moment. The event is not acknowledged, even if
+   * the handler returns. Can be called from any thread.
+   */
+  public boolean isCancelled() {
+    return cancelled.getAsBoolean();
   }
 
   /** Appends events to the event's log, as {@link #append(VarveClient, AppendRequest)} does. */

@@ -8,6 +8,7 @@ import io.varve.client.ErasureNotice;
 import io.varve.client.Group;
 import io.varve.client.GroupNotFoundException;
 import io.varve.client.GroupSettings;
+import io.varve.client.GroupStart;
 import io.varve.client.Groups;
 import io.varve.client.OverloadedException;
 import io.varve.client.RetryPolicy;
@@ -26,8 +27,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.IntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,12 +39,21 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A handler acknowledges an event by returning and refuses it by throwing. Events of one source
  * are handled sequentially, in order. Delivery is at least once, so react with {@link
- * Delivered#append} or {@link Delivered#execute}, which land once. Thread-safe.
+ * Delivered#append} or {@link Delivered#execute}, which land once.
+ *
+ * <p>Each event's handler has the group's whole time to answer. Then it is {@linkplain
+ * Delivered#isCancelled cancelled} and its event refused; until it ends it blocks its source in
+ * this process, but no longer counts towards the concurrency. More than 64 plus the concurrency of
+ * such handlers stop the consumer with an {@link IllegalStateException}. Thread-safe.
  */
 public final class GroupConsumer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+
+  /** Well within the 5 s for which the leader holds open deliveries. */
+  private static final long MAX_REJOIN_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
   private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /**
@@ -80,7 +91,8 @@ public final class GroupConsumer implements AutoCloseable {
   private final Optional<Duration> giveUpAfter;
   private final Consumer<Answer.Receipt> onReceipt;
   private final DeliveryQueue inbox;
-  private final List<HandlerThread> handlers;
+  private final IntFunction<HandlerThread> handlerThreads;
+  private final GroupStart start;
   private final Thread reader;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
@@ -92,6 +104,7 @@ public final class GroupConsumer implements AutoCloseable {
   private long inTouchNanos = System.nanoTime();
   private long warnedNanos = inTouchNanos;
   private long answerNanos;
+  private int startedThreads;
 
   /** The deadline for running handlers to finish after closing. */
   private OptionalLong drainsUntil = OptionalLong.empty();
@@ -107,14 +120,12 @@ public final class GroupConsumer implements AutoCloseable {
     this.giveUpAfter = builder.giveUpAfter;
     this.onReceipt = builder.onReceipt;
     this.toCreate = builder.toCreate;
-    this.inbox = new DeliveryQueue(builder.concurrency);
-    this.handlers =
-        IntStream.rangeClosed(1, builder.concurrency)
-            .mapToObj(
-                number ->
-                    new HandlerThread(
-                        group, number, inbox, ofPrefix ? client::log : log -> client, handler))
-            .toList();
+    this.start = builder.start;
+    this.inbox = new DeliveryQueue(group, builder.concurrency, System::nanoTime);
+    this.handlerThreads =
+        number ->
+            new HandlerThread(
+                group, number, inbox, ofPrefix ? client::log : log -> client, handler);
     this.reader = new Thread(this::run, "varve-group-" + group);
     reader.setDaemon(true);
   }
@@ -144,7 +155,8 @@ public final class GroupConsumer implements AutoCloseable {
   @Override
   public void close() {
     inbox.close();
-    if (!handlers.contains(Thread.currentThread()) && !reader.equals(Thread.currentThread())) {
+    if (!(Thread.currentThread() instanceof HandlerThread handler && handler.serves(inbox))
+        && !reader.equals(Thread.currentThread())) {
       var unused = done.exceptionally(logged -> null).join();
     }
   }
@@ -162,22 +174,33 @@ public final class GroupConsumer implements AutoCloseable {
       done.completeExceptionally(e);
     } finally {
       inbox.close();
-      handlers.forEach(Thread::interrupt);
+      inbox.cancelHandlers();
+    }
+  }
+
+  private void startHandlers(int count) {
+    for (int i = 0; i < count; i++) {
+      handlerThreads.apply(++startedThreads).start();
     }
   }
 
   /** Joins the group and consumes until the stream ends. */
   private void attend() throws InterruptedException {
     try {
-      try (DeliveryStream stream = groups.join(group, name, batchEvents)) {
+      try (DeliveryStream stream = groups.joinResumable(group, name, batchEvents, inbox.claims())) {
         read(stream);
       } catch (GroupNotFoundException e) {
         create(toCreate.orElseThrow(() -> e));
       } finally {
         joined = false;
-        inbox.ended();
+        inbox.disconnected();
       }
     } catch (UnavailableException | OverloadedException | DeadlineExceededException e) {
+      if (e.getCause() instanceof TimeoutException) {
+        // The stream was silent for longer than its deliveries are held.
+        inbox.cancelHandlers();
+      }
+      startHandlers(inbox.tick());
       long now = System.nanoTime();
       if (giveUpAfter.isPresent() && now - inTouchNanos > giveUpAfter.get().toNanos()) {
         throw e;
@@ -186,12 +209,15 @@ public final class GroupConsumer implements AutoCloseable {
         warnedNanos = now;
         LOG.warn("consumer of group {} is disconnected, still retrying: {}", group, e.getMessage());
       }
-      TimeUnit.NANOSECONDS.sleep(backoff.nextNanos(0));
+      TimeUnit.NANOSECONDS.sleep(
+          Math.min(
+              backoff.nextNanos(0),
+              inbox.claims().isEmpty() ? Long.MAX_VALUE : MAX_REJOIN_DELAY_NANOS));
     }
   }
 
   private void create(GroupSettings settings) {
-    boolean unused = groups.create(group, settings);
+    boolean unused = groups.create(group, settings, start);
     toCreate = Optional.empty();
   }
 
@@ -199,9 +225,9 @@ public final class GroupConsumer implements AutoCloseable {
   private void read(DeliveryStream stream) throws InterruptedException {
     while (true) {
       Optional<DeliveryStream.News> news = stream.poll(POLL_INTERVAL);
-      news.flatMap(DeliveryStream.News::joined).ifPresent(definition -> joined(stream, definition));
-      inbox.add(stream, news.map(DeliveryStream.News::deliveries).orElse(List.of()));
-      news.map(DeliveryStream.News::receipt).ifPresent(this::receive);
+      news.flatMap(DeliveryStream.News::joined).ifPresent(this::joined);
+      news.map(message -> inbox.receive(stream, message)).ifPresent(this::receive);
+      startHandlers(inbox.tick());
       if (untilIdle && news.filter(DeliveryStream.News::idle).isPresent()) {
         inbox.close();
       }
@@ -214,19 +240,19 @@ public final class GroupConsumer implements AutoCloseable {
     }
   }
 
-  private void joined(DeliveryStream stream, Group definition) {
+  private void joined(Group definition) {
     // Do not recreate a group that an operator deletes.
     toCreate = Optional.empty();
     answerNanos = definition.settings().timeToAnswer().toNanos();
     backoff.reset();
-    inbox.joined(stream, definition.settings().timeToAnswer());
+
     joined = true;
   }
 
   private void receive(Answer.Receipt receipt) {
     if (!receipt.late().isEmpty()) {
       LOG.warn(
-          "group {}: {} answers arrived too late, so their events will be redelivered. Call moreTime() or raise the time to answer",
+          "group {}: {} answers arrived too late, so their events will be redelivered",
           group,
           receipt.late().size());
     }
@@ -257,6 +283,7 @@ public final class GroupConsumer implements AutoCloseable {
     private Consumer<Answer.Receipt> onReceipt = receipt -> {};
     private String name =
         ManagementFactory.getRuntimeMXBean().getName().replaceFirst("(?<=^.{64}).*", "");
+    private GroupStart start = GroupStart.first();
     private int concurrency = 1;
     private int batchEvents = 64;
     private boolean untilIdle;
@@ -351,6 +378,12 @@ public final class GroupConsumer implements AutoCloseable {
      * requires the right {@code groups}.
      */
     public Builder createIfMissing(GroupSettings settings) {
+      return createIfMissing(settings, GroupStart.first());
+    }
+
+    /** Like {@link #createIfMissing(GroupSettings)}, with the place where a new group starts. */
+    public Builder createIfMissing(GroupSettings settings, GroupStart start) {
+      this.start = Objects.requireNonNull(start, "start");
       this.toCreate = Optional.of(settings);
       return this;
     }
@@ -389,7 +422,7 @@ public final class GroupConsumer implements AutoCloseable {
       typed.forEach(one -> one.accept(handlers));
       GroupConsumer consumer =
           new GroupConsumer(this, new HandlerDispatch(handlers.build(), onMissing, onErased));
-      consumer.handlers.forEach(Thread::start);
+      consumer.startHandlers(concurrency);
       consumer.reader.start();
       return consumer;
     }

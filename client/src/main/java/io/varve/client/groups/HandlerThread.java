@@ -13,15 +13,12 @@ import org.slf4j.LoggerFactory;
 final class HandlerThread extends Thread {
   private static final Logger LOG = LoggerFactory.getLogger(GroupConsumer.class);
 
+  private static final int MAX_CAUSES = 5;
+
   private final String group;
   private final DeliveryQueue inbox;
   private final Function<String, VarveClient> logs;
   private final GroupConsumer.RawHandler handler;
-
-  /**
-   * When the open delivery's ack timeout last started. A handler may restart it from any thread.
-   */
-  private volatile long sinceNanos;
 
   HandlerThread(
       String group,
@@ -37,54 +34,72 @@ final class HandlerThread extends Thread {
     setDaemon(true);
   }
 
+  boolean serves(DeliveryQueue queue) {
+    return inbox.equals(queue);
+  }
+
   @Override
   public void run() {
-    while (!inbox.isClosed()) {
+    for (boolean hasSlot = true; hasSlot && !inbox.isClosed(); ) {
       try {
-        Optional<DeliveryQueue.Item> item = inbox.take();
-        if (item.isPresent()) {
+        Optional<HeldDelivery> held = inbox.take();
+        if (held.isPresent()) {
           long began = System.nanoTime();
-          Answer answer = handle(item.get());
-          inbox.finished(item.get(), answer, System.nanoTime() - began);
+          Answer answer = handle(held.get());
+          hasSlot = inbox.finished(held.get(), answer, System.nanoTime() - began);
+          // A late cancellation must not reach the next handler.
+          boolean unused = Thread.interrupted();
         }
       } catch (InterruptedException leftByAHandler) {
-        // Only closing the inbox ends this thread.
+        // Only closing the inbox ends the wait.
       }
     }
   }
 
-  private Answer handle(DeliveryQueue.Item item) {
-    Delivery delivery = item.delivery();
-    sinceNanos = item.arrivedNanos();
-    Runnable moreTime =
-        () -> {
-          sinceNanos = System.nanoTime();
-          item.stream().answer(Answer.moreTime(delivery.number()));
-        };
+  private Answer handle(HeldDelivery held) {
+    Delivery delivery = held.delivery;
     for (int i = 0; i < delivery.events().size(); i++) {
-      if (i > 0
-          && (!inbox.isWanted(item) || System.nanoTime() - sinceNanos > item.answerNanos() / 4)) {
+      if (i > 0 && !inbox.advance(held)) {
         return Answer.handBack(delivery.number(), i);
       }
       Event event = delivery.events().get(i);
       try {
-        handler.handle(new Delivered(logs.apply(delivery.log()), delivery, event, moreTime));
+        handler.handle(
+            new Delivered(
+                logs.apply(delivery.log()),
+                delivery,
+                event,
+                () -> inbox.moreTime(held),
+                () -> held.cancelled));
       } catch (Throwable failure) {
         if (failure instanceof Refusal refusal) {
           return Answer.refuse(delivery.number(), i, String.valueOf(refusal.getMessage()));
         }
-        LOG.warn(
-            "group {}: handler failed for version {} of source {}, attempt {}",
-            group,
-            event.version(),
-            event.source(),
-            i == 0 ? delivery.attempt() : 1,
-            failure);
-        return Answer.refuse(delivery.number(), i, failure.toString());
+        if (!held.cancelled) {
+          LOG.warn(
+              "group {}: handler failed for version {} of source {}, attempt {}",
+              group,
+              event.version(),
+              event.source(),
+              i == 0 ? delivery.attempt() : 1,
+              failure);
+        }
+        return Answer.refuse(delivery.number(), i, withCauses(failure));
       } finally {
         boolean unused = Thread.interrupted();
       }
     }
     return Answer.acknowledge(delivery.number());
+  }
+
+  private static String withCauses(Throwable failure) {
+    String text = failure.toString();
+    Throwable cause = failure.getCause();
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++, cause = cause.getCause()) {
+      if (!text.contains(cause.toString())) {
+        text += ", caused by " + cause;
+      }
+    }
+    return text;
   }
 }

@@ -15,6 +15,7 @@ import io.varve.client.internal.read.OpenReads;
 import io.varve.client.internal.transport.Address;
 import io.varve.client.internal.transport.Failure;
 import io.varve.client.internal.transport.Nodes;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ConsumeRequest;
 import io.varve.proto.v1.ConsumeResponse;
 import io.varve.proto.v1.GroupServiceGrpc;
@@ -22,11 +23,14 @@ import io.varve.proto.v1.Join;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code Consume} stream on a dedicated connection. Granted credit bounds its buffer. */
@@ -43,6 +47,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
   private final ClientCall<ConsumeRequest, ConsumeResponse> call;
   private final Executor sender;
   private final OpenReads open;
+  private final Join join;
 
   // Guarded by this.
   private final Deque<ConsumeResponse> heard = new ArrayDeque<>();
@@ -59,6 +64,7 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
     this.call = channel.newCall(GroupServiceGrpc.getConsumeMethod(), CallOptions.DEFAULT);
     this.sender = sender;
     this.open = open;
+    this.join = join;
     this.unsent = ConsumeRequest.newBuilder().setJoin(join);
   }
 
@@ -88,7 +94,20 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
                         : Optional.empty(),
                     GroupMessages.deliveries(response.getDeliveriesList()),
                     new Answer.Receipt(response.getConfirmedList(), response.getLateList()),
-                    response.getIdle()));
+                    response.getIdle(),
+                    cancelled(response)));
+  }
+
+  private List<Long> cancelled(ConsumeResponse response) {
+    if (!response.hasGroup()) {
+      return response.getCancelledList();
+    }
+    Set<Long> kept = new HashSet<>(response.getKeptList());
+    response.getCancelledList().forEach(kept::remove);
+    return join.getClaimsList().stream()
+        .map(Claim::getDelivery)
+        .filter(number -> !kept.contains(number))
+        .toList();
   }
 
   private synchronized Optional<ConsumeResponse> next(long timeoutNanos)
@@ -98,7 +117,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
       long now = System.nanoTime();
       if (now - heardNanos >= SILENCE_NANOS && end == null) {
         nodes.failed(address);
-        cut(new UnavailableException(address + " has been silent for 10 s", null));
+        cut(
+            new UnavailableException(
+                address + " has been silent for 10 s", new TimeoutException()));
       }
       if (end != null) {
         throw end;
@@ -110,8 +131,9 @@ public final class ConsumeCall extends ClientCall.Listener<ConsumeResponse>
           this, Math.min(timeoutNanos - (now - began), SILENCE_NANOS - (now - heardNanos)));
     }
     ConsumeResponse first = heard.remove();
-    // Deliveries are void once the call has ended, but its confirmations remain valid.
-    return Optional.of(end == null ? first : first.toBuilder().clearDeliveries().build());
+    // Deliveries that cannot be claimed end with the call; its confirmations remain valid.
+    return Optional.of(
+        end == null || join.getResumable() ? first : first.toBuilder().clearDeliveries().build());
   }
 
   @Override
