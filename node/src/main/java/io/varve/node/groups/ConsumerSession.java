@@ -8,6 +8,7 @@ import io.varve.proto.v1.Join;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** The state of one consumer call. Confined to the {@link Coordinator}'s thread. */
 final class ConsumerSession {
@@ -29,10 +30,10 @@ final class ConsumerSession {
   /** The number of unanswered deliveries. */
   int open;
 
-  /** Whether a delivery has timed out since the consumer's last message. */
-  boolean silent;
+  /** The source of the last delivery that timed out since the consumer's last message. */
+  @Nullable PendingSource timedOut;
 
-  /** Whether it has stopped answering with several deliveries open, as if it had crashed. */
+  /** Whether it has stopped answering for several sources, as if it had crashed. */
   boolean frozen;
 
   long heardNanos;
@@ -67,6 +68,10 @@ final class ConsumerSession {
     this.fetchesUntil = fetchesUntil;
     this.resumable = join.getResumable();
     this.sink = sink;
+  }
+
+  boolean isSilent() {
+    return timedOut != null;
   }
 
   boolean hasCapacity() {

@@ -1,11 +1,10 @@
 package io.varve.node.groups;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Finds the event that crashes consumers, by delivering each suspect to a consumer that has no
@@ -32,17 +31,14 @@ final class Isolation {
 
   private final Map<Lane, Reservation> reservations = new HashMap<>();
   private final Lanes lanes;
-  private final Function<String, Stream<ConsumerSession>> consumersOfLog;
+  private final Collection<ConsumerSession> workers;
   private final Outlet outlet;
   private final long drainTimeoutNanos;
 
   Isolation(
-      Lanes lanes,
-      Function<String, Stream<ConsumerSession>> consumersOfLog,
-      Outlet outlet,
-      long drainTimeoutNanos) {
+      Lanes lanes, Collection<ConsumerSession> workers, Outlet outlet, long drainTimeoutNanos) {
     this.lanes = lanes;
-    this.consumersOfLog = consumersOfLog;
+    this.workers = workers;
     this.outlet = outlet;
     this.drainTimeoutNanos = drainTimeoutNanos;
   }
@@ -69,6 +65,7 @@ final class Isolation {
     long tookNanos = nowNanos - reservation.sinceNanos;
     boolean over =
         worker.isOver()
+            || worker.isSilent()
             || (reservation.delivered
                 ? worker.open == 0
                 : tookNanos > drainTimeoutNanos || !lanes.has(lane));
@@ -81,16 +78,19 @@ final class Isolation {
 
   private void deliver(Predicate<ConsumerSession> eligible, RoundBudget budget, long nowNanos) {
     for (Lane lane : lanes.withSuspects()) {
-      Reservation reservation =
-          reservations.computeIfAbsent(
-              lane,
-              any ->
-                  consumersOfLog
-                      .apply(lane.logName())
-                      .filter(worker -> !worker.reserved && eligible.test(worker))
-                      .min(Comparator.comparingInt(worker -> worker.open))
-                      .map(worker -> new Reservation(worker, nowNanos))
-                      .orElse(null));
+      if (!reservations.containsKey(lane)) {
+        // A silent consumer may be dead, which would be blamed on the suspect.
+        workers.stream()
+            .filter(
+                worker ->
+                    !worker.reserved
+                        && !worker.isSilent()
+                        && eligible.test(worker)
+                        && worker.reach.includes(lane.logName()))
+            .min(Comparator.comparingInt(worker -> worker.open))
+            .ifPresent(worker -> reservations.put(lane, new Reservation(worker, nowNanos)));
+      }
+      Reservation reservation = reservations.get(lane);
       if (reservation != null) {
         ConsumerSession worker = reservation.worker;
         worker.reserved = true;

@@ -232,8 +232,10 @@ final class OpenDeliveries {
 
   private void timeOut(Open delivery, long nowNanos) {
     ConsumerSession worker = delivery.worker;
-    worker.silent = true;
-    worker.frozen |= worker.open > 1 && nowNanos - worker.heardNanos >= answerNanos / 2;
+    worker.frozen |=
+        (worker.open > 1 && nowNanos - worker.heardNanos >= answerNanos / 2)
+            || (worker.isSilent() && !delivery.source.equals(worker.timedOut));
+    worker.timedOut = delivery.source;
     worker.cancel(delivery.number);
     if (worker.frozen || delivery.firstVersions.size() > 1) {
       suspect(delivery);

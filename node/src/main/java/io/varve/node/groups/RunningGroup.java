@@ -61,11 +61,7 @@ final class RunningGroup {
     this.lanes = new Lanes(group, journal.records(), nowNanos);
     this.deliveries = new OpenDeliveries(group, lanes, counters, this::wallMicros);
     this.isolation =
-        new Isolation(
-            lanes,
-            log -> workers.stream().filter(worker -> serves(worker, log)),
-            this::deliver,
-            GroupRequests.nanos(group.getTimeToAnswer()));
+        new Isolation(lanes, workers, this::deliver, GroupRequests.nanos(group.getTimeToAnswer()));
     this.loadedNanos = nowNanos;
     this.usedNanos = nowNanos;
   }
@@ -118,7 +114,7 @@ final class RunningGroup {
   }
 
   void hear(ConsumerSession worker, ConsumeRequest request, long nowNanos) {
-    worker.silent = false;
+    worker.timedOut = null;
     worker.frozen = false;
     worker.heardNanos = nowNanos;
     if (worker.credit + request.getCredit() > GroupRequests.MAX_CREDIT) {
@@ -170,8 +166,8 @@ final class RunningGroup {
    */
   private boolean serves(ConsumerSession worker, String log) {
     return worker.reach.includes(log)
-        && (!worker.silent
-            || workers.stream().noneMatch(other -> !other.silent && other.reach.includes(log)));
+        && (!worker.isSilent()
+            || workers.stream().noneMatch(other -> !other.isSilent() && other.reach.includes(log)));
   }
 
   private int room() {
