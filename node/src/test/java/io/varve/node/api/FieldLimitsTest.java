@@ -19,6 +19,7 @@ import io.varve.proto.v1.AppendRequest;
 import io.varve.proto.v1.AppendStreamRequest;
 import io.varve.proto.v1.BroadFilter;
 import io.varve.proto.v1.CheckSchemasRequest;
+import io.varve.proto.v1.Claim;
 import io.varve.proto.v1.ClusterServiceGrpc;
 import io.varve.proto.v1.Condition;
 import io.varve.proto.v1.CreateGroupRequest;
@@ -53,6 +54,7 @@ import io.varve.proto.v1.SkipEventsRequest;
 import io.varve.proto.v1.SmallRead;
 import io.varve.proto.v1.SubscribeRequest;
 import io.varve.proto.v1.TrimRequest;
+import io.varve.proto.v1.UpdateGroupRequest;
 import io.varve.proto.v1.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -421,6 +423,23 @@ class FieldLimitsTest {
     RULES.put("Join.consumer", refuses(bad(LONG, "128", "513")));
     RULES.put("Join.batch_events", limitOfPage());
     RULES.put(
+        "Group.retry_parked",
+        refuses(overADay, bad(Duration.newBuilder().setNanos(1).build(), "1000 ms")));
+    RULES.put("Join.resumable", free());
+    RULES.put("Claim.delivery", free());
+    RULES.put("Claim.log", refuses(bad("a b", "128")));
+    RULES.put(
+        "Join.claims",
+        refuses(
+            bad(Collections.nCopies(8_193, Claim.getDefaultInstance()), "8192", "8193"),
+            bad(List.of(Claim.newBuilder().addVersions(1).build()), "resumable")));
+    RULES.put(
+        "Claim.versions",
+        refuses(
+            bad(List.of()),
+            bad(List.of(2L, 1L), "ascending"),
+            bad(Collections.nCopies(1_001, 1L), "1000", "1001")));
+    RULES.put(
         "FetchRequest.wait",
         refuses(bad(Duration.newBuilder().setSeconds(61).build(), "60", "61")));
     RULES.put(
@@ -561,6 +580,15 @@ class FieldLimitsTest {
       }
       return create.build();
     }
+    if (empty instanceof UpdateGroupRequest) {
+      UpdateGroupRequest.Builder update = UpdateGroupRequest.newBuilder();
+      update.getGroupBuilder().setName(group).getBackoffBuilder().setSeconds(1);
+      return update.build();
+    }
+    if (named(path).contains("claims[")) {
+      join =
+          join.toBuilder().setResumable(true).addClaims(Claim.newBuilder().addVersions(1)).build();
+    }
     if (empty instanceof SkipEventsRequest) {
       return SkipEventsRequest.newBuilder().setGroup(group).setUpToVersion(1).build();
     }
@@ -627,6 +655,11 @@ class FieldLimitsTest {
   private static List<List<FieldDescriptor>> fields(MethodDescriptor<?, ?> method) {
     List<List<FieldDescriptor>> found = new ArrayList<>();
     walk(Rpcs.request(method).getDescriptorForType(), List.of(), found);
+    // These calls refuse the field whatever its value.
+    String refused =
+        Map.of("UpdateGroup", "group.filter", "Fetch", "join.claims")
+            .get(method.getBareMethodName());
+    found.removeIf(path -> refused != null && named(path).startsWith(refused));
     return found;
   }
 
