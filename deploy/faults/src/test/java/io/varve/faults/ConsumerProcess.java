@@ -4,10 +4,12 @@ import io.varve.client.AppendRequest;
 import io.varve.client.Event;
 import io.varve.client.NewEvent;
 import io.varve.client.VarveClient;
+import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.testing.GroupChecker;
 import io.varve.testing.GroupChecker.Item;
 import io.varve.testing.processes.QuickJava;
+import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -34,8 +36,14 @@ final class ConsumerProcess implements AutoCloseable {
   }
 
   /** With the Java client. The arguments are the target, the group and the log of reactions. */
-  static ConsumerProcess inJava(Path facts, List<String> arguments) throws IOException {
+  static ConsumerProcess inJava(Release release, Path facts, List<String> arguments)
+      throws IOException {
     List<String> program = QuickJava.command(List.of("-XX:TieredStopAtLevel=1", "-Xmx128m"));
+    int classPath = program.indexOf("-cp") + 1;
+    release
+        .distribution()
+        .ifPresent(
+            there -> program.set(classPath, there.resolve("lib") + "/*:" + program.get(classPath)));
     program.add(ConsumerProcess.class.getName());
     return new ConsumerProcess(program, facts, arguments);
   }
@@ -78,6 +86,17 @@ final class ConsumerProcess implements AutoCloseable {
     }
   }
 
+  /** The start or end of a handler, on the machine's monotonic clock. */
+  record Edge(String source, long micros, boolean starts) {}
+
+  List<Edge> edges() throws IOException {
+    return Files.readAllLines(facts).stream()
+        .filter(line -> line.startsWith("started ") || line.startsWith("ended "))
+        .map(line -> line.split(" ", -1))
+        .map(words -> new Edge(words[1], Long.parseLong(words[2]), words[0].equals("started")))
+        .toList();
+  }
+
   private static Item item(String[] words) {
     return new Item(words[2], Long.parseLong(words[3]));
   }
@@ -97,21 +116,13 @@ final class ConsumerProcess implements AutoCloseable {
                 .batchEvents(3)
                 .otherwise(
                     delivered -> {
-                      Event event = delivered.event();
-                      String fact =
-                          delivered.delivery().number()
-                              + " "
-                              + event.source()
-                              + " "
-                              + event.version();
-                      System.out.println("delivered " + fact);
-                      NewEvent reaction =
-                          NewEvent.builder(event.source(), "Reacted")
-                              .data("{\"version\":" + event.version() + "}")
-                              .build();
-                      delivered.append(
-                          client.log(arguments[2]), AppendRequest.of(List.of(reaction), List.of()));
-                      System.out.println("handled " + fact);
+                      String source = delivered.event().source();
+                      System.out.println("started " + source + " " + System.nanoTime() / 1_000);
+                      try {
+                        react(delivered, client.log(arguments[2]));
+                      } finally {
+                        System.out.println("ended " + source + " " + System.nanoTime() / 1_000);
+                      }
                     })
                 .onReceipt(
                     receipt ->
@@ -121,5 +132,20 @@ final class ConsumerProcess implements AutoCloseable {
                 .start()) {
       System.in.transferTo(OutputStream.nullOutputStream());
     }
+  }
+
+  private static void react(Delivered delivered, VarveClient log) throws InterruptedException {
+    Event event = delivered.event();
+    String fact = delivered.delivery().number() + " " + event.source() + " " + event.version();
+    System.out.println("delivered " + fact);
+    if (event.type().equals("Slow")) {
+      Thread.sleep(1_500);
+    }
+    NewEvent reaction =
+        NewEvent.builder(event.source(), "Reacted")
+            .data("{\"version\":" + event.version() + "}")
+            .build();
+    delivered.append(log, AppendRequest.of(List.of(reaction), List.of()));
+    System.out.println("handled " + fact);
   }
 }

@@ -16,14 +16,20 @@ import io.varve.testing.processes.Clusters;
 import io.varve.testing.processes.ProcessCluster;
 import io.varve.testing.processes.ProcessCluster.Leader;
 import io.varve.testing.processes.ProcessCluster.Options;
+import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -41,69 +47,142 @@ class GroupsUnderFaultsTest {
   @RegisterExtension private final Clusters clusters = new Clusters();
   private final SplittableRandom random = new SplittableRandom(Effort.seed("groups"));
 
-  @Test
-  void eachSourceStaysInOrderAndEachReactionLandsOnce(@TempDir Path directory) throws Exception {
-    Path built = TypeScriptPackage.build(directory);
-    ProcessCluster cluster = clusters.create(Options.plain()).start();
-    List<String> arguments = List.of(cluster.target(), GROUP, REACTIONS);
-    try (VarveClient client =
-        VarveClient.builder().target(cluster.target()).deadline(LIMIT).build()) {
-      client.logs().create(REACTIONS);
-      Duration pause = Duration.ofMillis(50);
-      client
-          .groups()
-          .create(GROUP, GroupSettings.defaults().withAttempts(1_000).withBackoff(pause, pause));
-      GroupChecker checker = new GroupChecker();
-      try (ConsumerProcess java = ConsumerProcess.inJava(directory.resolve("java"), arguments);
-          ConsumerProcess typeScript =
-              ConsumerProcess.inTypeScript(built, directory.resolve("typescript"), arguments)) {
-        List<ConsumerProcess> both = List.of(java, typeScript);
-        for (int round = 0; round < ROUNDS; round++) {
-          for (ConsumerProcess victim : both) {
-            awaitBusy(client, both);
-            victim.killAndStart();
-          }
-          awaitBusy(client, both);
-          Leader old = cluster.awaitLeader(LIMIT);
-          old.node().kill();
-          cluster.awaitLeaderAfter(old, LIMIT);
-          old.node().start();
-          cluster.awaitReady();
-        }
-        Eventually.holds(
-            "the group is idle", LIMIT, () -> client.groups().describe(GROUP).waiting() == 0);
-        java.tell(checker);
-        typeScript.tell(checker);
-      }
+  @TempDir Path directory;
+  private ProcessCluster cluster;
+  private VarveClient client;
+  private final List<ConsumerProcess> consumers = new ArrayList<>();
+  private final GroupChecker checker = new GroupChecker();
 
-      List<Item> events = all(client).map(one -> new Item(one.source(), one.version())).toList();
-      List<Item> reactions =
-          all(client.log(REACTIONS)).map(one -> new Item(one.source(), reactedTo(one))).toList();
-      System.out.printf("%d events, %d delivered again%n", events.size(), checker.redeliveries());
-      assertThat(checker.redeliveries()).as("the kills met open deliveries").isPositive();
-      assertThat(checker.findings(events, reactions)).isEmpty();
-      assertThat(reactions.stream().collect(Collectors.groupingBy(Item::source)).values())
-          .allSatisfy(
-              ofOne -> assertThat(ofOne).isSortedAccordingTo(Comparator.comparing(Item::version)));
+  @BeforeEach
+  void start() {
+    cluster = clusters.create(Options.plain()).start();
+    client = VarveClient.builder().target(cluster.target()).deadline(LIMIT).build();
+    client.logs().create(REACTIONS);
+    Duration pause = Duration.ofMillis(50);
+    client
+        .groups()
+        .create(GROUP, GroupSettings.defaults().withAttempts(1_000).withBackoff(pause, pause));
+  }
+
+  @AfterEach
+  void stop() {
+    consumers.forEach(ConsumerProcess::close);
+    client.close();
+  }
+
+  private void startConsumers(Release ofJava) throws Exception {
+    List<String> arguments = List.of(cluster.target(), GROUP, REACTIONS);
+    consumers.add(ConsumerProcess.inJava(ofJava, directory.resolve("java"), arguments));
+    consumers.add(
+        ConsumerProcess.inTypeScript(
+            TypeScriptPackage.build(directory), directory.resolve("typescript"), arguments));
+  }
+
+  @Test
+  void eachSourceStaysInOrderAndEachReactionLandsOnce() throws Exception {
+    startConsumers(Release.THIS);
+    for (int round = 0; round < ROUNDS; round++) {
+      for (ConsumerProcess victim : consumers) {
+        awaitBusy();
+        victim.killAndStart();
+      }
+      awaitBusy();
+      killLeader();
     }
+    assertDeliveredInOrder();
+    assertThat(checker.redeliveries()).as("the kills met open deliveries").isPositive();
+  }
+
+  @Test
+  void handlersOfASourceNeverOverlapThroughLeaderChanges() throws Exception {
+    startConsumers(Release.THIS);
+    assertThat(overlapsThroughLeaderChanges(10, 3)).isEmpty();
+  }
+
+  /** Also shows that the check finds overlaps. */
+  @Test
+  void aReleasedConsumerWorksButKeepsNoDeliveries() throws Exception {
+    startConsumers(Release.of("ffc1fc0"));
+    assertThat(overlapsThroughLeaderChanges(10, 0)).isNotEmpty();
+  }
+
+  private List<ConsumerProcess.Edge> overlapsThroughLeaderChanges(int transfers, int kills)
+      throws IOException {
+    for (int change = 0; change < transfers + kills; change++) {
+      awaitBusy();
+      // Fewer sources than slots, so that a redelivery would find a free one.
+      List<String> slow = List.of("order-a" + change, "order-b" + change, "order-c" + change);
+      slow.forEach(source -> client.append(NewEvent.builder(source, "Slow").build()));
+      Eventually.holds(
+          "slow handlers",
+          LIMIT,
+          () ->
+              edges().stream()
+                  .map(ConsumerProcess.Edge::source)
+                  .collect(Collectors.toSet())
+                  .containsAll(slow));
+      if (change < transfers) {
+        String unused = client.admin().transferLeadership("");
+      } else {
+        killLeader();
+      }
+    }
+    assertDeliveredInOrder();
+    Map<String, Integer> running = new HashMap<>();
+    return edges().stream()
+        .filter(edge -> running.merge(edge.source(), edge.starts() ? 1 : -1, Integer::sum) > 1)
+        .toList();
+  }
+
+  private List<ConsumerProcess.Edge> edges() throws IOException {
+    List<ConsumerProcess.Edge> edges = new ArrayList<>();
+    for (ConsumerProcess consumer : consumers) {
+      edges.addAll(consumer.edges());
+    }
+    edges.sort(Comparator.comparingLong(ConsumerProcess.Edge::micros));
+    return edges;
+  }
+
+  private void killLeader() {
+    Leader old = cluster.awaitLeader(LIMIT);
+    old.node().kill();
+    cluster.awaitLeaderAfter(old, LIMIT);
+    old.node().start();
+    cluster.awaitReady();
+  }
+
+  private void assertDeliveredInOrder() throws IOException {
+    Eventually.holds(
+        "the group is idle", LIMIT, () -> client.groups().describe(GROUP).waiting() == 0);
+    for (ConsumerProcess consumer : consumers) {
+      consumer.tell(checker);
+    }
+    List<Item> events = all(client).map(one -> new Item(one.source(), one.version())).toList();
+    List<Item> reactions =
+        all(client.log(REACTIONS)).map(one -> new Item(one.source(), reactedTo(one))).toList();
+    System.out.printf("%d events, %d delivered again%n", events.size(), checker.redeliveries());
+    assertThat(checker.findings(events, reactions)).isEmpty();
+    assertThat(reactions.stream().collect(Collectors.groupingBy(Item::source)).values())
+        .allSatisfy(
+            ofOne -> assertThat(ofOne).isSortedAccordingTo(Comparator.comparing(Item::version)));
   }
 
   /** Keeps a backlog until answers of all consumers have been confirmed, and leaves one. */
-  private void awaitBusy(VarveClient client, List<ConsumerProcess> consumers) throws IOException {
+  private void awaitBusy() throws IOException {
     for (ConsumerProcess consumer : consumers) {
       long enough = consumer.confirmed() + 1 + random.nextInt(50);
       Eventually.holds(
           "confirmed answers",
           LIMIT,
           () -> {
-            keepBacklog(client);
+            keepBacklog();
             return consumer.confirmed() >= enough;
           });
     }
-    keepBacklog(client);
+    keepBacklog();
   }
 
-  private void keepBacklog(VarveClient client) {
+  private void keepBacklog() {
     if (client.groups().describe(GROUP).waiting() < 200) {
       List<NewEvent> events =
           random

@@ -22,6 +22,7 @@ import io.varve.client.commands.EventSourceId;
 import io.varve.client.commands.EventType;
 import io.varve.client.commands.Key;
 import io.varve.client.commands.Rejection;
+import io.varve.client.groups.Delivered;
 import io.varve.client.groups.GroupConsumer;
 import io.varve.client.groups.Refusal;
 import io.varve.client.serialization.EventTypes;
@@ -33,7 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -115,7 +116,7 @@ class GroupConsumerTest {
             .on(
                 Counted.class,
                 (counted, delivered) -> {
-                  throw new StackOverflowError("too deep");
+                  throw new AssertionError("failed", new StackOverflowError("too deep"));
                 })
             .start()) {
       assertThat(idle(varve).parked())
@@ -175,19 +176,32 @@ class GroupConsumerTest {
   }
 
   @Test
-  void aHungHandlerHoldsOneSourceAndItsLateAnswerDoesNothing(VarveClient varve) {
-    count(varve, 1, 1);
-    CountDownLatch release = new CountDownLatch(1);
-    List<Long> late = new CopyOnWriteArrayList<>();
+  void aHungHandlerBlocksNeitherOtherSourcesNorClosing(VarveClient varve) {
+    count(varve, 2, 1);
+    Semaphore release = new Semaphore(0);
+    List<Delivered> hung = new CopyOnWriteArrayList<>();
+    Set<String> started = ConcurrentHashMap.newKeySet();
     try (GroupConsumer unused =
-        consumer(varve, ONE_ATTEMPT.withTimeToAnswer(Duration.ofMillis(500)))
-            .onReceipt(receipt -> late.addAll(receipt.late()))
-            .on(Counted.class, (counted, delivered) -> release.await())
+        consumer(
+                varve,
+                ONE_ATTEMPT
+                    .withAttempts(2)
+                    .withBackoff(Duration.ZERO, Duration.ZERO)
+                    .withTimeToAnswer(Duration.ofMillis(500)))
+            .otherwise(
+                delivered -> {
+                  started.add(delivered.event().source());
+                  if (delivered.event().source().equals("s0")) {
+                    hung.add(delivered);
+                    release.acquireUninterruptibly();
+                  }
+                })
             .start()) {
-      assertThat(idle(varve).parked().get(0).error()).contains("did not answer within 500 ms");
-      release.countDown();
-      Eventually.holds(() -> late.size() == 1);
-      assertThat(idle(varve).parkedSources()).isOne();
+      assertThat(idle(varve).parked()).extracting(GroupStatus.Parked::source).contains("s0");
+      assertThat(started).contains("s1");
+      assertThat(hung).singleElement().matches(Delivered::isCancelled);
+    } finally {
+      release.release();
     }
   }
 

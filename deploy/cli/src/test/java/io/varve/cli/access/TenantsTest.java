@@ -11,6 +11,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.varve.client.DeliveryStream;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
 import io.varve.client.Event;
@@ -321,6 +322,19 @@ class TenantsTest {
             .extracting(delivery -> delivery.events().get(0).source())
             .containsExactly("own" + node);
         assertThat(shared.describe("all").waiting()).isEqualTo(node + 1);
+        try (VarveClient neighbour =
+                holder("neighbour" + node + " --rights consume --log shared-b");
+            DeliveryStream theirs =
+                neighbour.groups().ofPrefix("shared-").join("all", "theirs", 1);
+            DeliveryStream ours = shared.join("all", "ours", 1)) {
+          Eventually.holds(
+              () ->
+                  theirs.poll(Eventually.TIMEOUT).isPresent()
+                      && ours.poll(Eventually.TIMEOUT).isPresent());
+          assertThat(shared.describe("all").consumers())
+              .extracting(consumer -> consumer.name())
+              .containsOnly("ours");
+        }
         assertThat(shared.listAll()).extracting(Group::name).containsExactly("all");
         assertThatThrownBy(() -> worker.log("shared-b").groups().describe("theirs"))
             .isInstanceOf(LogNotFoundException.class);

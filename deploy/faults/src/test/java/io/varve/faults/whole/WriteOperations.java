@@ -9,11 +9,13 @@ import io.varve.client.Event;
 import io.varve.client.Filter;
 import io.varve.client.GroupSettings;
 import io.varve.client.GroupStart;
+import io.varve.client.GroupStatus;
 import io.varve.client.NewEvent;
 import io.varve.client.Origin;
 import io.varve.client.ReadOptions;
 import io.varve.client.VarveClient;
 import io.varve.client.groups.GroupConsumer;
+import io.varve.client.groups.Refusal;
 import io.varve.faults.whole.ExpectedLog.Written;
 import io.varve.sources.SystemSource;
 import io.varve.testing.ByteSearch;
@@ -30,6 +32,8 @@ import java.util.concurrent.ConcurrentHashMap;
 final class WriteOperations {
   static final String DEVICE = "device";
   private static final String REACTIONS = "reactions";
+  private static final GroupSettings GROUP =
+      GroupSettings.defaults().withFilter(Filter.tags("user:1")).withAttempts(1);
 
   private final World world;
 
@@ -112,12 +116,35 @@ final class WriteOperations {
     }
   }
 
+  /** Parks the group's sources, for later operations to erase, expire and restore their events. */
+  void park(ExpectedLog log) {
+    VarveClient client = world.client(log);
+    client.groups().create("group", GROUP);
+    GroupConsumer.builder(client, "group")
+        .otherwise(
+            delivered -> {
+              if (World.isOfApplication(delivered.event())) {
+                throw new Refusal("down");
+              }
+            })
+        .untilIdle()
+        .start()
+        .done()
+        .join();
+    assertThat(log.live().stream().map(Written::position))
+        .as("sources are parked only on events that still exist")
+        .containsAll(
+            client.groups().describe("group").parked().stream()
+                .map(GroupStatus.Parked::position)
+                .toList());
+  }
+
   /**
    * Runs a group until it is idle, sometimes from the start again. Each event gets one reaction.
    */
   void react(ExpectedLog log) {
     VarveClient client = world.client(log);
-    client.groups().create("group", GroupSettings.defaults().withFilter(Filter.tags("user:1")));
+    client.groups().create("group", GROUP);
     if (world.random.nextBoolean()) {
       client.groups().rewind("group", GroupStart.first());
     }
@@ -143,7 +170,12 @@ final class WriteOperations {
                 })
             .start()) {
       Eventually.holds(
-          "the group to be idle", () -> client.groups().describe("group").waiting() == 0);
+          "the group to be idle",
+          () -> {
+            long unused = client.groups().resumeAll("group");
+            GroupStatus status = client.groups().describe("group");
+            return status.waiting() + status.parkedSources() == 0;
+          });
       assertThat(consumer.done()).isNotDone();
     }
     List<Event> reactions = World.read(client, ReadOptions.builder().source(REACTIONS));

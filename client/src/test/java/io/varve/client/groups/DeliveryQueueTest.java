@@ -1,0 +1,179 @@
+package io.varve.client.groups;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.varve.client.Answer;
+import io.varve.client.Delivery;
+import io.varve.client.DeliveryStream;
+import io.varve.client.Group;
+import io.varve.client.GroupSettings;
+import io.varve.client.internal.groups.GroupMessages;
+import io.varve.proto.v1.RecordedEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A consumer's deliveries under a simulated clock. The test's thread stands for all handlers. */
+class DeliveryQueueTest {
+  private final Group group =
+      new Group("g", "default", false, UUID.randomUUID(), GroupSettings.defaults());
+  private final List<Answer> sent = new ArrayList<>();
+  private int credit;
+  private long nanos;
+  private final DeliveryQueue queue = new DeliveryQueue("g", 1, () -> nanos);
+  private final DeliveryStream stream =
+      new DeliveryStream() {
+        @Override
+        public Optional<News> poll(Duration timeout) {
+          return Optional.empty();
+        }
+
+        @Override
+        public void grant(int more) {
+          credit += more;
+        }
+
+        @Override
+        public void answer(Answer answer) {
+          sent.add(answer);
+        }
+
+        @Override
+        public void leave() {}
+
+        @Override
+        public void close() {}
+      };
+
+  @BeforeEach
+  void connect() {
+    join();
+  }
+
+  private void join(Long... cancelled) {
+    credit = 0;
+    queue.receive(
+        stream,
+        new DeliveryStream.News(
+            Optional.of(group),
+            List.of(),
+            new Answer.Receipt(List.of(), List.of()),
+            false,
+            List.of(cancelled)));
+  }
+
+  private List<Long> receive(List<Delivery> deliveries, Long... confirmed) {
+    credit -= deliveries.size();
+    return queue
+        .receive(
+            stream,
+            new DeliveryStream.News(
+                Optional.empty(),
+                deliveries,
+                new Answer.Receipt(List.of(confirmed), List.of()),
+                false))
+        .confirmed();
+  }
+
+  private void deliver(long number, String source) {
+    receive(
+        GroupMessages.deliveries(
+            List.of(
+                io.varve.proto.v1.Delivery.newBuilder()
+                    .setNumber(number)
+                    .setGroupId(ByteString.copyFrom(new byte[16]))
+                    .setLogIdentity(ByteString.copyFrom(new byte[16]))
+                    .setLog(group.id().toString())
+                    .addEvents(RecordedEvent.newBuilder().setSource(source))
+                    .build())));
+  }
+
+  private HeldDelivery start(long number, String source) throws InterruptedException {
+    deliver(number, source);
+    return queue.take().orElseThrow();
+  }
+
+  private boolean finish(HeldDelivery held) {
+    return queue.finished(held, Answer.acknowledge(held.number()), Long.MAX_VALUE);
+  }
+
+  /** Returns whether a handler was interrupted. */
+  private boolean pass(long millis) {
+    nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+    queue.tick();
+    return Thread.interrupted();
+  }
+
+  @Test
+  void timeInTheQueueDoesNotCountAndRenewalsAreNoAcknowledgements() throws Exception {
+    deliver(1, "a");
+    pass(900);
+    HeldDelivery held = queue.take().orElseThrow();
+    assertThat(List.of(pass(15_000), pass(15_000))).containsOnly(false);
+    finish(held);
+    assertThat(sent).containsExactly(Answer.moreTime(1), Answer.moreTime(1), Answer.acknowledge(1));
+    assertThat(receive(List.of(), 1L, 1L)).isEmpty();
+    assertThat(queue.claims()).hasSize(1);
+    assertThat(receive(List.of(), 1L)).containsExactly(1L);
+    assertThat(queue.claims()).isEmpty();
+  }
+
+  @Test
+  void workFinishedWithoutAStreamIsAnsweredOnTheNext() throws Exception {
+    HeldDelivery held = start(1, "a");
+    queue.disconnected();
+    assertThat(pass(4_999)).isFalse();
+    finish(held);
+    assertThat(sent).isEmpty();
+    join();
+    assertThat(sent).containsExactly(Answer.acknowledge(1));
+  }
+
+  @Test
+  void aHandlerCancelledAfterFiveSecondsAcknowledgesNothing() throws Exception {
+    HeldDelivery held = start(1, "a");
+    queue.disconnected();
+    assertThat(pass(5_000)).isTrue();
+    join();
+    finish(held);
+    assertThat(sent).containsExactly(Answer.handBack(1, 0));
+  }
+
+  @Test
+  void aRedeliveryWaitsForTheCancelledHandlerOfItsSource() throws Exception {
+    HeldDelivery first = start(1, "a");
+    queue.disconnected();
+    join(1L);
+    assertThat(Thread.interrupted()).isTrue();
+    deliver(2, "a");
+    assertThat(start(3, "b").number()).isEqualTo(3);
+    pass(2_000);
+    finish(first);
+    pass(0);
+    assertThat(queue.take().orElseThrow().number()).isEqualTo(2);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void timedOutHandlersFreeTheirSlotsUpToALimit() throws Exception {
+    for (int i = 0; i < 66; i++) {
+      HeldDelivery held = start(i, "s" + i);
+      assertThat(pass(30_001)).isTrue();
+      assertThat(credit).isOne();
+      assertThat(sent).endsWith(Answer.refuse(i, 0, "the handler did not finish within 30000 ms"));
+      if (i == 0) {
+        assertThat(finish(held)).isFalse();
+      }
+    }
+    start(66, "last");
+    assertThatThrownBy(() -> pass(30_001)).hasMessageContaining("66 handlers have timed out");
+    assertThat(Thread.interrupted()).isTrue();
+  }
+}

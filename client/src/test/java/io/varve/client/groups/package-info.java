@@ -1,0 +1,4 @@
+@NullMarked
+package io.varve.client.groups;
+
+import org.jspecify.annotations.NullMarked;
