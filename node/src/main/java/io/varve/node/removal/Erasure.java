@@ -3,7 +3,6 @@ package io.varve.node.removal;
 import io.varve.node.disk.NodeIdentity;
 import io.varve.node.leader.LeaderContext;
 import io.varve.node.records.CommandFactory;
-import io.varve.node.records.SystemRecords;
 import io.varve.node.wire.ErrorException;
 import io.varve.node.wire.Errors;
 import io.varve.node.wire.Fields;
@@ -117,7 +116,7 @@ public final class Erasure {
             plan.origins(),
             coversExpired && request.getMayMatchExpired() ? request.getReason() : "",
             log.gone().expired() == 0 ? List.of() : newestOfKeys(log, erase.getPositionsList()),
-            expired.isEmpty() ? Map.of() : restores(log));
+            expired.isEmpty() ? Map.of() : ErasureRecord.restoresOf(log));
     if (!record.events().isEmpty() || record.coversExpired()) {
       leader.replicate(
           Command.newBuilder()
@@ -135,13 +134,6 @@ public final class Erasure {
                     && !event.key().isEmpty()
                     && log.newestOfKey(event.source(), event.key()) == position)
         .toList();
-  }
-
-  private static Map<Long, Long> restores(LogReader log) {
-    Map<Long, Long> times = new TreeMap<>();
-    SystemRecords.raw(SystemSource.RESTORES)
-        .forEachAfter(log, 0, restore -> times.put(restore.position(), restore.recordedMicros()));
-    return times;
   }
 
   private static void requireErasable(LogReader log, long position, String field) {

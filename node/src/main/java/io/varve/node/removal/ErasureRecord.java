@@ -2,6 +2,7 @@ package io.varve.node.removal;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.varve.node.records.RawRecord;
@@ -167,14 +168,20 @@ public record ErasureRecord(
   }
 
   /**
-   * Up to which position {@link #sources} can mean the events of a restored log. If that has an
-   * older event where the erasing log has a restore, the rest is a history that was abandoned.
+   * Up to which position {@link #sources} can mean the events of a restored log. Its history and
+   * the erasing log's fork at the first restore that only one of them has.
    */
   long sharedUpTo(LogReader restored) {
-    return restores.entrySet().stream()
-        .filter(restore -> restored.positionAt(restore.getValue() - 1) >= restore.getKey())
+    return Sets.symmetricDifference(restores.entrySet(), restoresOf(restored).entrySet()).stream()
         .mapToLong(restore -> restore.getKey() - 1)
         .reduce(restored.positionAt(recordedUpTo), Math::min);
+  }
+
+  static Map<Long, Long> restoresOf(LogReader log) {
+    Map<Long, Long> times = new TreeMap<>();
+    SystemRecords.raw(SystemSource.RESTORES)
+        .forEachAfter(log, 0, restore -> times.put(restore.position(), restore.recordedMicros()));
+    return times;
   }
 
   private static SortedMap<Long, Long> times(JsonNode byPosition) {

@@ -167,6 +167,25 @@ class RemovalAndRestoreTest {
   }
 
   @Test
+  void erasingASourceSparesAHistoryThatForkedEarlier() throws IOException {
+    append(event("a", ""));
+    String early = backUp();
+    append(event("a", ""), event("a", ""), event("a", ""));
+    String late = backUp();
+    world.restore(List.of(target, early));
+    append(event("a", ""));
+    String abandoned = backUp();
+    world.restore(List.of(target, late));
+    tenant().rules().trim("a", 4);
+    erase("--source=a");
+    backUp();
+
+    world.restore(List.of(target, abandoned));
+
+    assertThat(live("tenant")).map(Event::position).containsExactly(3L);
+  }
+
+  @Test
   void erasingASourceSparesItsEventsInAnAbandonedHistory() throws IOException {
     append(event("a", ""));
     String shared = backUp();
