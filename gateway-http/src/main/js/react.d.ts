@@ -1,4 +1,8 @@
-/** Hooks for React 18 and newer. Each takes the `varve` that `openVarve` has resolved with. */
+/**
+ * Hooks for React 18 and newer. Each takes the `varve` that `openVarve` has resolved with, or null or undefined while there
+ * is none. Without one, on a server and during hydration, nothing is `ready`, there are no intents and the status is
+ * `syncing`. Without one, `append` rejects with CLOSED.
+ */
 import type { Intent, KeyOptions, List, ListState, ReduceOptions, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
 
 /** What a source or list is in one render. */
@@ -17,12 +21,20 @@ export type ShownSource<S> = Shown<S> & Pick<Source<S>, 'append'>;
  * not when `reduce` or `initial` does.
  */
 export function useSource(varve: Varve, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
+export function useSource(varve: Varve | null | undefined, source: string, options?: KeyOptions): ShownSource<ReadonlyMap<string, SeenEvent>>;
 export function useSource<S>(varve: Varve, source: string, options: ReduceOptions<S>): ShownSource<S>;
+export function useSource<S>(varve: Varve | null | undefined, source: string, options: ReduceOptions<S>): ShownSource<S>;
 
 /** Keeps a list open while the component is mounted. */
 export function useList(varve: Varve, prefix: string, options?: KeyOptions): Shown<ListState> & Pick<List, 'append'>;
+export function useList(varve: Varve | null | undefined, prefix: string, options?: KeyOptions): Shown<ListState> & Pick<List, 'append'>;
 
 export function useStatus(varve: Varve): VarveStatus;
+export function useStatus(varve: Varve | null | undefined): VarveStatus;
 
 /** The intent with this id as it is now; undefined if the buffer has none. */
 export function useIntent(varve: Varve, id: string | null | undefined): Intent | undefined;
+export function useIntent(varve: Varve | null | undefined, id: string | null | undefined): Intent | undefined;
+
+/** `varve.intents()`: all pending intents and the newest decided ones, oldest first. The same array until one changes. */
+export function useIntents(varve: Varve | null | undefined): readonly Intent[];

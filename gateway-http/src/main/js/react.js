@@ -2,6 +2,12 @@
 // The entry `varve-local/react`. It is no part of varve-local.js; its types are in react.d.ts.
 // @ts-ignore React is an optional peer, which this repository does not install
 import { useMemo, useSyncExternalStore } from 'react';
+import { VarveError } from 'varve-local';
+
+const INITIAL_STATUS = Object.freeze({ state: 'syncing', pending: 0, rejected: 0, simulatedOffline: false, leader: false });
+/** @type {readonly unknown[]} */
+const NO_INTENTS = Object.freeze([]);
+const subscribeToNothing = () => () => {};
 
 /** @typedef {(now: any, before: any, changed?: Set<string>) => any} Copy makes a state that stays as it is */
 
@@ -12,7 +18,7 @@ const copySources = (now, before, changed) =>
 /**
  * A source or list as React's external store. It is open only while React is subscribed, so a render that is thrown
  * away opens nothing.
- * @param {() => any} open
+ * @param {() => any} open returns undefined if there is no `varve`
  * @param {any} initial
  * @param {Copy} copy
  */
@@ -23,12 +29,14 @@ function storeOf(open, initial, copy) {
   const append = async (...what) => {
     // A child's effect runs before its parent is subscribed, and a callback may run after the end.
     const used = view ?? open();
+    if (used === undefined) throw new VarveError('CLOSED', 'cannot append: the hook was called without an open varve');
     const appended = used.append(...what);
     if (used !== view) used.close();
     return appended;
   };
   let snapshot = { state: initial, ready: false, pending: 0, position: 0, caughtUp: false, loaded: 0, error: undefined, append };
   return {
+    initial: snapshot,
     snapshot: () => snapshot,
     /** @param {() => void} tell */
     subscribe(tell) {
@@ -54,8 +62,15 @@ function storeOf(open, initial, copy) {
   };
 }
 
-/** @param {{subscribe: Function, snapshot: Function}} store */
-const useStore = ({ subscribe, snapshot }) => useSyncExternalStore(subscribe, snapshot, snapshot);
+/**
+ * Returns `initial` without a `varve`, on a server and during hydration, so that the server's HTML matches.
+ * @param {any} varve
+ * @param {{subscribe: Function, snapshot: Function, initial?: unknown}} store
+ */
+function useStore(varve, { subscribe, snapshot, initial }) {
+  const getInitial = () => initial;
+  return useSyncExternalStore(varve ? subscribe : subscribeToNothing, varve ? snapshot : getInitial, getInitial);
+}
 
 /**
  * @param {any} varve
@@ -64,9 +79,9 @@ const useStore = ({ subscribe, snapshot }) => useSyncExternalStore(subscribe, sn
  */
 export function useSource(varve, source, options = {}) {
   const isReduced = options.reduce !== undefined;
-  const store = () => storeOf(() => varve.source(source, options), isReduced ? options.initial : new Map(), (now) => (isReduced ? now : new Map(now)));
+  const store = () => storeOf(() => varve?.source(source, options), isReduced ? options.initial : new Map(), (now) => (isReduced ? now : new Map(now)));
   // Not by `reduce` and `initial`, which are usually new objects in each render.
-  return useStore(useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]));
+  return useStore(varve, useMemo(store, [varve, source, isReduced, options.keyPrefix, options.cacheAs]));
 }
 
 /**
@@ -75,12 +90,12 @@ export function useSource(varve, source, options = {}) {
  * @param {any} options
  */
 export function useList(varve, prefix, options = {}) {
-  return useStore(useMemo(() => storeOf(() => varve.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]));
+  return useStore(varve, useMemo(() => storeOf(() => varve?.list(prefix, options), new Map(), copySources), [varve, prefix, options.keyPrefix]));
 }
 
 /** @param {any} varve */
 export function useStatus(varve) {
-  return useStore({ subscribe: varve.onStatus, snapshot: () => varve.status });
+  return useStore(varve, { subscribe: varve?.onStatus, snapshot: () => varve.status, initial: INITIAL_STATUS });
 }
 
 /**
@@ -88,5 +103,10 @@ export function useStatus(varve) {
  * @param {string | null | undefined} id
  */
 export function useIntent(varve, id) {
-  return useStore({ subscribe: varve.onIntents, snapshot: () => varve.intents().find((/** @type {{id: string}} */ intent) => intent.id === id) });
+  return useStore(varve, { subscribe: varve?.onIntents, snapshot: () => varve.intents().find((/** @type {{id: string}} */ intent) => intent.id === id) });
+}
+
+/** @param {any} varve */
+export function useIntents(varve) {
+  return useStore(varve, { subscribe: varve?.onIntents, snapshot: () => varve.intents(), initial: NO_INTENTS });
 }

@@ -3,10 +3,10 @@ import test from 'node:test';
 import assert from 'node:assert/strict';
 import { parseHTML } from 'linkedom';
 import { createElement, Fragment, StrictMode, useEffect } from 'react';
-import { createRoot } from 'react-dom/client';
+import { createRoot, hydrateRoot } from 'react-dom/client';
 import { renderToString } from 'react-dom/server';
 import { memoryStore, openVarve } from 'varve-local';
-import { useList, useSource } from 'varve-local/react';
+import { useIntent, useIntents, useList, useSource, useStatus } from 'varve-local/react';
 import { eventually, FakeGateway, FAST } from './fake-gateway.mjs';
 import { Seat } from './page.mjs';
 
@@ -87,4 +87,50 @@ rendering('a list makes new Maps for the sources that changed, and a child can a
 rendering('rendering on a server opens nothing', async ({ varve }) => {
   const unopened = { ...varve, source: () => assert.fail('a source was opened') };
   assert.match(renderToString(createElement(Seat, { varve: unopened, seat: '1A' })), /Loading/);
+});
+
+rendering('useIntents follows intents until they are forgotten', async ({ gateway, varve, render, shows }) => {
+  render(() => `[${useIntents(varve).map(({ type, state }) => `${type} ${state}`)}]`);
+  await shows('[]');
+  const { id } = await varve.intend({ type: 'A' });
+  await varve.intend({ type: 'B' });
+  await shows('[A pending,B pending]');
+  await varve.drained();
+  gateway.decide(gateway.undecided[0], { reason: 'no' });
+  await shows('[A refused,B pending]');
+  await varve.forget(id);
+  await shows('[B pending]');
+});
+
+function AllHooks({ varve, id }) {
+  const count = useSource(varve, 'job/a', { reduce: (n) => n + 1, initial: 0 });
+  const values = [useSource(varve, 'job/a').ready, count.state, useList(varve, 'job/').state.size];
+  return [...values, useStatus(varve).state, useIntents(varve).length, useIntent(varve, id)?.state].join();
+}
+
+rendering('HTML rendered without a varve hydrates with one', async ({ varve }) => {
+  varve.simulateOffline(true);
+  const { id } = await varve.intend({ type: 'T', source: 'job/a', key: 'k' });
+  const element = document.createElement('div');
+  element.innerHTML = renderToString(createElement(AllHooks, { varve: null, id }));
+  assert.equal(element.textContent, 'false,0,0,syncing,0,');
+  const mismatches = [];
+  const root = hydrateRoot(element, createElement(AllHooks, { varve, id }), { onRecoverableError: (error) => mismatches.push(error) });
+  await eventually('the page shows the buffer', () => element.textContent === 'true,1,1,offline,1,pending');
+  root.unmount();
+  assert.deepEqual(mismatches, []);
+});
+
+rendering('hooks follow a varve that comes and goes', async ({ gateway, varve, render, shows }) => {
+  gateway.append({ source: 'job/a', type: 'T', key: 'k' });
+  for (const current of [undefined, varve, null]) {
+    render(AllHooks, { varve: current });
+    await shows(current ? 'true,1,1,online,0,' : 'false,0,0,syncing,0,');
+  }
+});
+
+test('append rejects without a varve', async () => {
+  let source;
+  renderToString(createElement(() => void (source = useSource(null, 's'))));
+  await assert.rejects(source.append({ type: 'T' }), { name: 'VarveError', code: 'CLOSED' });
 });

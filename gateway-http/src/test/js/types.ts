@@ -1,6 +1,6 @@
 // Type-checked, not run: what an application in TypeScript writes against varve-local.d.ts.
 import { ClientKeys, dataJson, openVarve, memoryStore, fileStore, indexedDbStore, SseParser, VarveError } from 'varve-local';
-import { useIntent, useList, useSource, useStatus } from 'varve-local/react';
+import { useIntent, useIntents, useList, useSource, useStatus } from 'varve-local/react';
 import type { NewEvent, SeenEvent, Source, Varve, VarveStatus } from 'varve-local';
 
 const varve: Varve = await openVarve({ gateway: ['https://a.example', 'https://b.example'], store: memoryStore(), timing: { backoffMaxMs: 5000 }, whenRejected: ({ event }) => (event.key === undefined ? 'discard' : 'keep') });
@@ -38,6 +38,7 @@ varve.list('job/', { keyPrefix: 'title' }).onChange(({ state: jobs, changed }) =
 await useList(varve, 'job/').append('job/1', event);
 const counted: number = useSource(varve, 's', { keyPrefix: 'a', reduce: (n: number) => n + 1, initial: 0 }).state + useStatus(varve).pending;
 console.log(counted, useSource(varve, 's').state.get('k')?.data);
+console.log(useIntents(varve)[0]?.state, useStatus(null).state, useSource(undefined, 's').ready);
 
 // @ts-expect-error a list's append names the source
 await varve.list('job/').append(event);
