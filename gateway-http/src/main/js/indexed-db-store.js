@@ -370,13 +370,13 @@ class IndexedDbStore {
 
   #keysOf = (source) => IDBKeyRange.bound([source], [source, []]);
 
-  async #latestOf(tx, source) {
+  async #latestOf(tx, source, keys = this.#keysOf(source)) {
     const records = [];
-    for (let range = this.#keysOf(source); ; ) {
+    for (let range = keys; ; ) {
       const slice = await asPromise(tx.objectStore('latest').getAll(range, KEYS_AT_ONCE));
       records.push(...slice);
       if (slice.length < KEYS_AT_ONCE) return records;
-      range = IDBKeyRange.bound([source, slice.at(-1).key], [source, []], true);
+      range = IDBKeyRange.bound([source, slice.at(-1).key], keys.upper, true, keys.upperOpen);
     }
   }
 
@@ -391,6 +391,17 @@ class IndexedDbStore {
         latest: cached === undefined ? null : { ...cached, events: records.map((r) => r.event) },
         entries: entries.filter((e) => covers(e.source)),
       };
+    });
+  }
+
+  async loadFromLists(source, wanted) {
+    // NUL starts the id of a list, and ends the source in each of its keys.
+    return this.#read(['sources', 'latest'], async (tx) => {
+      const lists = await asPromise(tx.objectStore('sources').getAll(IDBKeyRange.bound('\0', '\x01', false, true)));
+      return Promise.all(lists.filter(({ source: id }) => wanted(id)).map(async ({ source: id, logIdentity, position }) => {
+        const records = await this.#latestOf(tx, id, IDBKeyRange.bound([id, `${source}\0`], [id, `${source}\x01`], false, true));
+        return { logIdentity, position, events: records.map((record) => record.event.event) };
+      }));
     });
   }
 

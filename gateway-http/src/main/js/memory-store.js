@@ -154,6 +154,13 @@ class MemoryStore {
     };
   }
 
+  /** One source's part of each cached list whose id is `wanted`. */
+  async loadFromLists(source, wanted) {
+    return [...this.model.latest].filter(([id]) => wanted(id)).map(([, { logIdentity, position, events }]) => (
+      { logIdentity, position, events: [...events.values()].map(({ event }) => event).filter((event) => event.source === source) }
+    ));
+  }
+
   async saveLatest(source, change) {
     const fit = fits(this.model.latest.get(source), this.model.logIdentity, change);
     const { own, ...rest } = change;

@@ -28,6 +28,14 @@ class Scope {
     return this.isList ? source.startsWith(this.name) : source === this.name;
   }
 
+  /**
+   * Whether this is a list that has every key of a scope of one source.
+   * @param {Scope} scope
+   */
+  lists({ name, keyPrefix }) {
+    return this.isList && this.selects({ source: name, key: keyPrefix });
+  }
+
   /** @param {{source?: string, key?: string}} event */
   selects = ({ source, key = '' }) => source !== undefined && this.covers(source) && key.startsWith(this.keyPrefix);
 

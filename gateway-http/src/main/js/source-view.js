@@ -120,7 +120,8 @@ class SourceView {
       if (this.#closing.signal.aborted) return;
       this.#host.adopt(entries);
       for (const { source } of entries) this.#owed.add(source);
-      const cached = this.#isDefault ? latest : this.#cacheAs && (await this.#host.store.loadFold(this.scope.id, this.#cacheAs));
+      const listed = this.#isDefault && !this.scope.isList ? await this.#newerFromList(latest) : null;
+      const cached = this.#isDefault ? (listed ?? latest) : this.#cacheAs && (await this.#host.store.loadFold(this.scope.id, this.#cacheAs));
       if (cached && cached.logIdentity === this.#host.logIdentity) {
         const epoch = this.#epoch;
         if (this.#isDefault) await this.#replace(this.scope.isList ? cached.events.map(({ event }) => event) : cached.events);
@@ -130,8 +131,11 @@ class SourceView {
         this.#replacing = false;
         this.#baseAt = cached.position;
         if (epoch === this.#epoch) {
-          this.#position = this.#persisted = cached.position;
+          this.#position = cached.position;
+          this.#persisted = listed ? null : cached.position;
           this.#logIdentity = cached.logIdentity;
+          // The list may be past erasure notices that this view will never pull.
+          if (listed && latest) this.#scrubAfter(this.persist());
         }
       }
       this.refreshOwn();
@@ -142,6 +146,14 @@ class SourceView {
     this.refreshWishes();
     if (this.#position !== null) this.#shown();
     this.catchUp();
+  }
+
+  /** A list's cached state of this source, if it is newer than the view's own cache and differs from it; otherwise null. */
+  async #newerFromList(latest) {
+    const listed = await this.#host.listedState(this.scope);
+    if (listed === undefined || listed.position <= (latest?.position ?? 0)) return null;
+    const known = new Set(latest?.events.map(({ position }) => position));
+    return listed.events.length === known.size && listed.events.every(({ position }) => known.has(position)) ? null : listed;
   }
 
   /** Makes these events the state. In slices, between which the page runs. The caller ends `#replacing`. */
@@ -490,8 +502,13 @@ class SourceView {
     if (this.#persisting !== null && this.#persistDue <= due) return;
     clearTimeout(this.#persisting);
     this.#persistDue = due;
-    this.#persisting = setTimeout(() => this.persist().catch((error) => this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a state could not be cached'))), wait);
+    this.#persisting = setTimeout(() => this.flush(), wait);
     this.#persisting.unref?.();
+  }
+
+  /** Runs a scheduled write of the cache now. Reports a failure instead of rejecting. */
+  async flush() {
+    if (this.#persisting !== null) await this.persist().catch((error) => this.#host.tell(asVarveError(error, 'STORE_FAILED', 'a state could not be cached')));
   }
 
   /** Caches the merged state. */

@@ -598,6 +598,14 @@ class Varve {
     }
   }
 
+  /** The newest state of a source that a list has cached, if any. */
+  async listedState(scope) {
+    await Promise.all([...this.#views].filter((view) => view.scope.lists(scope)).map((list) => list.flush()));
+    const states = await this.store.loadFromLists(scope.name, (id) => Scope.of(id).lists(scope));
+    const [newest] = states.filter(({ logIdentity }) => logIdentity === this.logIdentity).sort((a, b) => b.position - a.position);
+    return newest && { ...newest, events: newest.events.filter(scope.selects) };
+  }
+
   openView(scope, options) {
     const view = new SourceView(this, scope, options);
     this.#views.add(view);

@@ -52,6 +52,68 @@ scenario('a list has own events and intents on top, also after a reload without 
   await shows(online, 'job/a: x=3, job/b: x=2, job/c: x=5');
 });
 
+async function firstState(varve, name, options) {
+  const source = varve.source(name, options);
+  await source.ready;
+  return keys(source.state);
+}
+
+async function cacheList(open, prefix, options) {
+  const varve = await open('a');
+  await varve.list(prefix, options).ready;
+  await varve.close();
+}
+
+scenario('a source of an open list opens offline, and catches up later', async (gateway, open) => {
+  for (const event of [set('job/a', 'x', 1), set('job/ab', 'y', 2)]) gateway.append(event);
+  const varve = await open('a');
+  const list = varve.list('job/');
+  await list.ready;
+  varve.simulateOffline(true);
+  await list.append('job/a', { type: 'Set', key: 'own', data: 3 });
+  const source = varve.source('job/a');
+  await source.ready;
+  assert.equal(keys(source.state), 'own=3? x=1');
+  gateway.append(set('job/a', 'z', 4));
+  varve.simulateOffline(false);
+  await eventually('it has caught up', () => keys(source.state) === 'own=3 x=1 z=4');
+  list.close();
+  gateway.append(set('job/a', 'z', 5));
+  await eventually('it is ahead of the list', () => keys(source.state) === 'own=3 x=1 z=5');
+  await varve.close();
+  assert.equal(await firstState(await open('a', OFFLINE), 'job/a'), 'own=3 x=1 z=5');
+});
+
+scenario('after a reload a source opens from the newest list that has all its keys', async (gateway, open) => {
+  for (const [data, prefix, keyPrefix] of [[1, 'j', ''], [2, 'job/', ''], [3, 'job/', 'x'], [4, 'other/', '']]) {
+    for (const key of ['x', 'y']) gateway.append(set('job/a', key, data));
+    await cacheList(open, prefix, { keyPrefix });
+  }
+  const varve = await open('a', OFFLINE);
+  assert.equal(await firstState(varve, 'job/a'), 'x=2 y=2');
+  assert.equal(await firstState(varve, 'job/a', { keyPrefix: 'x' }), 'x=3');
+  assert.equal(await firstState(varve, 'job/a', { keyPrefix: 'y' }), 'y=2');
+});
+
+scenario('a source that a cached list lacks waits for the log', async (gateway, open) => {
+  gateway.append(set('job/a', 'x', 1));
+  await cacheList(open, 'job/');
+  gateway.append(set('job/b', 'x', 2));
+  assert.equal(await firstState(await open('a'), 'job/b'), 'x=2');
+});
+
+scenario("an erasure that only a list has seen leaves the source's cache when it opens", async (gateway, open, root) => {
+  const [erased] = [gateway.append(set('job/a', 'x', 'secret')), gateway.append(set('job/b', 'x', 'stays'))];
+  const first = await open('a');
+  await first.source('job/a').ready;
+  await first.close();
+  gateway.erase(erased);
+  await cacheList(open, 'job/');
+  assert.match(journalIn(join(root, 'a')), /secret/);
+  assert.equal(await firstState(await open('a', OFFLINE), 'job/a'), '');
+  await eventually('it has left the journal', () => /^(?!.*secret).*stays/s.test(journalIn(join(root, 'a'))));
+});
+
 scenario('landed events leave the buffer once a list has cached them', async (gateway, open) => {
   const store = memoryStore();
   const list = (await open('a', { store })).list('job/', { keyPrefix: 'x' });

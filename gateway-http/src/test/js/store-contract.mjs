@@ -40,6 +40,14 @@ export function storeContract(test, place) {
     equal(made.map(([entry]) => [entry.seq, entry.body]), made.map((_, n) => [n + 1, body(n)]));
   });
 
+  withStore('reads one source from the wanted lists', async (store) => {
+    const events = Array.from({ length: 300 }, (_, n) => event(`k${100 + n}`, n + 1));
+    const others = ['r', 's2'].map((source) => event('k', 301, { source }));
+    const set = [...events, ...others].map((one) => ({ key: `${one.source}\0${one.key}`, event: one }));
+    for (const id of ['\0s\0', '\0s\0k']) await store.saveLatest(id, { logIdentity: L, from: 0, to: 400, full: true, set, del: [] });
+    equal(await store.loadFromLists('s', (id) => id === '\0s\0'), [{ logIdentity: L, position: 400, events }]);
+  });
+
   test('keeps everything for the next one to open it', async () => {
     const here = await place();
     if (!here.durable) return;
