@@ -120,6 +120,41 @@ class NpmPackageTest {
     for (JsonNode file : top.at("/exports/.~1react")) {
       assertThat(directory.resolve("node_modules/varve-local").resolve(file.asText())).exists();
     }
+    assertWorksInCommonJs(directory);
+  }
+
+  @Test
+  void packedPackageWorksInCommonJs() throws IOException, InterruptedException {
+    assertWorksInCommonJs(application);
+  }
+
+  /** With {@code module: commonjs}, TypeScript 5 ignores a package's {@code exports}. */
+  private static void assertWorksInCommonJs(Path project) throws IOException, InterruptedException {
+    Files.writeString(
+        project.resolve("common.ts"),
+        """
+        import { openVarve } from 'varve-local';
+        import { useIntents } from 'varve-local/react';
+        const intents: ReturnType<typeof useIntents> = [];
+        console.log(typeof openVarve, intents.length);
+        """);
+    String tsc = application.resolve("node_modules/typescript-5/bin/tsc").toString();
+    for (String module : List.of("commonjs", "nodenext")) {
+      ProgramRun compiled =
+          run(
+              project,
+              "node",
+              tsc,
+              "--strict",
+              "--skipDefaultLibCheck",
+              "--target",
+              "es2022",
+              "--module",
+              module,
+              "common.ts");
+      assertThat(compiled.exit()).as(compiled.output()).isZero();
+      assertThat(run(project, "node", "common.js").output()).contains("function 0");
+    }
   }
 
   @Test
@@ -175,7 +210,8 @@ class NpmPackageTest {
     ProgramRun run =
         run(
             application,
-            "node_modules/.bin/tsc",
+            "node",
+            "node_modules/typescript/bin/tsc",
             "--noEmit",
             "--strict",
             "--exactOptionalPropertyTypes",
